@@ -22,35 +22,35 @@ final class CrashedWrites {
         this.draws = draws;
     }
 
-    void keepSome(List<DiskChange> changes) {
-        int whole = switch (mode) {
+    void persistSurvivors(List<DiskChange> changes) {
+        int completeChanges = switch (mode) {
             case KEEP_ALL -> changes.size();
             case KEEP_PREFIX, TEAR_SECTORS, TEAR_BYTES -> draws.nextInt(changes.size() + 1);
             default -> 0;
         };
         for (int i = 0; i < changes.size(); i++) {
             DiskChange change = changes.get(i);
-            if (i < whole) {
+            if (i < completeChanges) {
                 keep(change, change.length());
-            } else if (keepsAny() || (i == whole && mode == SimulatedDisk.Crash.TEAR_SECTORS)) {
+            } else if (keepsArbitrarySectors() || (i == completeChanges && mode == SimulatedDisk.Crash.TEAR_SECTORS)) {
                 keepSectors(change);
-            } else if (i == whole && mode == SimulatedDisk.Crash.TEAR_BYTES && !change.isAtomic()) {
+            } else if (i == completeChanges && mode == SimulatedDisk.Crash.TEAR_BYTES && !change.isAtomic()) {
                 keep(change, draws.nextInt(change.length() + 1));
             }
         }
     }
 
-    private boolean keepsAny() {
+    private boolean keepsArbitrarySectors() {
         return mode == SimulatedDisk.Crash.KEEP_RANDOM
                 || mode == SimulatedDisk.Crash.GARBAGE
                 || mode == SimulatedDisk.Crash.STALE;
     }
 
     private void keep(DiskChange change, int length) {
-        if (change.isName()) {
-            change.rename(durableNames);
+        if (change.isDirectoryChange()) {
+            change.applyToDirectory(durableNames);
         } else {
-            change.file().reach(change, 0, length);
+            change.file().persist(change, 0, length);
         }
     }
 
@@ -65,7 +65,7 @@ final class CrashedWrites {
             int position = change.position() + from;
             int to = Math.min(change.length(), from + SECTOR_BYTES - position % SECTOR_BYTES);
             if (draws.nextBoolean()) {
-                change.file().reach(change, from, to);
+                change.file().persist(change, from, to);
             } else if (position >= change.sizeBefore()) {
                 fillNewBlock(change.file().durable(), position, to - from);
             }
@@ -75,17 +75,17 @@ final class CrashedWrites {
 
     /** The new size reached the disk but the data did not, so the file shows the block's previous contents. */
     private void fillNewBlock(Contents contents, int position, int length) {
-        byte[] before = new byte[length];
+        byte[] oldBytes = new byte[length];
         if (mode == SimulatedDisk.Crash.GARBAGE) {
-            draws.nextBytes(before);
+            draws.nextBytes(oldBytes);
         } else if (mode != SimulatedDisk.Crash.STALE) {
             return;
         } else if (!stale.isEmpty()) {
             Contents old = stale.get(draws.nextInt(stale.size())).durable();
             int sectors = old.size() / SECTOR_BYTES + 1;
             int at = draws.nextBoolean() ? position : draws.nextInt(sectors) * SECTOR_BYTES + position % SECTOR_BYTES;
-            old.copyTo(before, at);
+            old.copyTo(oldBytes, at);
         }
-        contents.put(before, 0, length, position);
+        contents.put(oldBytes, 0, length, position);
     }
 }

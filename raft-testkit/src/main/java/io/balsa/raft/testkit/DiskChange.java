@@ -11,8 +11,8 @@ final class DiskChange {
     private enum Kind {
         WRITE,
         GROW,
-        CUT,
-        NAME
+        TRUNCATE,
+        DIRECTORY
     }
 
     private final long number;
@@ -39,7 +39,7 @@ final class DiskChange {
 
     private DiskChange(long number, SimulatedFile file, Optional<String> removed, Optional<String> added) {
         this.number = number;
-        this.kind = Kind.NAME;
+        this.kind = Kind.DIRECTORY;
         this.file = file;
         this.position = 0;
         this.length = 0;
@@ -60,12 +60,12 @@ final class DiskChange {
     }
 
     /** A truncation to this size. */
-    static DiskChange cut(long number, SimulatedFile file, int size) {
-        return new DiskChange(number, Kind.CUT, file, size, 0, NO_BYTES);
+    static DiskChange truncate(long number, SimulatedFile file, int size) {
+        return new DiskChange(number, Kind.TRUNCATE, file, size, 0, NO_BYTES);
     }
 
     /** A creation, rename or deletion. */
-    static DiskChange ofName(long number, SimulatedFile file, Optional<String> removed, Optional<String> added) {
+    static DiskChange directoryChange(long number, SimulatedFile file, Optional<String> removed, Optional<String> added) {
         return new DiskChange(number, file, removed, added);
     }
 
@@ -80,11 +80,11 @@ final class DiskChange {
 
     /** Whether a crash keeps either all of it or none. */
     boolean isAtomic() {
-        return kind == Kind.NAME || kind == Kind.CUT;
+        return kind == Kind.DIRECTORY || kind == Kind.TRUNCATE;
     }
 
-    boolean isName() {
-        return kind == Kind.NAME;
+    boolean isDirectoryChange() {
+        return kind == Kind.DIRECTORY;
     }
 
     /** Whether it carries a caller's data. */
@@ -110,7 +110,7 @@ final class DiskChange {
         return added.or(() -> removed).orElseThrow();
     }
 
-    void rename(Map<String, SimulatedFile> names) {
+    void applyToDirectory(Map<String, SimulatedFile> names) {
         removed.ifPresent(name -> names.remove(name, file));
         added.ifPresent(name -> names.put(name, file));
     }
@@ -120,8 +120,8 @@ final class DiskChange {
         switch (kind) {
             case WRITE -> contents.put(bytes, from, to - from, position + from);
             case GROW -> contents.zero(position + from, position + to);
-            case CUT -> contents.resize(Math.min(contents.size(), position));
-            case NAME -> throw new IllegalStateException("a directory change has no contents");
+            case TRUNCATE -> contents.resize(Math.min(contents.size(), position));
+            case DIRECTORY -> throw new IllegalStateException("a directory change has no contents");
         }
     }
 }

@@ -76,16 +76,16 @@ public final class Draws implements RandomGenerator {
         return probability > 0 && nextDouble() < probability;
     }
 
-    /** A log-uniform value from {@code least} to {@code most}. */
-    public long logUniform(long least, long most) {
-        double low = StrictMath.log((double) least);
-        double high = StrictMath.log((double) most);
+    /** A log-uniform value from {@code min} to {@code max}. */
+    public long logUniform(long min, long max) {
+        double low = StrictMath.log((double) min);
+        double high = StrictMath.log((double) max);
         long drawn = Math.round(StrictMath.exp(low + nextDouble() * (high - low)));
-        return Math.min(most, Math.max(least, drawn));
+        return Math.min(max, Math.max(min, drawn));
     }
 
-    /** From {@code least} to {@code most}, both included. */
-    public long between(long least, long most) {
-        return least + nextLong(most - least + 1);
+    /** From {@code min} to {@code max}, both included. */
+    public long between(long min, long max) {
+        return min + nextLong(max - min + 1);
     }
 }

@@ -34,13 +34,13 @@ final class SeedRuns<M extends StateMachine> {
 
     /** Runs all seeds and returns their outcomes in order. */
     List<SeedRun> all() {
-        return simulation.threads() == 1 || simulation.seeds() == 1 ? oneByOne() : inParallel();
+        return simulation.threads() == 1 || simulation.seeds() == 1 ? sequentially() : inParallel();
     }
 
-    private List<SeedRun> oneByOne() {
+    private List<SeedRun> sequentially() {
         List<SeedRun> runs = new ArrayList<>();
         for (int i = 0; i < simulation.seeds(); i++) {
-            runs.add(runAndTrace(simulation.firstSeed() + i));
+            runs.add(runAndReportProgress(simulation.firstSeed() + i));
         }
         return runs;
     }
@@ -56,7 +56,7 @@ final class SeedRuns<M extends StateMachine> {
             List<Future<SeedRun>> futures = new ArrayList<>();
             for (int i = 0; i < simulation.seeds(); i++) {
                 long seed = simulation.firstSeed() + i;
-                futures.add(pool.submit(() -> runAndTrace(seed)));
+                futures.add(pool.submit(() -> runAndReportProgress(seed)));
             }
             List<SeedRun> runs = new ArrayList<>();
             for (Future<SeedRun> future : futures) {
@@ -79,7 +79,7 @@ final class SeedRuns<M extends StateMachine> {
         }
     }
 
-    private SeedRun runAndTrace(long seed) {
+    private SeedRun runAndReportProgress(long seed) {
         SeedRun run = run(seed, Optional.empty());
         synchronized (this) {
             done++;
@@ -108,11 +108,11 @@ final class SeedRuns<M extends StateMachine> {
         ClusterRun run = new ClusterRun(plan, new SeededDecisions(plan), workload, trace.map(text -> text));
         try {
             RunResult result = run.run();
-            Optional<UserFault> ofClosing = workload.closeMachines();
+            Optional<UserFault> closeFailure = workload.closeMachines();
             return new SeedRun(
                     result.hash() * 31 + workload.hash(),
                     totalsOf(result),
-                    result.violation().or(() -> ofClosing).map(found -> failureOf(plan, found)));
+                    result.violation().or(() -> closeFailure).map(found -> failureOf(plan, found)));
         } catch (RuntimeException | AssertionError e) {
             return new SeedRun(0, SimulationTotals.none(), Optional.of(failureOf(plan, e)));
         } finally {

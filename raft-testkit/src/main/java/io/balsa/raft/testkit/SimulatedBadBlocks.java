@@ -8,7 +8,7 @@ import java.util.TreeSet;
 /** The unreadable blocks of a {@link SimulatedFile}, by their first byte. A repair lasts only if it is synced. */
 final class SimulatedBadBlocks {
 
-    private static final int BYTES = 4096;
+    private static final int BLOCK_BYTES = 4096;
 
     private final NavigableSet<Long> current = new TreeSet<>();
     private final Set<Long> durable = new TreeSet<>();
@@ -37,14 +37,14 @@ final class SimulatedBadBlocks {
         }
         Set<Long> hit = current.subSet(startOf(position), position + length);
         for (long start : hit) {
-            if (start < position || position + length < Math.min(start + BYTES, fileSize)) {
+            if (start < position || position + length < Math.min(start + BLOCK_BYTES, fileSize)) {
                 throw failure();
             }
         }
         hit.clear();
     }
 
-    void cut(long size) {
+    void truncate(long size) {
         current.tailSet(size).clear();
     }
 
@@ -57,7 +57,7 @@ final class SimulatedBadBlocks {
     }
 
     private static long startOf(long position) {
-        return position / BYTES * BYTES;
+        return position / BLOCK_BYTES * BLOCK_BYTES;
     }
 
     private static IOException failure() {

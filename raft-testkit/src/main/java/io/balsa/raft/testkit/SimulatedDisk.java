@@ -95,16 +95,16 @@ public final class SimulatedDisk implements Disk {
 
         private static final long serialVersionUID = 1L;
 
-        private final double carriedOut;
+        private final double completedFraction;
 
         /**
          * Cuts the power.
          *
-         * @param carriedOut the fraction of a write that completes, 0 to 1; other operations complete from 0.5 up
+         * @param completedFraction the fraction of a write that completes, 0 to 1; other operations complete from 0.5 up
          */
-        public PowerCut(double carriedOut) {
+        public PowerCut(double completedFraction) {
             super("the power is off");
-            this.carriedOut = carriedOut;
+            this.completedFraction = completedFraction;
         }
     }
 
@@ -123,16 +123,16 @@ public final class SimulatedDisk implements Disk {
 
     /** The part of an operation that completes while the power fails. */
     interface PartialOperation {
-        void carryOutPart(double part) throws IOException;
+        void runFraction(double fraction) throws IOException;
     }
 
     private static final int MAX_STALE_FILES = 8;
 
     private final String name;
     private final Faults faults;
-    private final boolean syncs;
-    private final List<SimulatedFile> unsafe = new ArrayList<>(); // files that a crash may change
-    private final List<DiskChange> pendingNames = new ArrayList<>(); // not durable yet, in order
+    private final boolean honoursSyncs;
+    private final List<SimulatedFile> dirtyFiles = new ArrayList<>(); // files that a crash may change
+    private final List<DiskChange> pendingDirectoryChanges = new ArrayList<>(); // not durable yet, in order
     private final List<SimulatedFile> deleted = new ArrayList<>();
     private final List<SimulatedFile> openFiles = new ArrayList<>(); // once for each open handle
     private final IdentityHashMap<SimulatedFile, Object> lockOwners = new IdentityHashMap<>();
@@ -142,7 +142,7 @@ public final class SimulatedDisk implements Disk {
     private final Map<String, SimulatedFile> durableNames = new TreeMap<>();
     private long incarnation; // the incarnation; handles of earlier ones are invalid
     private boolean powerIsOff;
-    private long changes;
+    private long nextChangeNumber;
     private long capacity = Long.MAX_VALUE;
 
     /** An empty disk. */
@@ -150,10 +150,10 @@ public final class SimulatedDisk implements Disk {
         this(name, faults, true);
     }
 
-    private SimulatedDisk(String name, Faults faults, boolean syncs) {
+    private SimulatedDisk(String name, Faults faults, boolean honoursSyncs) {
         this.name = name;
         this.faults = faults;
-        this.syncs = syncs;
+        this.honoursSyncs = honoursSyncs;
     }
 
     /** An empty disk that ignores syncs, to verify that a durability test notices. */
@@ -191,7 +191,7 @@ public final class SimulatedDisk implements Disk {
 
     /** What was written and may still become durable, in bytes. */
     public long unsyncedBytes() {
-        return unsafe.stream()
+        return dirtyFiles.stream()
                 .flatMap(file -> file.pending().stream())
                 .mapToLong(DiskChange::length)
                 .sum();
@@ -214,16 +214,16 @@ public final class SimulatedDisk implements Disk {
         if (mode == Crash.PROCESS_ONLY) {
             return;
         }
-        List<DiskChange> pending = new ArrayList<>(pendingNames);
-        unsafe.forEach(file -> pending.addAll(file.pending()));
+        List<DiskChange> pending = new ArrayList<>(pendingDirectoryChanges);
+        dirtyFiles.forEach(file -> pending.addAll(file.pending()));
         pending.sort(Comparator.comparingLong(DiskChange::number));
         List<SimulatedFile> stale = new ArrayList<>(deleted);
         stale.addAll(durableNames.values());
         stale.removeAll(lockFiles); // they have no blocks that could reappear
-        new CrashedWrites(durableNames, stale, mode, draws).keepSome(pending);
-        unsafe.forEach(SimulatedFile::revert);
-        unsafe.clear();
-        pendingNames.clear();
+        new CrashedWrites(durableNames, stale, mode, draws).persistSurvivors(pending);
+        dirtyFiles.forEach(SimulatedFile::revert);
+        dirtyFiles.clear();
+        pendingDirectoryChanges.clear();
         names = new TreeMap<>(durableNames);
     }
 
@@ -262,12 +262,12 @@ public final class SimulatedDisk implements Disk {
 
     private Optional<Rot> rot(Draws draws, boolean onlyWritten) {
         List<Map.Entry<String, SimulatedFile>> files = new ArrayList<>(durableNames.entrySet());
-        files.removeIf(file -> file.getValue().rottable(onlyWritten) == 0);
+        files.removeIf(file -> file.getValue().corruptibleBytes(onlyWritten) == 0);
         if (files.isEmpty()) {
             return Optional.empty();
         }
         Map.Entry<String, SimulatedFile> hit = files.get(draws.nextInt(files.size()));
-        int offset = draws.nextInt(hit.getValue().rottable(onlyWritten));
+        int offset = draws.nextInt(hit.getValue().corruptibleBytes(onlyWritten));
         hit.getValue().flip(offset, draws.nextInt(Byte.SIZE));
         return Optional.of(new Rot(hit.getKey(), offset));
     }
@@ -277,14 +277,14 @@ public final class SimulatedDisk implements Disk {
         return incarnation;
     }
 
-    void requirePower() {
+    void requirePowerOn() {
         if (powerIsOff) {
             throw new PowerCut(0);
         }
     }
 
     private SimulatedFile require(String file) throws IOException {
-        requirePower();
+        requirePowerOn();
         SimulatedFile found = names.get(file);
         if (found == null) {
             throw new NoSuchFileException(file);
@@ -292,14 +292,14 @@ public final class SimulatedDisk implements Disk {
         return found;
     }
 
-    /** Consults the fault injector, and runs {@code last} if it cuts the power. */
-    void before(Operation operation, String file, PartialOperation last) throws IOException {
-        requirePower();
+    /** Consults the fault injector, and runs {@code partial} if it cuts the power. */
+    void before(Operation operation, String file, PartialOperation partial) throws IOException {
+        requirePowerOn();
         try {
             faults.before(operation, file);
         } catch (PowerCut cut) {
             try {
-                last.carryOutPart(cut.carriedOut);
+                partial.runFraction(cut.completedFraction);
             } catch (IOException e) {
                 cut.addSuppressed(e);
             }
@@ -309,9 +309,9 @@ public final class SimulatedDisk implements Disk {
     }
 
     /** Performs an atomic operation. */
-    void carryOut(Operation operation, String file, Step step) throws IOException {
-        before(operation, file, part -> {
-            if (part >= 0.5) {
+    void runAtomic(Operation operation, String file, Step step) throws IOException {
+        before(operation, file, fraction -> {
+            if (fraction >= 0.5) {
                 step.run();
             }
         });
@@ -335,39 +335,39 @@ public final class SimulatedDisk implements Disk {
     }
 
     void write(SimulatedFile file, int position, byte[] bytes) {
-        change(DiskChange.write(changes++, file, position, bytes));
+        change(DiskChange.write(nextChangeNumber++, file, position, bytes));
     }
 
     void grow(SimulatedFile file, int size) {
-        change(DiskChange.grow(changes++, file, size));
+        change(DiskChange.grow(nextChangeNumber++, file, size));
     }
 
-    void cut(SimulatedFile file, int size) {
-        file.badBlocks().cut(size);
-        change(DiskChange.cut(changes++, file, size));
+    void truncate(SimulatedFile file, int size) {
+        file.badBlocks().truncate(size);
+        change(DiskChange.truncate(nextChangeNumber++, file, size));
     }
 
     private void change(DiskChange change) {
-        if (change.file().isSafe()) {
-            unsafe.add(change.file());
+        if (change.file().isDurable()) {
+            dirtyFiles.add(change.file());
         }
         change.file().change(change);
     }
 
     void force(SimulatedFile file) {
-        if (syncs && !file.pending().isEmpty()) {
+        if (honoursSyncs && !file.pending().isEmpty()) {
             file.force();
-            if (file.isSafe()) {
-                unsafe.remove(file);
+            if (file.isDurable()) {
+                dirtyFiles.remove(file);
             }
         }
     }
 
-    private void nameChange(SimulatedFile file, Optional<String> removed, Optional<String> added) {
+    private void changeDirectory(SimulatedFile file, Optional<String> removed, Optional<String> added) {
         @Nullable SimulatedFile replaced = names.get(added.or(() -> removed).orElseThrow());
-        DiskChange change = DiskChange.ofName(changes++, file, removed, added);
-        change.rename(names);
-        pendingNames.add(change);
+        DiskChange change = DiskChange.directoryChange(nextChangeNumber++, file, removed, added);
+        change.applyToDirectory(names);
+        pendingDirectoryChanges.add(change);
         if (replaced != null) {
             deleted.add(replaced);
             if (deleted.size() > MAX_STALE_FILES) {
@@ -378,16 +378,16 @@ public final class SimulatedDisk implements Disk {
 
     @Override
     public void createDirectory() {
-        requirePower();
+        requirePowerOn();
     }
 
     /** Durable at once, because the real disk syncs each parent. */
     void createDirectory(String prefix) throws IOException {
-        requirePower();
+        requirePowerOn();
         if (!prefix.isEmpty() && !directories.contains(prefix)) {
             String path = prefix.substring(0, prefix.length() - 1);
             createDirectory(directoryOf(path));
-            carryOut(Operation.RENAME, path, () -> {
+            runAtomic(Operation.RENAME, path, () -> {
                 requireCreatable(path);
                 directories.add(prefix);
             });
@@ -397,14 +397,14 @@ public final class SimulatedDisk implements Disk {
     /** Keeps a directory in which a crash could bring a file back. */
     void deleteDirectory(String prefix) throws IOException {
         if (list(prefix).isEmpty()
-                && pendingNames.stream().noneMatch(change -> change.name().startsWith(prefix))) {
-            carryOut(Operation.RENAME, prefix + ".", () -> directories.remove(prefix));
+                && pendingDirectoryChanges.stream().noneMatch(change -> change.name().startsWith(prefix))) {
+            runAtomic(Operation.RENAME, prefix + ".", () -> directories.remove(prefix));
         }
     }
 
     @Override
     public Optional<Closeable> lock(String file) {
-        requirePower();
+        requirePowerOn();
         SimulatedFile locked = names.computeIfAbsent(file, absent -> newLockFile());
         Object owner = new Object();
         if (lockOwners.putIfAbsent(locked, owner) != null) {
@@ -431,7 +431,7 @@ public final class SimulatedDisk implements Disk {
     }
 
     List<String> list(String prefix) throws IOException {
-        before(Operation.READ, prefix + ".", part -> {});
+        before(Operation.READ, prefix + ".", fraction -> {});
         requireDirectory(prefix);
         return Stream.concat(
                         names.keySet().stream(), directories.stream().map(path -> path.substring(0, path.length() - 1)))
@@ -444,9 +444,9 @@ public final class SimulatedDisk implements Disk {
     @Override
     public DiskFile create(String file) throws IOException {
         SimulatedFile content = new SimulatedFile();
-        carryOut(Operation.RENAME, file, () -> {
+        runAtomic(Operation.RENAME, file, () -> {
             requireCreatable(file);
-            nameChange(content, Optional.empty(), Optional.of(file));
+            changeDirectory(content, Optional.empty(), Optional.of(file));
         });
         return open(file);
     }
@@ -473,10 +473,10 @@ public final class SimulatedDisk implements Disk {
 
     private boolean link(String source, String target) throws IOException {
         try {
-            carryOut(Operation.RENAME, target, () -> {
+            runAtomic(Operation.RENAME, target, () -> {
                 SimulatedFile file = require(source);
                 requireCreatable(target);
-                nameChange(file, Optional.empty(), Optional.of(target));
+                changeDirectory(file, Optional.empty(), Optional.of(target));
             });
             return true;
         } catch (NoSuchFileException e) {
@@ -502,17 +502,17 @@ public final class SimulatedDisk implements Disk {
 
     @Override
     public void rename(String from, String to) throws IOException {
-        carryOut(Operation.RENAME, from, () -> {
+        runAtomic(Operation.RENAME, from, () -> {
             requireDirectory(directoryOf(to));
             if (!require(from).equals(names.get(to))) {
-                nameChange(require(from), Optional.of(from), Optional.of(to));
+                changeDirectory(require(from), Optional.of(from), Optional.of(to));
             }
         });
     }
 
     @Override
     public void delete(String file) throws IOException {
-        carryOut(Operation.RENAME, file, () -> nameChange(require(file), Optional.of(file), Optional.empty()));
+        runAtomic(Operation.RENAME, file, () -> changeDirectory(require(file), Optional.of(file), Optional.empty()));
     }
 
     @Override
@@ -522,9 +522,9 @@ public final class SimulatedDisk implements Disk {
 
     void syncDirectory(String prefix) throws IOException {
         Predicate<String> inside = file -> directoryOf(file).equals(prefix);
-        carryOut(Operation.SYNC_DIRECTORY, prefix + ".", () -> {
+        runAtomic(Operation.SYNC_DIRECTORY, prefix + ".", () -> {
             requireDirectory(prefix);
-            if (syncs && pendingNames.removeIf(change -> inside.test(change.name()))) {
+            if (honoursSyncs && pendingDirectoryChanges.removeIf(change -> inside.test(change.name()))) {
                 durableNames.keySet().removeIf(inside);
                 names.keySet().stream().filter(inside).forEach(file -> durableNames.put(file, names.get(file)));
             }

@@ -10,15 +10,15 @@ import java.util.List;
  */
 final class SimulatedFile {
 
-    private final Contents seen = new Contents();
+    private final Contents visible = new Contents();
     private final Contents durable = new Contents();
     private final List<DiskChange> pending = new ArrayList<>(); // visible but not durable, in order
     private int writtenEnd; // the end of the durable data, excluding preallocated space
-    private boolean forgetful;
+    private boolean hasDroppedWrites;
     private final SimulatedBadBlocks badBlocks = new SimulatedBadBlocks();
 
     int size() {
-        return seen.size();
+        return visible.size();
     }
 
     SimulatedBadBlocks badBlocks() {
@@ -30,7 +30,7 @@ final class SimulatedFile {
     }
 
     /** The length of the prefix in which a bit may flip: all durable bytes, or only up to the last written one. */
-    int rottable(boolean onlyWritten) {
+    int corruptibleBytes(boolean onlyWritten) {
         return onlyWritten ? Math.min(writtenEnd, durable.size()) : durable.size();
     }
 
@@ -39,27 +39,27 @@ final class SimulatedFile {
     }
 
     /** Whether a crash would leave the visible contents unchanged. */
-    boolean isSafe() {
-        return pending.isEmpty() && !forgetful;
+    boolean isDurable() {
+        return pending.isEmpty() && !hasDroppedWrites;
     }
 
-    int read(ByteBuffer into, int position, int most) {
-        int length = Math.min(Math.min(into.remaining(), most), seen.size() - position);
+    int read(ByteBuffer into, int position, int maxBytes) {
+        int length = Math.min(Math.min(into.remaining(), maxBytes), visible.size() - position);
         if (length <= 0) {
             return into.hasRemaining() ? -1 : 0;
         }
-        into.put(seen.array(), position, length);
+        into.put(visible.array(), position, length);
         return length;
     }
 
     /** Makes a change visible to readers. */
     void change(DiskChange change) {
-        change.applyTo(seen, 0, change.length());
+        change.applyTo(visible, 0, change.length());
         pending.add(change);
     }
 
     /** Makes part of a change durable. */
-    void reach(DiskChange change, int from, int to) {
+    void persist(DiskChange change, int from, int to) {
         change.applyTo(durable, from, to);
         if (change.isWrite() && to > from) {
             writtenEnd = Math.max(writtenEnd, change.position() + to);
@@ -69,28 +69,28 @@ final class SimulatedFile {
     /** Makes all pending changes durable, except those that a failed sync dropped. */
     void force() {
         for (DiskChange change : pending) {
-            reach(change, 0, change.length());
+            persist(change, 0, change.length());
         }
         pending.clear();
         badBlocks.onSync();
     }
 
     /** Handles a failed sync: the pending changes never become durable, but stay readable until the machine crashes. */
-    void forget() {
-        forgetful |= !pending.isEmpty();
+    void dropPending() {
+        hasDroppedWrites |= !pending.isEmpty();
         pending.clear();
     }
 
     /** Handles a machine crash: the visible contents revert to the durable ones. */
     void revert() {
         pending.clear();
-        forgetful = false;
+        hasDroppedWrites = false;
         badBlocks.onCrash();
-        seen.copyFrom(durable);
+        visible.copyFrom(durable);
     }
 
     void flip(int position, int bit) {
-        seen.flip(position, bit);
+        visible.flip(position, bit);
         durable.flip(position, bit);
     }
 }

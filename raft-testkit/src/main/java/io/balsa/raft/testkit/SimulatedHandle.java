@@ -12,19 +12,19 @@ final class SimulatedHandle implements DiskFile {
     private final SimulatedDisk disk;
     private final String name;
     private final SimulatedFile file;
-    private final long bornIn;
+    private final long openedInIncarnation;
     private boolean closed;
 
     SimulatedHandle(SimulatedDisk disk, String name, SimulatedFile file) {
         this.disk = disk;
         this.name = name;
         this.file = file;
-        this.bornIn = disk.incarnation();
+        this.openedInIncarnation = disk.incarnation();
     }
 
     private void requireCurrentIncarnation() throws IOException {
-        disk.requirePower();
-        if (bornIn != disk.incarnation()) {
+        disk.requirePowerOn();
+        if (openedInIncarnation != disk.incarnation()) {
             throw new IOException("the process that opened " + name + " is gone");
         }
         if (closed) {
@@ -48,19 +48,19 @@ final class SimulatedHandle implements DiskFile {
     public int read(ByteBuffer into, long position) throws IOException {
         requireOffset(position);
         requireCurrentIncarnation();
-        disk.before(Operation.READ, name, part -> {});
-        int most = disk.atMost(Operation.READ, name, into.remaining());
+        disk.before(Operation.READ, name, fraction -> {});
+        int maxBytes = disk.atMost(Operation.READ, name, into.remaining());
         return file.read(
                 into,
                 (int) Math.min(position, Integer.MAX_VALUE),
-                position < file.size() ? file.badBlocks().readable(position, most) : most);
+                position < file.size() ? file.badBlocks().readable(position, maxBytes) : maxBytes);
     }
 
     @Override
     public int write(ByteBuffer from, long position) throws IOException {
         requireOffset(position);
         requireCurrentIncarnation();
-        disk.before(Operation.WRITE, name, part -> write(from, position, (int) (part * from.remaining())));
+        disk.before(Operation.WRITE, name, fraction -> write(from, position, (int) (fraction * from.remaining())));
         file.badBlocks().overwrite(position, from.remaining(), file.size());
         return write(from, position, disk.atMost(Operation.WRITE, name, from.remaining()));
     }
@@ -83,7 +83,7 @@ final class SimulatedHandle implements DiskFile {
     @Override
     public void preallocate(long size) throws IOException {
         requireCurrentIncarnation();
-        disk.before(Operation.WRITE, name, part -> grow(file.size() + (long) (part * (size - file.size()))));
+        disk.before(Operation.WRITE, name, fraction -> grow(file.size() + (long) (fraction * (size - file.size()))));
         grow(size);
     }
 
@@ -102,11 +102,11 @@ final class SimulatedHandle implements DiskFile {
     public void force() throws IOException {
         requireCurrentIncarnation();
         try {
-            disk.carryOut(Operation.FORCE, name, () -> disk.force(file));
+            disk.runAtomic(Operation.FORCE, name, () -> disk.force(file));
         } catch (IOException e) {
             // The kernel marks the pages clean anyway, so a second sync would succeed without
             // writing them.
-            file.forget();
+            file.dropPending();
             throw e;
         }
     }
@@ -115,9 +115,9 @@ final class SimulatedHandle implements DiskFile {
     public void truncate(long size) throws IOException {
         requireCurrentIncarnation();
         requireOffset(size);
-        disk.carryOut(Operation.WRITE, name, () -> {
+        disk.runAtomic(Operation.WRITE, name, () -> {
             if (size < file.size()) {
-                disk.cut(file, (int) size);
+                disk.truncate(file, (int) size);
             }
         });
     }
@@ -130,7 +130,7 @@ final class SimulatedHandle implements DiskFile {
 
     @Override
     public void close() {
-        if (!closed && bornIn == disk.incarnation()) {
+        if (!closed && openedInIncarnation == disk.incarnation()) {
             disk.closed(file);
         }
         closed = true;

@@ -45,10 +45,10 @@ import java.util.stream.Stream;
 public final class Simulation<M extends StateMachine> {
 
     private static final int DEFAULT_SEEDS = 100;
-    private static final int MOST_SERVERS = 9;
-    private static final int MOST_THREADS = 1024;
-    private static final int SHORTEST = 1;
-    private static final int LONGEST = 16;
+    private static final int MAX_SERVERS = 9;
+    private static final int MAX_THREADS = 1024;
+    private static final int MIN_COMMAND_BYTES = 1;
+    private static final int MAX_COMMAND_BYTES = 16;
 
     private Application<M> application;
     private OptionalInt servers = OptionalInt.empty();
@@ -84,11 +84,11 @@ public final class Simulation<M extends StateMachine> {
     public static <M extends StateMachine> Simulation<M> of(Supplier<M> machines) {
         Objects.requireNonNull(machines, "machines");
         return new Simulation<>(
-                new Application<>(machines, Simulation::anyBytes, Optional.empty(), ByteFormat::of, Optional.empty()));
+                new Application<>(machines, Simulation::randomCommand, Optional.empty(), ByteFormat::of, Optional.empty()));
     }
 
-    private static byte[] anyBytes(RandomGenerator random) {
-        byte[] bytes = new byte[SHORTEST + random.nextInt(LONGEST)];
+    private static byte[] randomCommand(RandomGenerator random) {
+        byte[] bytes = new byte[MIN_COMMAND_BYTES + random.nextInt(MAX_COMMAND_BYTES)];
         for (int i = 0; i < bytes.length; i++) {
             bytes[i] = (byte) random.nextInt(256);
         }
@@ -120,9 +120,9 @@ public final class Simulation<M extends StateMachine> {
      * @param count 1 to 9
      */
     public Simulation<M> servers(int count) {
-        if (count < 1 || count > MOST_SERVERS) {
+        if (count < 1 || count > MAX_SERVERS) {
             throw new IllegalArgumentException(
-                    "a simulated cluster has 1 to " + MOST_SERVERS + " servers, not " + count);
+                    "a simulated cluster has 1 to " + MAX_SERVERS + " servers, not " + count);
         }
         return with(".servers(" + count + ")", it -> it.servers = OptionalInt.of(count));
     }
@@ -180,8 +180,8 @@ public final class Simulation<M extends StateMachine> {
      * @param count 1 to 1024; more than the CPU count does not help
      */
     public Simulation<M> threads(int count) {
-        if (count < 1 || count > MOST_THREADS) {
-            throw new IllegalArgumentException("1 to " + MOST_THREADS + " threads, not " + count);
+        if (count < 1 || count > MAX_THREADS) {
+            throw new IllegalArgumentException("1 to " + MAX_THREADS + " threads, not " + count);
         }
         return with("", it -> it.threads = count);
     }

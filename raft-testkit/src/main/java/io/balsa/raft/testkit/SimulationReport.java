@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
  */
 public final class SimulationReport {
 
-    private static final int SHOWN = 3;
+    private static final int MAX_FAILURES_SHOWN = 3;
 
     private final long firstSeed;
     private final int seeds;
@@ -104,21 +104,21 @@ public final class SimulationReport {
     /** Summarizes the totals and failures. */
     @Override
     public String toString() {
-        String happened = range() + ": " + totals;
+        String summary = range() + ": " + totals;
         if (passed()) {
-            return happened + "; nothing was found";
+            return summary + "; nothing was found";
         }
         String shown =
-                failures.stream().limit(SHOWN).map(SimulationFailure::toString).collect(Collectors.joining("\n"));
-        String more = failures.size() <= SHOWN
+                failures.stream().limit(MAX_FAILURES_SHOWN).map(SimulationFailure::toString).collect(Collectors.joining("\n"));
+        String more = failures.size() <= MAX_FAILURES_SHOWN
                 ? ""
-                : "\nand " + (failures.size() - SHOWN) + " more: "
+                : "\nand " + (failures.size() - MAX_FAILURES_SHOWN) + " more: "
                         + failures.stream()
-                                .skip(SHOWN)
+                                .skip(MAX_FAILURES_SHOWN)
                                 .map(failure -> failure.seed() + " " + failure.kind())
                                 .limit(100)
                                 .collect(Collectors.joining(", "));
         return failures.size() + " of " + seeds + (seeds == 1 ? " seed" : " seeds") + " failed.\n" + shown + more
-                + "\n(" + happened + ")";
+                + "\n(" + summary + ")";
     }
 }

@@ -8,14 +8,14 @@ import picocli.CommandLine.Help.Ansi;
 /** Prints a sweep's progress: one updating line on a terminal, otherwise a line every ten seconds. */
 final class Progress {
 
-    private static final long EVERY_NANOS = 10_000_000_000L;
-    private static final String BACK_TO_AN_EMPTY_LINE = "\r\033[K";
+    private static final long INTERVAL_NANOS = 10_000_000_000L;
+    private static final String ERASE_LINE = "\r\033[K";
 
     private final PrintWriter err;
     private final long count;
     private final boolean terminal;
-    private long shownNanos;
-    private boolean onLine;
+    private long lastShownNanos;
+    private boolean isLineShown;
 
     Progress(PrintWriter err, long count) {
         this(err, count, Ansi.AUTO.enabled());
@@ -29,10 +29,10 @@ final class Progress {
 
     synchronized void show(SweepResult soFar) {
         if (terminal) {
-            err.print(BACK_TO_AN_EMPTY_LINE + line(soFar));
-            onLine = true;
-        } else if (soFar.wallNanos() - shownNanos >= EVERY_NANOS) {
-            shownNanos = soFar.wallNanos();
+            err.print(ERASE_LINE + line(soFar));
+            isLineShown = true;
+        } else if (soFar.wallNanos() - lastShownNanos >= INTERVAL_NANOS) {
+            lastShownNanos = soFar.wallNanos();
             err.println(line(soFar));
         }
         err.flush();
@@ -40,10 +40,10 @@ final class Progress {
 
     /** Erases the line, so that other output can be printed. */
     synchronized void clear() {
-        if (onLine) {
-            err.print(BACK_TO_AN_EMPTY_LINE);
+        if (isLineShown) {
+            err.print(ERASE_LINE);
             err.flush();
-            onLine = false;
+            isLineShown = false;
         }
     }
 

@@ -22,7 +22,7 @@ final class RunCommand implements Callable<Integer> {
     @Option(
             names = "--in-steps",
             description = "Cross-check all servers after every event. Slower; does not change the run.")
-    private boolean inSteps;
+    private boolean checkEveryEvent;
 
     @Spec
     @SuppressWarnings("NullAway.Init") // set by picocli
@@ -36,7 +36,7 @@ final class RunCommand implements Callable<Integer> {
         Plan plan = Plan.of(seed);
         out.println("options: " + plan);
         ClusterRun run = new ClusterRun(plan);
-        RunResult result = (inSteps ? run.checkingEveryEvent() : run).run();
+        RunResult result = (checkEveryEvent ? run.checkingEveryEvent() : run).run();
         out.println(Findings.line(result));
         result.violation()
                 .ifPresent(found ->

@@ -9,7 +9,7 @@ import java.util.Locale;
 /** Renders the end of a run as a Mermaid sequence diagram. */
 final class SequenceDiagram implements Trace {
 
-    private final Deque<String> last = new ArrayDeque<>();
+    private final Deque<String> lines = new ArrayDeque<>();
     private final int servers;
     private final int length;
 
@@ -53,9 +53,9 @@ final class SequenceDiagram implements Trace {
     }
 
     private void add(String line) {
-        last.add(line);
-        if (last.size() > length) {
-            last.remove();
+        lines.add(line);
+        if (lines.size() > length) {
+            lines.remove();
         }
     }
 
@@ -65,7 +65,7 @@ final class SequenceDiagram implements Trace {
         for (int server = 1; server <= servers; server++) {
             text.append("    participant S").append(server).append('\n');
         }
-        last.forEach(line -> text.append("    ").append(line).append('\n'));
+        lines.forEach(line -> text.append("    ").append(line).append('\n'));
         return text.toString();
     }
 }

@@ -77,9 +77,9 @@ final class SweepCommand implements Callable<Integer> {
         out.flush();
         Progress progress = new Progress(spec.commandLine().getErr(), count);
         Sweep.Listener listener = listener(out, progress);
-        Sweep.Engine ofHosts =
+        Sweep.Engine hostEngine =
                 seed -> program.hostStack.runs().apply(seed, Optional.empty()).run();
-        SweepResult result = (hosts ? new Sweep(request, ofHosts, listener) : new Sweep(request, listener)).run();
+        SweepResult result = (hosts ? new Sweep(request, hostEngine, listener) : new Sweep(request, listener)).run();
         progress.clear();
         report(out, result);
         return result.verdict().exitCode();

@@ -64,8 +64,8 @@ public final class TestkitMain implements Runnable {
 
     private static CommandLine commandLine(HostStack hostStack) {
         return new CommandLine(new TestkitMain(hostStack))
-                .setParameterExceptionHandler(TestkitMain::wrongUsage)
-                .setExecutionExceptionHandler((failure, command, result) -> failed(failure, command))
+                .setParameterExceptionHandler(TestkitMain::onUsageError)
+                .setExecutionExceptionHandler((failure, command, result) -> onFailure(failure, command))
                 .setExitCodeExceptionMapper(failure -> USAGE);
     }
 
@@ -74,14 +74,14 @@ public final class TestkitMain implements Runnable {
         throw new ParameterException(spec.commandLine(), "a command is missing");
     }
 
-    private static int wrongUsage(ParameterException failure, String[] args) {
+    private static int onUsageError(ParameterException failure, String[] args) {
         CommandLine command = failure.getCommandLine();
         printError(command, failure, "; see " + command.getCommandSpec().qualifiedName() + " --help");
         return USAGE;
     }
 
     /** Reports a user error in one sentence, such as an unreadable file or a passing seed given to {@code shrink}. */
-    private static int failed(Exception failure, CommandLine command) throws Exception {
+    private static int onFailure(Exception failure, CommandLine command) throws Exception {
         if (!(failure instanceof IllegalArgumentException)) {
             throw failure;
         }
@@ -89,10 +89,10 @@ public final class TestkitMain implements Runnable {
         return USAGE;
     }
 
-    private static void printError(CommandLine command, Exception failure, String more) {
+    private static void printError(CommandLine command, Exception failure, String suffix) {
         String message = Objects.requireNonNullElse(failure.getMessage(), failure.toString());
         PrintWriter err = command.getErr();
-        err.println(command.getColorScheme().errorText("raft-testkit: " + message + more));
+        err.println(command.getColorScheme().errorText("raft-testkit: " + message + suffix));
         err.flush();
     }
 }

@@ -15,7 +15,7 @@ import java.util.List;
 /** Checks the compaction of entries that a snapshot covers. */
 final class CompactionChecks {
 
-    private static final int MANY = 40;
+    private static final int ENTRIES = 40;
 
     static final List<StoragePromise> ALL = List.of(
             StoragePromise.of(
@@ -39,48 +39,48 @@ final class CompactionChecks {
             StoragePromise.of(
                     "log-goes-on-after-compaction",
                     "Appending and truncating still work after compaction, even of the whole log.",
-                    CompactionChecks::logGoesOn));
+                    CompactionChecks::logIsWritableAfterCompaction));
 
     private CompactionChecks() {}
 
     /** Entries 1 to 40, in two runs per term, large enough for several segments. */
-    private static EntryRun[] many() {
-        EntryRun[] runs = new EntryRun[MANY];
-        for (int i = 0; i < MANY; i++) {
+    private static EntryRun[] longLog() {
+        EntryRun[] runs = new EntryRun[ENTRIES];
+        for (int i = 0; i < ENTRIES; i++) {
             runs[i] = runOfSize(i + 1, 1 + i / 2, 2000);
         }
         return runs;
     }
 
-    private static LogPosition ofMany(long index) {
+    private static LogPosition positionOf(long index) {
         return index == 0 ? LogPosition.ZERO : at(index, 1 + (index - 1) / 2);
     }
 
     private static void keepsLaterEntries(StorageFixture fixture) {
-        EntryRun[] runs = many();
+        EntryRun[] runs = longLog();
         List<LogEntry> all = entries(runs);
         fixture.append(runs);
         for (int index : List.of(1, 7, 20, 39)) {
-            fixture.take(ofMany(index), "state " + index);
+            fixture.takeSnapshot(positionOf(index), "state " + index);
             fixture.storage().compact(index);
             fixture.storage().sync();
             Expect.that(
-                    fixture.entriesFrom(index + 1).equals(all.subList(index, MANY)),
+                    fixture.entriesFrom(index + 1).equals(all.subList(index, ENTRIES)),
                     "The entries after " + index + " have changed by a compaction up to there.");
             StoredState state = fixture.reopen();
-            Expect.equal(state.last(), ofMany(MANY), "the last entry");
+            Expect.equal(state.last(), positionOf(ENTRIES), "the last entry");
             Expect.that(
                     fixture.entriesOf(state)
-                            .equals(all.subList((int) state.base().index(), MANY)),
+                            .equals(all.subList((int) state.base().index(), ENTRIES)),
                     "The entries after " + state.base() + ", where the log begins, have changed.");
         }
     }
 
     private static void reportsTheBase(StorageFixture fixture) {
-        EntryRun kept = membershipRun(MANY + 1, 30, StorageFixture.LATER_MEMBERSHIP);
-        fixture.append(many());
+        EntryRun kept = membershipRun(ENTRIES + 1, 30, StorageFixture.LATER_MEMBERSHIP);
+        fixture.append(longLog());
         fixture.append(kept);
-        fixture.take(ofMany(30), "state");
+        fixture.takeSnapshot(positionOf(30), "state");
         fixture.storage().compact(25);
         fixture.storage().sync();
 
@@ -88,10 +88,10 @@ final class CompactionChecks {
 
         long base = state.base().index();
         Expect.that(base <= 25, "The log begins after " + base + ", but was compacted up to 25 only.");
-        Expect.equal(state.base(), ofMany(base), "the position before the first entry");
-        Expect.equal(state.termStarts().get(0), ofMany(base + 1), "the first entry of the first term that is left");
+        Expect.equal(state.base(), positionOf(base), "the position before the first entry");
+        Expect.equal(state.termStarts().get(0), positionOf(base + 1), "the first entry of the first term that is left");
         Expect.equal(state.memberships(), entries(kept), "the memberships");
-        Expect.equal(state.snapshot().orElseThrow().last(), ofMany(30), "the end of the snapshot");
+        Expect.equal(state.snapshot().orElseThrow().last(), positionOf(30), "the end of the snapshot");
     }
 
     private static void needsASnapshot(StorageFixture fixture) {
@@ -100,7 +100,7 @@ final class CompactionChecks {
                 IllegalArgumentException.class,
                 "Compaction without a snapshot",
                 () -> fixture.storage().compact(1));
-        fixture.take(at(4, 2), "state");
+        fixture.takeSnapshot(at(4, 2), "state");
         Expect.refusal(
                 IllegalArgumentException.class,
                 "Compaction beyond the snapshot",
@@ -109,8 +109,8 @@ final class CompactionChecks {
     }
 
     private static void mayBeRepeated(StorageFixture fixture) {
-        fixture.append(many());
-        fixture.take(ofMany(30), "state");
+        fixture.append(longLog());
+        fixture.takeSnapshot(positionOf(30), "state");
         fixture.storage().compact(30);
         fixture.storage().compact(30);
         fixture.storage().compact(10);
@@ -118,20 +118,20 @@ final class CompactionChecks {
         fixture.storage().sync();
 
         StoredState state = fixture.reopen();
-        Expect.equal(fixture.entriesOf(state).size(), MANY - (int) state.base().index(), "how many entries there are");
-        Expect.equal(fixture.entriesFrom(31), entries(many()).subList(30, MANY), "the entries after 30");
+        Expect.equal(fixture.entriesOf(state).size(), ENTRIES - (int) state.base().index(), "how many entries there are");
+        Expect.equal(fixture.entriesFrom(31), entries(longLog()).subList(30, ENTRIES), "the entries after 30");
     }
 
-    private static void logGoesOn(StorageFixture fixture) {
+    private static void logIsWritableAfterCompaction(StorageFixture fixture) {
         fixture.appendSix();
-        fixture.take(at(6, 2), "state");
+        fixture.takeSnapshot(at(6, 2), "state");
         fixture.storage().compact(6);
         fixture.append(run(7, 3, "a", "b", "c"));
         fixture.append(run(8, 4, "B"));
-        EntryRun[] left = {run(7, 3, "a"), run(8, 4, "B")};
-        Expect.equal(fixture.entriesFrom(7), entries(left), "the entries after a log that was compacted whole");
+        EntryRun[] remaining = {run(7, 3, "a"), run(8, 4, "B")};
+        Expect.equal(fixture.entriesFrom(7), entries(remaining), "the entries after a log that was compacted whole");
         StoredState state = fixture.reopen();
         Expect.equal(state.last(), at(8, 4), "the last entry");
-        Expect.equal(fixture.entriesFrom(7), entries(left), "the entries after a restart");
+        Expect.equal(fixture.entriesFrom(7), entries(remaining), "the entries after a restart");
     }
 }

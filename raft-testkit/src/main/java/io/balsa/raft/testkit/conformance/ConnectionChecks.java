@@ -28,8 +28,8 @@ final class ConnectionChecks {
         this.fixture = fixture;
         one = fixture.start(1);
         two = fixture.start(2);
-        one.knows(two.member());
-        two.knows(one.member());
+        one.setMembers(two.member());
+        two.setMembers(one.member());
         // The last frame is sent only once, so its arrival shows that no earlier one is still in flight.
         fixture.deliver(one, two, numbered(Lane.ENTRIES, -1));
         fixture.deliver(two, one, numbered(Lane.ENTRIES, -1));
@@ -114,11 +114,11 @@ final class ConnectionChecks {
 
     private void dropsFramesForFormerMembers() {
         Frame frame = fixture.newFrame(Lane.ENTRIES);
-        one.knows();
+        one.setMembers();
         one.send(two, frame);
-        one.knows(two.member());
-        fixture.reach(one, two, Lane.ENTRIES);
-        Expect.that(!two.has(one, frame), "a frame for a former member arrives");
+        one.setMembers(two.member());
+        fixture.awaitLink(one, two, Lane.ENTRIES);
+        Expect.that(!two.hasReceived(one, frame), "a frame for a former member arrives");
     }
 
     private void reportsAClosedPeer() {
@@ -130,7 +130,7 @@ final class ConnectionChecks {
         one.transport.close();
         one.transport.close();
         one.send(two, numbered(Lane.ENTRIES, 1));
-        one.knows();
+        one.setMembers();
         Expect.that(two.received.isEmpty(), "a closed transport sends");
     }
 

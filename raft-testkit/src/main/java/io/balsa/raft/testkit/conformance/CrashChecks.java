@@ -37,16 +37,16 @@ final class CrashChecks {
                     "unsynced-runs-are-whole-or-not-there",
                     "After a crash an unsynced run is complete or absent, never follows a gap, and replaces"
                             + " conflicting entries atomically.",
-                    CrashChecks::unsyncedRunsAreWholeOrNotThere),
+                    CrashChecks::unsyncedRunsAreAtomic),
             promise(
                     "synced-drops-are-final",
                     "A synced truncation survives a crash, even once the log has grown past it.",
-                    CrashChecks::syncedDropsAreFinal),
+                    CrashChecks::syncedTruncationsSurvive),
             promise(
                     "what-was-told-is-durable",
                     "Everything that open reports is durable.",
                     CrashChecks::reportedStateIsDurable),
-            StoragePromise.ofMany(
+            StoragePromise.withManyStores(
                     "crashes-while-opening-do-no-harm",
                     "A crash during recovery loses nothing that was synced.",
                     CrashChecks::crashWhileOpening,
@@ -55,94 +55,94 @@ final class CrashChecks {
 
     private CrashChecks() {}
 
-    private interface Judge {
-        void judge(Ledger ledger, StorageFixture fixture, StoredState found);
+    private interface RecoveryCheck {
+        void verify(WriteHistory history, StorageFixture fixture, StoredState found);
     }
 
-    private static StoragePromise promise(String name, String sentence, Judge judge) {
-        return StoragePromise.ofMany(
-                name, sentence, storage -> Crashes.everywhere(storage, () -> new LogScenario(judge)), Ability.CRASH);
+    private static StoragePromise promise(String name, String sentence, RecoveryCheck check) {
+        return StoragePromise.withManyStores(
+                name, sentence, storage -> Crashes.atEveryPoint(storage, () -> new LogScenario(check)), Ability.CRASH);
     }
 
     /** Changes terms, and appends and truncates entries. */
     private static final class LogScenario implements CrashScenario {
 
-        private final Ledger ledger = new Ledger();
-        private final Judge judge;
+        private final WriteHistory history = new WriteHistory();
+        private final RecoveryCheck check;
 
-        LogScenario(Judge judge) {
-            this.judge = judge;
+        LogScenario(RecoveryCheck check) {
+            this.check = check;
         }
 
         @Override
         public List<Runnable> steps(StorageFixture fixture) {
             return List.of(
-                    () -> ledger.write(fixture, voted(1, 1)),
-                    () -> ledger.append(fixture, run(1, 1, "a", "b", "c")),
-                    () -> ledger.sync(fixture),
-                    () -> ledger.append(fixture, runOfSize(4, 1, 3000)),
-                    () -> ledger.append(fixture, run(5, 1, "e", "f")),
-                    () -> ledger.sync(fixture),
-                    () -> ledger.write(fixture, voted(2, 3)),
-                    () -> ledger.sync(fixture),
-                    () -> ledger.write(fixture, notVoted(3)),
-                    () -> ledger.append(fixture, run(3, 3, "C")),
-                    () -> ledger.sync(fixture), // the log is shorter now than it was
-                    () -> ledger.append(fixture, run(4, 3, "D")),
-                    () -> ledger.append(fixture, runOfSize(5, 3, 2000)),
-                    () -> ledger.sync(fixture),
-                    () -> ledger.write(fixture, voted(3, 2)),
-                    () -> ledger.write(fixture, voted(4, 1)),
-                    () -> ledger.append(fixture, run(5, 4, "E")),
-                    () -> ledger.append(fixture, run(6, 4, "F", "G")),
-                    () -> ledger.sync(fixture));
+                    () -> history.write(fixture, voted(1, 1)),
+                    () -> history.append(fixture, run(1, 1, "a", "b", "c")),
+                    () -> history.sync(fixture),
+                    () -> history.append(fixture, runOfSize(4, 1, 3000)),
+                    () -> history.append(fixture, run(5, 1, "e", "f")),
+                    () -> history.sync(fixture),
+                    () -> history.write(fixture, voted(2, 3)),
+                    () -> history.sync(fixture),
+                    () -> history.write(fixture, notVoted(3)),
+                    () -> history.append(fixture, run(3, 3, "C")),
+                    () -> history.sync(fixture), // the log is shorter now than it was
+                    () -> history.append(fixture, run(4, 3, "D")),
+                    () -> history.append(fixture, runOfSize(5, 3, 2000)),
+                    () -> history.sync(fixture),
+                    () -> history.write(fixture, voted(3, 2)),
+                    () -> history.write(fixture, voted(4, 1)),
+                    () -> history.append(fixture, run(5, 4, "E")),
+                    () -> history.append(fixture, run(6, 4, "F", "G")),
+                    () -> history.sync(fixture));
         }
 
         @Override
-        public void judge(StorageFixture fixture, StoredState found) {
-            judge.judge(ledger, fixture, found);
+        public void verify(StorageFixture fixture, StoredState found) {
+            check.verify(history, fixture, found);
         }
     }
 
-    private static void syncedEntriesSurvive(Ledger ledger, StorageFixture fixture, StoredState found) {
+    private static void syncedEntriesSurvive(WriteHistory history, StorageFixture fixture, StoredState found) {
         List<LogEntry> entries = fixture.entriesOf(found);
-        List<LogEntry> syncedEntries = ledger.syncedEntries();
+        List<LogEntry> syncedEntries = history.syncedEntries();
         Expect.that(
                 entries.size() >= syncedEntries.size()
                         && entries.subList(0, syncedEntries.size()).equals(syncedEntries),
                 "The entries " + syncedEntries + " were synced, but there are only " + entries + ".");
     }
 
-    private static void syncedTermAndVoteSurvive(Ledger ledger, StorageFixture fixture, StoredState found) {
+    private static void syncedTermAndVoteSurvive(WriteHistory history, StorageFixture fixture, StoredState found) {
         Expect.that(
-                ledger.hardStatesSinceSync().contains(found.hardState()),
-                "Synced " + ledger.hardStatesSinceSync().get(0) + ", but found " + found.hardState() + ".");
+                history.hardStatesSinceSync().contains(found.hardState()),
+                "Synced " + history.hardStatesSinceSync().get(0) + ", but found " + found.hardState() + ".");
     }
 
-    private static void termAndVoteChangeTogether(Ledger ledger, StorageFixture fixture, StoredState found) {
+    private static void termAndVoteChangeTogether(WriteHistory history, StorageFixture fixture, StoredState found) {
         Expect.that(
-                ledger.hardStates().contains(found.hardState()),
-                "Wrote " + ledger.hardStates() + ", but found " + found.hardState() + ".");
+                history.hardStates().contains(found.hardState()),
+                "Wrote " + history.hardStates() + ", but found " + found.hardState() + ".");
     }
 
-    private static void termIsNotBehindItsEntries(Ledger ledger, StorageFixture fixture, StoredState found) {
+    private static void termIsNotBehindItsEntries(WriteHistory history, StorageFixture fixture, StoredState found) {
         Expect.that(
                 found.last().term() <= found.hardState().currentTerm(),
                 "There is an entry " + found.last() + ", but only " + found.hardState() + ".");
     }
 
-    private static void unsyncedRunsAreWholeOrNotThere(Ledger ledger, StorageFixture fixture, StoredState found) {
+    private static void unsyncedRunsAreAtomic(WriteHistory history, StorageFixture fixture, StoredState found) {
         List<LogEntry> entries = fixture.entriesOf(found);
         Expect.that(
-                ledger.logs().contains(entries),
-                "The log was " + ledger.logsSinceSync() + " since the last sync, but is found as " + entries + ".");
+                history.logs().contains(entries),
+                "The log was " + history.logsSinceSync() + " since the last sync, but is found as " + entries + ".");
     }
 
-    private static void syncedDropsAreFinal(Ledger ledger, StorageFixture fixture, StoredState found) {
+    private static void syncedTruncationsSurvive(WriteHistory history, StorageFixture fixture, StoredState found) {
         List<LogEntry> entries = fixture.entriesOf(found);
-        List<LogEntry> synced = ledger.logsSinceSync().get(0);
+        List<LogEntry> synced = history.logsSinceSync().get(0);
         for (LogEntry entry : entries) {
-            boolean known = ledger.logsSinceSync().stream().anyMatch(log -> log.contains(entry));
+            boolean known = history.logsSinceSync().stream().anyMatch(log -> log.contains(entry));
             Expect.that(known, entry + " was found, but was truncated before the last sync, of " + synced + ".");
         }
         fixture.append(run(found.last().index() + 1, 9, "new"));
@@ -150,7 +150,7 @@ final class CrashChecks {
         Expect.equal(grown.subList(0, grown.size() - 1), entries, "the entries before one that was appended later");
     }
 
-    private static void reportedStateIsDurable(Ledger ledger, StorageFixture fixture, StoredState found) {
+    private static void reportedStateIsDurable(WriteHistory history, StorageFixture fixture, StoredState found) {
         List<LogEntry> entries = fixture.entriesOf(found);
         StoredState again = fixture.crashAndOpen(0);
 
@@ -165,24 +165,24 @@ final class CrashChecks {
             for (int seed = 0; seed < Crashes.SEEDS; seed++) {
                 int at = operation;
                 int crashSeed = seed;
-                StorageFixture.use(storage, fixture -> hit[0] |= crashInOpening(fixture, at, crashSeed));
+                StorageFixture.use(storage, fixture -> hit[0] |= crashDuringRecovery(fixture, at, crashSeed));
             }
         }
         Expect.that(!hit[0], "Opening takes more than " + Crashes.MAX_OPERATIONS + " operations.");
     }
 
     /** Crashes in the middle of the scenario, and again during recovery. */
-    private static boolean crashInOpening(StorageFixture fixture, int operation, int seed) {
-        LogScenario scenario = new LogScenario((ledger, opened, found) -> {
-            syncedEntriesSurvive(ledger, opened, found);
-            syncedTermAndVoteSurvive(ledger, opened, found);
-            unsyncedRunsAreWholeOrNotThere(ledger, opened, found);
+    private static boolean crashDuringRecovery(StorageFixture fixture, int operation, int seed) {
+        LogScenario scenario = new LogScenario((history, opened, found) -> {
+            syncedEntriesSurvive(history, opened, found);
+            syncedTermAndVoteSurvive(history, opened, found);
+            unsyncedRunsAreAtomic(history, opened, found);
         });
         scenario.steps(fixture).subList(0, BEFORE_SECOND_SYNC_OF_TERM_3).forEach(Runnable::run);
         fixture.crash(seed);
         boolean hit = Crashes.cutPowerDuring(fixture, operation, fixture::open);
         fixture.crash(seed + 1L);
-        Crashes.judge(
+        Crashes.reopenAndVerify(
                 fixture,
                 scenario,
                 "When the power goes off at operation " + operation + " of an opening, seed " + seed);

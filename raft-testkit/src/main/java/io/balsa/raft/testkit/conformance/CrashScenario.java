@@ -13,5 +13,5 @@ interface CrashScenario {
     List<Runnable> steps(StorageFixture fixture);
 
     /** Verifies the state of the store that was just reopened. */
-    void judge(StorageFixture fixture, StoredState found);
+    void verify(StorageFixture fixture, StoredState found);
 }

@@ -21,13 +21,13 @@ final class Crashes {
     private Crashes() {}
 
     /** Crashes between any two steps, and within steps if the storage under test supports that. */
-    static void everywhere(StorageUnderTest storage, Supplier<CrashScenario> scenarios) throws Exception {
+    static void atEveryPoint(StorageUnderTest storage, Supplier<CrashScenario> scenarios) throws Exception {
         int[] steps = {0};
         for (int after = 0; after <= steps[0]; after++) {
             for (int seed = 0; seed < SEEDS; seed++) {
                 int count = after;
-                int way = seed;
-                StorageFixture.use(storage, fixture -> steps[0] = crashAfter(fixture, scenarios.get(), count, way));
+                int crashSeed = seed;
+                StorageFixture.use(storage, fixture -> steps[0] = crashAfter(fixture, scenarios.get(), count, crashSeed));
             }
         }
         if (storage.abilities().contains(Ability.CRASH_AT_OPERATION)) {
@@ -40,7 +40,7 @@ final class Crashes {
         List<Runnable> steps = scenario.steps(fixture);
         steps.subList(0, count).forEach(Runnable::run);
         fixture.crash(seed);
-        judge(fixture, scenario, "After " + count + " of " + steps.size() + " steps, and a crash with seed " + seed);
+        reopenAndVerify(fixture, scenario, "After " + count + " of " + steps.size() + " steps, and a crash with seed " + seed);
         return steps.size();
     }
 
@@ -49,8 +49,8 @@ final class Crashes {
         for (int operation = 0; hit[0] && operation < MAX_OPERATIONS; operation++) {
             for (int seed = 0; hit[0] && seed < SEEDS; seed++) {
                 int at = operation;
-                int way = seed;
-                StorageFixture.use(storage, fixture -> hit[0] = crashAt(fixture, scenarios.get(), at, way));
+                int crashSeed = seed;
+                StorageFixture.use(storage, fixture -> hit[0] = crashAt(fixture, scenarios.get(), at, crashSeed));
             }
         }
         Expect.that(!hit[0], "A few steps take more than " + MAX_OPERATIONS + " operations.");
@@ -61,7 +61,7 @@ final class Crashes {
         List<Runnable> steps = scenario.steps(fixture);
         boolean hit = cutPowerDuring(fixture, operation, () -> steps.forEach(Runnable::run));
         fixture.crash(seed);
-        judge(fixture, scenario, "When the power goes off at operation " + operation + ", seed " + seed);
+        reopenAndVerify(fixture, scenario, "When the power goes off at operation " + operation + ", seed " + seed);
         return hit;
     }
 
@@ -78,10 +78,10 @@ final class Crashes {
         return fixture.store().isHit();
     }
 
-    static void judge(StorageFixture fixture, CrashScenario scenario, String when) {
+    static void reopenAndVerify(StorageFixture fixture, CrashScenario scenario, String when) {
         try {
             StoredState found = fixture.open();
-            scenario.judge(fixture, found);
+            scenario.verify(fixture, found);
         } catch (Evidence e) {
             throw new Evidence(when + ": " + e.getMessage());
         } catch (RuntimeException e) {

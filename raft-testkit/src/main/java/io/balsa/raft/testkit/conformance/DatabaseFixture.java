@@ -55,10 +55,10 @@ final class DatabaseFixture<M extends DurableStateMachine> implements AutoClosea
     }
 
     private static Map<Long, String> open(DurableStateMachine machine) {
-        Map<Long, byte[]> kept = new TreeMap<>();
+        Map<Long, byte[]> records = new TreeMap<>();
         machine.open(
-                (key, value) -> Expect.that(kept.put(key, value) == null, "Record " + key + " was reported twice."));
-        return describe(kept);
+                (key, value) -> Expect.that(records.put(key, value) == null, "Record " + key + " was reported twice."));
+        return describe(records);
     }
 
     private static Map<Long, String> describe(Map<Long, byte[]> records) {

@@ -30,43 +30,43 @@ final class DiskSpaceChecks {
                     "Scrubbing an intact store, between writes or after compaction, finds no corruption and"
                             + " changes nothing.",
                     DiskSpaceChecks::scrubbingFindsNothingInAnIntactStore),
-            full(
+            onFullDisk(
                     "full-disks-change-nothing",
                     "An append to a full disk throws, and neither writes nor truncates; after a"
                             + " StorageFullException the store still syncs earlier writes.",
                     DiskSpaceChecks::fullDisksChangeNothing),
-            full(
+            onFullDisk(
                     "full-disks-install-nothing",
                     "Installing a snapshot on a full disk throws and leaves the log unchanged.",
                     DiskSpaceChecks::fullDisksInstallNothing),
-            full(
+            onFullDisk(
                     "room-is-found-again",
                     "Once disk space is freed, hasRoom returns true and the refused write succeeds.",
                     DiskSpaceChecks::freedSpaceIsFound));
 
     private static final List<Integer> FREE_BYTES = List.of(0, 100, 1000, 5000, 10_000, 50_000);
-    private static final int MOST_RUNS = 10_000; // a disk that accepts more is not full
-    private static final int MANY_STEPS = 200;
+    private static final int MAX_RUNS = 10_000; // a disk that accepts more is not full
+    private static final int SCRUB_STEPS = 200;
 
     private DiskSpaceChecks() {}
 
     /** A check on a store with limited free space. */
     private interface Attempt {
-        void on(StorageFixture fixture, int space);
+        void on(StorageFixture fixture, int freeBytes);
     }
 
-    private static StoragePromise full(String name, String sentence, Attempt attempt) {
-        return StoragePromise.ofMany(
-                name, sentence, storage -> withAnyFreeSpace(storage, attempt), Ability.CRASH, Ability.FULL_DISK);
+    private static StoragePromise onFullDisk(String name, String sentence, Attempt attempt) {
+        return StoragePromise.withManyStores(
+                name, sentence, storage -> withEachFreeSpace(storage, attempt), Ability.CRASH, Ability.FULL_DISK);
     }
 
-    private static void withAnyFreeSpace(StorageUnderTest storage, Attempt attempt) throws Exception {
-        for (int space : FREE_BYTES) {
+    private static void withEachFreeSpace(StorageUnderTest storage, Attempt attempt) throws Exception {
+        for (int freeBytes : FREE_BYTES) {
             StorageFixture.use(storage, fixture -> {
                 try {
-                    attempt.on(fixture, space);
+                    attempt.on(fixture, freeBytes);
                 } catch (Evidence e) {
-                    throw new Evidence("With " + space + " bytes free: " + e.getMessage());
+                    throw new Evidence("With " + freeBytes + " bytes free: " + e.getMessage());
                 }
             });
         }
@@ -76,7 +76,7 @@ final class DiskSpaceChecks {
         fixture.storage().writeHardState(voted(2, 1));
         fixture.appendSix();
         List<LogEntry> before = fixture.entriesFrom(1);
-        for (int look = 0; look < 3; look++) {
+        for (int probe = 0; probe < 3; probe++) {
             Expect.that(fixture.storage().hasRoom(), "hasRoom returned false although there is disk space.");
         }
         Expect.equal(fixture.entriesFrom(1), before, "the entries");
@@ -92,10 +92,10 @@ final class DiskSpaceChecks {
         fixture.appendSix();
         scrub(fixture, "a store with entries");
         fixture.append(Values.run(5, 3, "E", "F", "G"));
-        fixture.take(at(5, 3), Values.longText());
+        fixture.takeSnapshot(at(5, 3), Values.longText());
         scrub(fixture, "a store with a snapshot");
         fixture.storage().compact(5);
-        fixture.take(at(6, 3), "another");
+        fixture.takeSnapshot(at(6, 3), "another");
         StoredState found = fixture.reopen();
         List<LogEntry> before = fixture.entriesOf(found);
         scrub(fixture, "a store whose log was compacted");
@@ -106,7 +106,7 @@ final class DiskSpaceChecks {
     }
 
     private static void scrub(StorageFixture fixture, String what) {
-        for (int step = 0; step < MANY_STEPS; step++) {
+        for (int step = 0; step < SCRUB_STEPS; step++) {
             Scrub scrub = fixture.storage().scrub();
             Expect.equal(scrub.damage(), Optional.empty(), "the corruption in " + what);
             if (scrub.equals(Scrub.NEVER)) {
@@ -116,55 +116,55 @@ final class DiskSpaceChecks {
     }
 
     /** Appends and syncs entries from the first on until one is refused, and returns what was thrown. */
-    private static RuntimeException fill(StorageFixture fixture, int space, List<LogEntry> taken) {
-        while (taken.size() < MOST_RUNS) {
-            EntryRun run = runOfSize(taken.size() + 1, 1, runBytes(space));
+    private static RuntimeException fill(StorageFixture fixture, int freeBytes, List<LogEntry> accepted) {
+        while (accepted.size() < MAX_RUNS) {
+            EntryRun run = runOfSize(accepted.size() + 1, 1, runBytes(freeBytes));
             try {
                 fixture.storage().append(run);
             } catch (RuntimeException e) {
                 return e;
             }
             fixture.storage().sync();
-            taken.addAll(run.entries());
+            accepted.addAll(run.entries());
         }
-        throw Expect.failure("The full disk accepted " + MOST_RUNS + " runs of " + runBytes(space) + " bytes.");
+        throw Expect.failure("The full disk accepted " + MAX_RUNS + " runs of " + runBytes(freeBytes) + " bytes.");
     }
 
     /** Varies the run size, so that the space left after the last run sometimes fits a small one. */
-    private static int runBytes(int space) {
-        return 700 + space % 997;
+    private static int runBytes(int freeBytes) {
+        return 700 + freeBytes % 997;
     }
 
-    private static void fullDisksChangeNothing(StorageFixture fixture, int space) {
-        fixture.store().leaveRoom(space);
-        List<LogEntry> taken = new ArrayList<>();
-        RuntimeException refusal = fill(fixture, space, taken);
+    private static void fullDisksChangeNothing(StorageFixture fixture, int freeBytes) {
+        fixture.store().leaveRoom(freeBytes);
+        List<LogEntry> accepted = new ArrayList<>();
+        RuntimeException refusal = fill(fixture, freeBytes, accepted);
         if (refusal instanceof StorageFullException) {
-            Expect.equal(entriesOf(fixture, taken), taken, "the entries when one was refused");
+            Expect.equal(entriesOf(fixture, accepted), accepted, "the entries when one was refused");
             EntryRun replacing = runOfSize(1, 2, 1 << 20);
             Expect.refusal(
                     StorageFullException.class,
                     "A run that replaces all",
                     () -> fixture.storage().append(replacing));
-            Expect.equal(entriesOf(fixture, taken), taken, "the entries when their replacement was refused");
+            Expect.equal(entriesOf(fixture, accepted), accepted, "the entries when their replacement was refused");
             fixture.storage().sync();
         } else {
             Expect.refusal(RuntimeException.class, "A sync after " + refusal, fixture.storage()::sync);
         }
         fixture.store().leaveRoom(Long.MAX_VALUE);
         List<LogEntry> found = fixture.entriesOf(fixture.crashAndOpen(0));
-        Expect.equal(found, taken, "the entries after a crash");
+        Expect.equal(found, accepted, "the entries after a crash");
     }
 
     private static List<LogEntry> entriesOf(StorageFixture fixture, List<LogEntry> expected) {
         return expected.isEmpty() ? List.of() : fixture.entriesFrom(1);
     }
 
-    private static void fullDisksInstallNothing(StorageFixture fixture, int space) {
+    private static void fullDisksInstallNothing(StorageFixture fixture, int freeBytes) {
         fixture.appendSix();
         List<LogEntry> before = fixture.entriesFrom(1);
         SnapshotInfo snapshot = fixture.receive(at(9, 3), "state");
-        fixture.store().leaveRoom(space);
+        fixture.store().leaveRoom(freeBytes);
         try {
             fixture.storage().installSnapshot(snapshot);
         } catch (StorageFullException e) {
@@ -187,19 +187,19 @@ final class DiskSpaceChecks {
                 fixture.crashAndOpen(0).base(), snapshot.last(), "the position before the first entry after a crash");
     }
 
-    private static void freedSpaceIsFound(StorageFixture fixture, int space) {
-        fixture.store().leaveRoom(space);
-        List<LogEntry> taken = new ArrayList<>();
-        RuntimeException refusal = fill(fixture, space, taken);
+    private static void freedSpaceIsFound(StorageFixture fixture, int freeBytes) {
+        fixture.store().leaveRoom(freeBytes);
+        List<LogEntry> accepted = new ArrayList<>();
+        RuntimeException refusal = fill(fixture, freeBytes, accepted);
         fixture.store().leaveRoom(Long.MAX_VALUE);
         if (!(refusal instanceof StorageFullException)) {
             fixture.crash(0);
             return; // this storage instance refuses all further writes
         }
         Expect.that(fixture.storage().hasRoom(), "hasRoom returned false after disk space was freed.");
-        EntryRun refused = runOfSize(taken.size() + 1, 1, runBytes(space));
+        EntryRun refused = runOfSize(accepted.size() + 1, 1, runBytes(freeBytes));
         fixture.append(refused);
-        taken.addAll(refused.entries());
-        Expect.equal(fixture.entriesOf(fixture.reopen()), taken, "the entries");
+        accepted.addAll(refused.entries());
+        Expect.equal(fixture.entriesOf(fixture.reopen()), accepted, "the entries");
     }
 }

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /** Assertions that describe a storage's wrong behaviour in one sentence. */
 final class Expect {
 
-    private static final int LONGEST = 400;
+    private static final int MAX_SHOWN_CHARS = 400;
 
     private Expect() {}
 
@@ -17,15 +17,15 @@ final class Expect {
     }
 
     /** Throws with this sentence unless the condition holds. */
-    static void that(boolean isSo, String sentence) {
-        if (!isSo) {
+    static void that(boolean condition, String sentence) {
+        if (!condition) {
             throw failure(sentence);
         }
     }
 
     static void equal(@Nullable Object actual, @Nullable Object expected, String what) {
         if (!Objects.equals(actual, expected)) {
-            throw failure("Expected " + what + ": " + shown(expected) + ", but was: " + shown(actual));
+            throw failure("Expected " + what + ": " + abbreviate(expected) + ", but was: " + abbreviate(actual));
         }
     }
 
@@ -42,8 +42,8 @@ final class Expect {
         throw failure(what + " should be refused with " + type.getSimpleName() + ", but is accepted.");
     }
 
-    private static String shown(@Nullable Object value) {
+    private static String abbreviate(@Nullable Object value) {
         String text = String.valueOf(value);
-        return text.length() <= LONGEST ? text : text.substring(0, LONGEST) + "... (" + text.length() + " characters)";
+        return text.length() <= MAX_SHOWN_CHARS ? text : text.substring(0, MAX_SHOWN_CHARS) + "... (" + text.length() + " characters)";
     }
 }

@@ -50,21 +50,21 @@ final class FailureChecks {
     /** A sequence of calls in which one disk operation fails. */
     private interface Attempt {
         /** Returns whether the failing operation was reached. */
-        boolean failing(StorageFixture fixture, int operation);
+        boolean runWithFailureAt(StorageFixture fixture, int operation);
     }
 
     private static StoragePromise promise(String name, String sentence, Attempt attempt) {
-        return StoragePromise.ofMany(
-                name, sentence, storage -> everywhere(storage, attempt), Ability.CRASH, Ability.FAIL_AT_OPERATION);
+        return StoragePromise.withManyStores(
+                name, sentence, storage -> atEveryPoint(storage, attempt), Ability.CRASH, Ability.FAIL_AT_OPERATION);
     }
 
-    private static void everywhere(StorageUnderTest storage, Attempt attempt) throws Exception {
+    private static void atEveryPoint(StorageUnderTest storage, Attempt attempt) throws Exception {
         boolean[] hit = {true};
         for (int operation = 0; hit[0] && operation < Crashes.MAX_OPERATIONS; operation++) {
             int at = operation;
             StorageFixture.use(storage, fixture -> {
                 try {
-                    hit[0] = attempt.failing(fixture, at);
+                    hit[0] = attempt.runWithFailureAt(fixture, at);
                 } catch (Evidence e) {
                     throw new Evidence("When operation " + at + " fails: " + e.getMessage());
                 }
@@ -93,42 +93,42 @@ final class FailureChecks {
         thrown.ifPresent(e -> Expect.that(e instanceof StorageException, "Expected a StorageException, but got " + e));
     }
 
-    private static void writeAndSync(StorageFixture fixture, Ledger ledger) {
-        ledger.write(fixture, voted(3, 1));
-        ledger.append(fixture, run(2, 3, "B"));
-        ledger.append(fixture, run(3, 3, "C", "D"));
-        ledger.sync(fixture);
+    private static void writeAndSync(StorageFixture fixture, WriteHistory history) {
+        history.write(fixture, voted(3, 1));
+        history.append(fixture, run(2, 3, "B"));
+        history.append(fixture, run(3, 3, "C", "D"));
+        history.sync(fixture);
     }
 
-    private static Ledger begun(StorageFixture fixture) {
-        Ledger ledger = new Ledger();
-        ledger.write(fixture, voted(1, 2));
-        ledger.append(fixture, run(1, 1, "a", "b", "c"));
-        ledger.sync(fixture);
-        return ledger;
+    private static WriteHistory writeInitialState(StorageFixture fixture) {
+        WriteHistory history = new WriteHistory();
+        history.write(fixture, voted(1, 2));
+        history.append(fixture, run(1, 1, "a", "b", "c"));
+        history.sync(fixture);
+        return history;
     }
 
     private static boolean failedWritesAreReported(StorageFixture fixture, int operation) {
-        Ledger ledger = begun(fixture);
-        Optional<Throwable> thrown = thrown(fixture, operation, () -> writeAndSync(fixture, ledger));
+        WriteHistory history = writeInitialState(fixture);
+        Optional<Throwable> thrown = thrown(fixture, operation, () -> writeAndSync(fixture, history));
         boolean hit = fixture.store().isHit();
         StoredState found = fixture.crashAndOpen(0);
         List<LogEntry> entries = fixture.entriesOf(found);
         if (thrown.isEmpty()) {
-            Expect.equal(entries, ledger.log(), "the entries after a crash, since no call has thrown");
+            Expect.equal(entries, history.log(), "the entries after a crash, since no call has thrown");
             Expect.equal(
-                    found.hardState(), ledger.hardState(), "term and vote after a crash, since no call has thrown");
+                    found.hardState(), history.hardState(), "term and vote after a crash, since no call has thrown");
         }
         Expect.that(
-                ledger.logsSinceSync().contains(entries)
-                        && ledger.hardStatesSinceSync().contains(found.hardState()),
+                history.logsSinceSync().contains(entries)
+                        && history.hardStatesSinceSync().contains(found.hardState()),
                 "Synced data is missing; found " + found + " " + entries);
         return hit;
     }
 
     private static boolean failedSyncsAreNotTriedAgain(StorageFixture fixture, int operation) {
-        Ledger ledger = begun(fixture);
-        Optional<Throwable> thrown = thrown(fixture, operation, () -> writeAndSync(fixture, ledger));
+        WriteHistory history = writeInitialState(fixture);
+        Optional<Throwable> thrown = thrown(fixture, operation, () -> writeAndSync(fixture, history));
         boolean hit = fixture.store().isHit();
         thrown.ifPresent(failure -> {
             Expect.refusal(RuntimeException.class, "A sync after " + failure, fixture.storage()::sync);
@@ -151,7 +151,7 @@ final class FailureChecks {
         });
         boolean hit = fixture.store().isHit();
         requireStorageException(thrown);
-        boolean appended = appends(fixture, run(7, 2, "later"));
+        boolean appended = tryAppend(fixture, run(7, 2, "later"));
 
         StoredState found = fixture.crashAndOpen(0);
         List<LogEntry> entries = fixture.entriesOf(found);
@@ -161,8 +161,8 @@ final class FailureChecks {
                 thrown.isPresent() || found.snapshot().isPresent(),
                 "The commit has returned, but there is no snapshot.");
         if (found.snapshot().isPresent()) {
-            SnapshotInfo whole = announced(at(4, 2), contents);
-            Expect.equal(found.snapshot().get(), whole, "the snapshot");
+            SnapshotInfo expected = announced(at(4, 2), contents);
+            Expect.equal(found.snapshot().get(), expected, "the snapshot");
             Expect.that(fixture.contentsOf(at(4, 2)).equals(contents), "The bytes read differ from those written.");
         } else {
             Expect.that(!fixture.hasSnapshot(at(4, 2)), "A snapshot can be opened that could not be written.");
@@ -171,7 +171,7 @@ final class FailureChecks {
     }
 
     /** Whether the store accepts this run. After a failure it may refuse all writes. */
-    private static boolean appends(StorageFixture fixture, EntryRun run) {
+    private static boolean tryAppend(StorageFixture fixture, EntryRun run) {
         try {
             fixture.append(run);
             return true;
@@ -183,7 +183,7 @@ final class FailureChecks {
     private static boolean failedReadsAreReported(StorageFixture fixture, int operation) {
         fixture.appendSix();
         String contents = Values.longText();
-        fixture.take(at(4, 2), contents);
+        fixture.takeSnapshot(at(4, 2), contents);
         fixture.reopen();
         Optional<Throwable> thrown = thrown(fixture, operation, () -> {
             Expect.equal(fixture.entriesFrom(1).size(), 6, "how many entries are read");
@@ -198,7 +198,7 @@ final class FailureChecks {
     private static boolean failedOpeningChangesNothing(StorageFixture fixture, int operation) {
         fixture.appendSix();
         fixture.storage().writeHardState(voted(3, 1));
-        fixture.take(at(4, 2), "state");
+        fixture.takeSnapshot(at(4, 2), "state");
         fixture.append(run(6, 3, "F"));
         StoredState before = fixture.reopen();
         List<LogEntry> entries = fixture.entriesOf(before);

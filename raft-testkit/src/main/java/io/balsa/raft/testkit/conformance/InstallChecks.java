@@ -29,7 +29,7 @@ final class InstallChecks {
             StoragePromise.of(
                     "installing-replaces-another-log",
                     "If the log conflicts with the snapshot's last entry, it is discarded permanently.",
-                    InstallChecks::replacesAnotherLog),
+                    InstallChecks::replacesAConflictingLog),
             StoragePromise.of(
                     "installing-replaces-memberships",
                     "Open does not report the memberships and terms of a log that a snapshot replaced.",
@@ -59,7 +59,7 @@ final class InstallChecks {
                     "opening-takes-the-later-term",
                     "When open installs a snapshot of a later term, it adopts that term without a vote; otherwise"
                             + " term and vote stay.",
-                    InstallChecks::openingTakesTheLaterTerm));
+                    InstallChecks::openingAdoptsTheLaterTerm));
 
     private InstallChecks() {}
 
@@ -91,7 +91,7 @@ final class InstallChecks {
         Expect.equal(fixture.entriesOf(state), entries(run(101, 3, "next")), "the entries after a restart");
     }
 
-    private static void replacesAnotherLog(StorageFixture fixture) {
+    private static void replacesAConflictingLog(StorageFixture fixture) {
         fixture.appendSix();
 
         fixture.install(at(4, 3), "received");
@@ -187,7 +187,7 @@ final class InstallChecks {
         Expect.equal(fixture.reopen(), later, "the state after reopening");
     }
 
-    private static void openingTakesTheLaterTerm(StorageFixture fixture) {
+    private static void openingAdoptsTheLaterTerm(StorageFixture fixture) {
         fixture.appendSix();
         fixture.storage().writeHardState(voted(2, 2));
         fixture.storage().sync();

@@ -43,7 +43,7 @@ final class LogChecks {
             StoragePromise.of(
                     "nothing-is-promised-that-is-not-there",
                     "A store that lost nothing reports its last entry as the promised position.",
-                    LogChecks::nothingMissingIsReported),
+                    LogChecks::promisedPositionIsTheLastEntry),
             StoragePromise.of(
                     "gaps-are-refused",
                     "A run that begins more than one past the last entry is refused, and nothing is changed.",
@@ -109,7 +109,7 @@ final class LogChecks {
         Expect.equal(fixture.reopen().memberships(), entries(first, second), "the memberships");
     }
 
-    private static void nothingMissingIsReported(StorageFixture fixture) {
+    private static void promisedPositionIsTheLastEntry(StorageFixture fixture) {
         fixture.append(run(1, 1, "a", "b", "c"));
         fixture.append(run(2, 2, "B"));
         StoredState state = fixture.reopen();

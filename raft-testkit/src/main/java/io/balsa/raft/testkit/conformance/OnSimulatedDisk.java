@@ -58,15 +58,15 @@ public final class OnSimulatedDisk implements StorageUnderTest {
     private final class SimulatedStore implements Store, SimulatedDisk.Faults {
 
         private final SimulatedDisk disk = new SimulatedDisk("disk", this);
-        private FailedSyncDisk seen = new FailedSyncDisk(disk);
+        private FailedSyncDisk storageDisk = new FailedSyncDisk(disk);
         private long armedAt;
         private long operationsLeft = Long.MAX_VALUE;
-        private boolean isCut; // whether the fault is a power cut rather than an I/O error
+        private boolean isPowerCut; // whether the fault is a power cut rather than an I/O error
         private boolean isHit;
 
         @Override
         public Storage storage() {
-            return storages.apply(seen);
+            return storages.apply(storageDisk);
         }
 
         @Override
@@ -74,7 +74,7 @@ public final class OnSimulatedDisk implements StorageUnderTest {
             arm(Long.MAX_VALUE, false);
             Crash mode = CRASHES.get((int) Math.floorMod(seed, (long) CRASHES.size()));
             disk.crash(mode, new Draws(seed));
-            seen = new FailedSyncDisk(disk);
+            storageDisk = new FailedSyncDisk(disk);
         }
 
         @Override
@@ -95,7 +95,7 @@ public final class OnSimulatedDisk implements StorageUnderTest {
         private void arm(long operation, boolean cut) {
             armedAt = operation;
             operationsLeft = operation;
-            isCut = cut;
+            isPowerCut = cut;
             isHit = false;
         }
 
@@ -110,7 +110,7 @@ public final class OnSimulatedDisk implements StorageUnderTest {
                 return;
             }
             isHit = true;
-            if (isCut) {
+            if (isPowerCut) {
                 throw new PowerCut(new Draws(armedAt).nextDouble());
             }
             throw new IOException("Input/output error");

@@ -49,11 +49,11 @@ final class OpenChecks {
             StoragePromise.of(
                     "close-gives-the-store-back",
                     "A closed store can be reopened, and close is idempotent.",
-                    OpenChecks::closeGivesTheStoreBack),
+                    OpenChecks::closeReleasesTheStore),
             StoragePromise.of(
                     "closed-storage-does-nothing",
                     "Operations throw before open and after close.",
-                    OpenChecks::closedStorageDoesNothing));
+                    OpenChecks::closedStorageThrows));
 
     private OpenChecks() {}
 
@@ -95,13 +95,13 @@ final class OpenChecks {
                     "Opening by " + otherIdentity,
                     () -> storage.open(otherIdentity, INITIAL_MEMBERSHIP));
 
-            String sentence = String.valueOf(refusal.getMessage());
+            String message = String.valueOf(refusal.getMessage());
             boolean isOfOtherNode = otherIdentity.equals(OTHER_NODE);
             String owner = isOfOtherNode ? String.valueOf(SELF.node().value()) : SELF.cluster();
             Expect.that(
-                    sentence.contains(owner),
+                    message.contains(owner),
                     "The refusal of " + otherIdentity + " does not name the owner, "
-                            + (isOfOtherNode ? "node " : "cluster ") + owner + ": " + sentence);
+                            + (isOfOtherNode ? "node " : "cluster ") + owner + ": " + message);
         }
     }
 
@@ -132,7 +132,7 @@ final class OpenChecks {
         Expect.equal(fixture.reopen().last(), at(2, 1), "the last entry that the owner finds");
     }
 
-    private static void closeGivesTheStoreBack(StorageFixture fixture) {
+    private static void closeReleasesTheStore(StorageFixture fixture) {
         Storage first = fixture.storage();
         fixture.append(run(1, 1, "x"));
         fixture.closeStorage();
@@ -148,9 +148,9 @@ final class OpenChecks {
         Expect.that(!fixture.entriesFrom(1).isEmpty(), "The entries are gone after many restarts.");
     }
 
-    private static void closedStorageDoesNothing(StorageFixture fixture) {
+    private static void closedStorageThrows(StorageFixture fixture) {
         fixture.appendSix();
-        fixture.take(at(2, 1), "state");
+        fixture.takeSnapshot(at(2, 1), "state");
         Storage closed = fixture.storage();
         fixture.closeStorage();
         calls(closed)

@@ -111,7 +111,7 @@ final class ReadChecks {
         Storage storage = fixture.storage();
         fixture.append(run(1, 1, "a1", "b1", "c1", "d1"));
         CompletableFuture<List<EntryRun>> reader =
-                CompletableFuture.supplyAsync(() -> readAgainAndAgain(storage), ReadChecks::startReader);
+                CompletableFuture.supplyAsync(() -> readRepeatedly(storage), ReadChecks::startReader);
         for (long term = 2; !reader.isDone(); term++) {
             storage.append(run(1, term, "a" + term, "b" + term, "c" + term, "d" + term));
             storage.append(run(3, term, "C" + term, "D" + term));
@@ -120,7 +120,7 @@ final class ReadChecks {
             }
         }
         try {
-            reader.join().forEach(ReadChecks::requireComplete);
+            reader.join().forEach(ReadChecks::requireOneTerm);
         } catch (CompletionException e) {
             throw Expect.failure("A read by another thread has thrown " + e.getCause());
         }
@@ -132,7 +132,7 @@ final class ReadChecks {
         thread.start();
     }
 
-    private static List<EntryRun> readAgainAndAgain(Storage storage) {
+    private static List<EntryRun> readRepeatedly(Storage storage) {
         List<EntryRun> read = new ArrayList<>();
         for (int reads = 0; reads < CONCURRENT_READS; reads++) {
             read.addAll(storage.read(1, 4, UNLIMITED));
@@ -140,7 +140,7 @@ final class ReadChecks {
         return read;
     }
 
-    private static void requireComplete(EntryRun run) {
+    private static void requireOneTerm(EntryRun run) {
         for (LogEntry entry : run.entries()) {
             String payload = Values.text(ByteBuffer.wrap(entry.data()));
             Expect.equal(payload.substring(1), Long.toString(run.term()), "the term in the payload of " + entry);

@@ -44,7 +44,7 @@ final class SnapshotChecks {
             StoragePromise.of(
                     "snapshots-are-read-from-anywhere",
                     "A snapshot read at any offset fills the buffer unless the snapshot ends, and returns 0 at the end.",
-                    SnapshotChecks::snapshotsAreReadFromAnywhere),
+                    SnapshotChecks::snapshotsAreReadAtAnyOffset),
             StoragePromise.of(
                     "missing-snapshots-are-not-opened",
                     "Opening a missing snapshot returns empty, even if one has the same index and another term.",
@@ -56,7 +56,7 @@ final class SnapshotChecks {
             StoragePromise.of(
                     "sinks-know-their-position",
                     "A sink's position is the number of bytes written to it.",
-                    SnapshotChecks::sinksKnowTheirPosition),
+                    SnapshotChecks::sinksReportTheirPosition),
             StoragePromise.of(
                     "one-sink-at-a-time",
                     "While a sink is open, opening another throws an IllegalStateException and leaves the first"
@@ -76,7 +76,7 @@ final class SnapshotChecks {
     private static void snapshotsAreKept(StorageFixture fixture) {
         fixture.appendSix();
         for (String contents : List.of("state", "", Values.longText())) {
-            SnapshotInfo taken = fixture.take(at(4, 2), contents);
+            SnapshotInfo taken = fixture.takeSnapshot(at(4, 2), contents);
             Expect.equal(taken, announced(at(4, 2), contents), "what a commit returns");
             Expect.that(fixture.contentsOf(at(4, 2)).equals(contents), "The bytes read differ from those written.");
 
@@ -123,7 +123,7 @@ final class SnapshotChecks {
     private static void snapshotsLeaveTheLogAlone(StorageFixture fixture) {
         fixture.appendSix();
         var before = fixture.entriesFrom(1);
-        fixture.take(at(4, 2), "state");
+        fixture.takeSnapshot(at(4, 2), "state");
 
         StoredState state = fixture.reopen();
 
@@ -133,29 +133,29 @@ final class SnapshotChecks {
 
     private static void newestSnapshotIsReported(StorageFixture fixture) {
         fixture.appendSix();
-        fixture.take(at(2, 1), "two");
-        fixture.take(at(5, 2), "five");
+        fixture.takeSnapshot(at(2, 1), "two");
+        fixture.takeSnapshot(at(5, 2), "five");
         Expect.equal(fixture.reopen().snapshot(), Optional.of(announced(at(5, 2), "five")), "the snapshot");
 
-        SnapshotInfo again = fixture.take(at(5, 2), "five, once more");
+        SnapshotInfo again = fixture.takeSnapshot(at(5, 2), "five, once more");
         Expect.equal(fixture.contentsOf(at(5, 2)), "five, once more", "the contents of the later snapshot");
         Expect.equal(fixture.reopen().snapshot(), Optional.of(again), "the later one of the same position");
         Expect.equal(fixture.contentsOf(at(5, 2)), "five, once more", "its contents after a restart");
 
-        SnapshotInfo newest = fixture.take(at(6, 2), "six");
+        SnapshotInfo newest = fixture.takeSnapshot(at(6, 2), "six");
         Expect.equal(fixture.reopen().snapshot(), Optional.of(newest), "the newest snapshot");
     }
 
-    private static void snapshotsAreReadFromAnywhere(StorageFixture fixture) {
+    private static void snapshotsAreReadAtAnyOffset(StorageFixture fixture) {
         fixture.appendSix();
         String contents = Values.longText();
-        fixture.take(at(4, 2), contents);
+        fixture.takeSnapshot(at(4, 2), contents);
         try (SnapshotSource source = fixture.storage().openSnapshot(at(4, 2)).orElseThrow()) {
             for (int from : List.of(0, 1, 511, 512, 65_535, 65_536, 100_000, contents.length() - 7)) {
-                for (int space : List.of(1, 7, 4096, 150_000)) {
-                    ByteBuffer into = ByteBuffer.allocate(space);
-                    int length = Math.min(space, contents.length() - from);
-                    String what = space + " bytes from " + from + " on";
+                for (int bufferBytes : List.of(1, 7, 4096, 150_000)) {
+                    ByteBuffer into = ByteBuffer.allocate(bufferBytes);
+                    int length = Math.min(bufferBytes, contents.length() - from);
+                    String what = bufferBytes + " bytes from " + from + " on";
                     Expect.equal(source.read(from, into), length, "how many are read, of " + what);
                     Expect.that(
                             Values.text(into.flip()).equals(contents.substring(from, from + length)),
@@ -171,7 +171,7 @@ final class SnapshotChecks {
     private static void missingSnapshotsAreNotOpened(StorageFixture fixture) {
         fixture.appendSix();
         Expect.that(!fixture.hasSnapshot(at(4, 2)), "A snapshot is opened that was never taken.");
-        fixture.take(at(4, 2), "state");
+        fixture.takeSnapshot(at(4, 2), "state");
         Expect.that(!fixture.hasSnapshot(at(5, 2)), "A snapshot of 5/2 is opened where there is one of 4/2.");
         Expect.that(!fixture.hasSnapshot(at(4, 1)), "A snapshot of 4/1 is opened where there is one of 4/2.");
     }
@@ -186,11 +186,11 @@ final class SnapshotChecks {
         Expect.equal(fixture.reopen().snapshot(), Optional.empty(), "the snapshot when one was given up");
         Expect.that(!fixture.hasSnapshot(at(4, 2)), "A snapshot can be opened that was given up before the restart.");
 
-        fixture.take(at(4, 2), "whole");
+        fixture.takeSnapshot(at(4, 2), "whole");
         Expect.equal(fixture.contentsOf(at(4, 2)), "whole", "the contents of the next one");
     }
 
-    private static void sinksKnowTheirPosition(StorageFixture fixture) {
+    private static void sinksReportTheirPosition(StorageFixture fixture) {
         fixture.appendSix();
         try (SnapshotSink sink = fixture.storage().beginSnapshot(at(4, 2), 2, LATER_MEMBERSHIP)) {
             Expect.equal(sink.position(), 0L, "the position at first");
@@ -232,7 +232,7 @@ final class SnapshotChecks {
         sink.close();
         sink.close();
         Expect.equal(fixture.contentsOf(at(4, 2)), "state", "the contents after the sink was closed");
-        fixture.take(at(5, 2), "next");
+        fixture.takeSnapshot(at(5, 2), "next");
         sink.close();
         Expect.equal(fixture.contentsOf(at(5, 2)), "next", "the contents of the next one");
         Expect.equal(taken.sizeBytes(), 5L, "the size of the snapshot");
@@ -241,11 +241,11 @@ final class SnapshotChecks {
     private static void snapshotsStayWhileTheyAreRead(StorageFixture fixture) {
         fixture.appendSix();
         String contents = Values.longText();
-        fixture.take(at(1, 1), contents);
+        fixture.takeSnapshot(at(1, 1), contents);
         try (SnapshotSource oldest = fixture.storage().openSnapshot(at(1, 1)).orElseThrow()) {
             oldest.read(0, ByteBuffer.allocate(10));
             for (int index = 2; index <= 6; index++) {
-                fixture.take(at(index, index <= 3 ? 1 : 2), "state " + index);
+                fixture.takeSnapshot(at(index, index <= 3 ? 1 : 2), "state " + index);
                 fixture.storage().compact(index);
             }
             fixture.storage().sync();

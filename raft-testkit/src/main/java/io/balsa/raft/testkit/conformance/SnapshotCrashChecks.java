@@ -55,7 +55,7 @@ final class SnapshotCrashChecks {
     private SnapshotCrashChecks() {}
 
     private static StoragePromise promise(String name, String sentence, Supplier<CrashScenario> scenarios) {
-        return StoragePromise.ofMany(name, sentence, storage -> Crashes.everywhere(storage, scenarios), Ability.CRASH);
+        return StoragePromise.withManyStores(name, sentence, storage -> Crashes.atEveryPoint(storage, scenarios), Ability.CRASH);
     }
 
     /** Takes one snapshot, and then another. */
@@ -81,43 +81,43 @@ final class SnapshotCrashChecks {
         public List<Runnable> steps(StorageFixture fixture) {
             return List.of(
                     () -> sink = fixture.storage().beginSnapshot(at(3, 1), 2, LATER_MEMBERSHIP),
-                    () -> open().write(bytes(FIRST)),
+                    () -> currentSink().write(bytes(FIRST)),
                     this::commit,
                     () -> sink = fixture.storage().beginSnapshot(at(5, 2), 2, LATER_MEMBERSHIP),
-                    () -> open().write(bytes(SECOND)),
+                    () -> currentSink().write(bytes(SECOND)),
                     this::commit);
         }
 
-        private SnapshotSink open() {
+        private SnapshotSink currentSink() {
             return Objects.requireNonNull(sink);
         }
 
         private void commit() {
-            open().commit();
+            currentSink().commit();
             committed++;
         }
 
         @Override
-        public void judge(StorageFixture fixture, StoredState found) {
+        public void verify(StorageFixture fixture, StoredState found) {
             Optional<SnapshotInfo> first = Optional.of(announced(at(3, 1), FIRST));
             Optional<SnapshotInfo> second = Optional.of(announced(at(5, 2), SECOND));
             List<Optional<SnapshotInfo>> all = List.of(Optional.empty(), first, second);
-            int is = all.indexOf(found.snapshot());
+            int survivors = all.indexOf(found.snapshot());
             if (onlyCommitted) {
-                Expect.that(is >= committed, committed + " snapshots were committed, but found " + found.snapshot());
+                Expect.that(survivors >= committed, committed + " snapshots were committed, but found " + found.snapshot());
                 return;
             }
-            int most = Math.min(committed + 1, 2);
+            int maxSurvivors = Math.min(committed + 1, 2);
             Expect.that(
-                    is >= 0 && is <= most,
+                    survivors >= 0 && survivors <= maxSurvivors,
                     committed + " snapshots were committed, but found " + found.snapshot() + " instead of "
-                            + all.subList(0, most + 1));
+                            + all.subList(0, maxSurvivors + 1));
             found.snapshot().map(SnapshotInfo::last).ifPresent(last -> {
                 String contents = last.index() == 3 ? FIRST : SECOND;
                 Expect.that(fixture.contentsOf(last).equals(contents), "The snapshot of " + last + " has other bytes.");
             });
             Expect.that(
-                    is == 2 || !fixture.hasSnapshot(at(5, 2)), "A snapshot can be opened that open did not report.");
+                    survivors == 2 || !fixture.hasSnapshot(at(5, 2)), "A snapshot can be opened that open did not report.");
         }
     }
 
@@ -134,18 +134,18 @@ final class SnapshotCrashChecks {
         public List<Runnable> steps(StorageFixture fixture) {
             return List.of(
                     () -> sink = fixture.storage().receiveSnapshot(announced(LAST, CONTENTS)),
-                    () -> open().write(bytes(CONTENTS.substring(0, PART))),
-                    () -> open().close(),
+                    () -> currentSink().write(bytes(CONTENTS.substring(0, PART))),
+                    () -> currentSink().close(),
                     () -> sink = fixture.storage().receiveSnapshot(announced(LAST, CONTENTS)),
-                    () -> open().write(bytes(CONTENTS.substring((int) open().position()))));
+                    () -> currentSink().write(bytes(CONTENTS.substring((int) currentSink().position()))));
         }
 
-        private SnapshotSink open() {
+        private SnapshotSink currentSink() {
             return Objects.requireNonNull(sink);
         }
 
         @Override
-        public void judge(StorageFixture fixture, StoredState found) {
+        public void verify(StorageFixture fixture, StoredState found) {
             Expect.equal(found.snapshot(), Optional.empty(), "the snapshot, of which none was committed");
             Expect.that(!fixture.hasSnapshot(LAST), "A snapshot can be opened that was not committed.");
             fixture.receive(LAST, CONTENTS);
@@ -187,7 +187,7 @@ final class SnapshotCrashChecks {
         }
 
         @Override
-        public void judge(StorageFixture fixture, StoredState found) {
+        public void verify(StorageFixture fixture, StoredState found) {
             List<LogEntry> entries = fixture.entriesOf(found);
             List<LogEntry> next = entries(run(6, 3, "next"));
             boolean isNew = found.base().equals(LAST)
@@ -228,7 +228,7 @@ final class SnapshotCrashChecks {
             List<LogEntry> appended = new ArrayList<>(all);
             appended.addAll(entries(run(LAST + 1, 2, "next")));
             return List.of(
-                    () -> fixture.take(at(COMPACTED, 1), "state"),
+                    () -> fixture.takeSnapshot(at(COMPACTED, 1), "state"),
                     () -> isTaken = true,
                     () -> fixture.storage().compact(4),
                     () -> fixture.storage().compact(COMPACTED),
@@ -238,7 +238,7 @@ final class SnapshotCrashChecks {
         }
 
         @Override
-        public void judge(StorageFixture fixture, StoredState found) {
+        public void verify(StorageFixture fixture, StoredState found) {
             int base = (int) found.base().index();
             Expect.that(base <= COMPACTED, "The log begins after " + found.base() + ".");
             List<LogEntry> entries = fixture.entriesOf(found);

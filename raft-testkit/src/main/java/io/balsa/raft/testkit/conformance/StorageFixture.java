@@ -131,7 +131,7 @@ final class StorageFixture implements AutoCloseable {
     }
 
     /** Writes a local snapshot. */
-    SnapshotInfo take(LogPosition last, String contents) {
+    SnapshotInfo takeSnapshot(LogPosition last, String contents) {
         try (SnapshotSink sink = storage().beginSnapshot(last, Values.membershipIndex(last), LATER_MEMBERSHIP)) {
             sink.write(Values.bytes(contents));
             return sink.commit();

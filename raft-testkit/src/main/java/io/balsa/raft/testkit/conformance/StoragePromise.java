@@ -32,11 +32,11 @@ public final class StoragePromise {
     }
 
     static StoragePromise of(String name, String sentence, SingleStoreCheck check, Ability... needs) {
-        return ofMany(name, sentence, storage -> StorageFixture.use(storage, check), needs);
+        return withManyStores(name, sentence, storage -> StorageFixture.use(storage, check), needs);
     }
 
     /** Creates a rule whose check needs more than one store. */
-    static StoragePromise ofMany(String name, String sentence, Check check, Ability... needs) {
+    static StoragePromise withManyStores(String name, String sentence, Check check, Ability... needs) {
         return new StoragePromise(name, sentence, Set.copyOf(List.of(needs)), check);
     }
 

@@ -27,11 +27,11 @@ final class TransferChecks {
                     "transfers-go-on",
                     "An interrupted transfer resumes at or shortly before where it stopped, and yields the"
                             + " announced snapshot.",
-                    fixture -> transfersGoOn(fixture, false)),
+                    fixture -> transfersResume(fixture, false)),
             StoragePromise.of(
                     "transfers-survive-restarts",
                     "A transfer also resumes after the store is reopened.",
-                    fixture -> transfersGoOn(fixture, true)),
+                    fixture -> transfersResume(fixture, true)),
             StoragePromise.of(
                     "transfers-are-not-mixed",
                     "A transfer of a different snapshot, even at the same position, starts at 0 and deletes the"
@@ -66,7 +66,7 @@ final class TransferChecks {
         }
     }
 
-    private static void transfersGoOn(StorageFixture fixture, boolean restart) {
+    private static void transfersResume(StorageFixture fixture, boolean restart) {
         receivePart(fixture);
         if (restart) {
             fixture.reopen();
@@ -112,17 +112,17 @@ final class TransferChecks {
 
     private static void corruptTransfersAreRefused(StorageFixture fixture) {
         SnapshotInfo announced = announced(LAST, "announced");
-        for (String came : List.of("short", "otherwise", "much too long for it", "")) {
+        for (String actual : List.of("short", "otherwise", "much too long for it", "")) {
             try (SnapshotSink sink = fixture.storage().receiveSnapshot(announced)) {
                 Expect.refusal(
-                        DamagedSnapshotException.class, "'" + came + "', where 'announced' was announced,", () -> {
-                            sink.write(bytes(came));
+                        DamagedSnapshotException.class, "'" + actual + "', where 'announced' was announced,", () -> {
+                            sink.write(bytes(actual));
                             sink.commit();
                         });
             }
             Expect.that(!fixture.hasSnapshot(LAST), "A snapshot can be opened that was refused.");
             try (SnapshotSink sink = fixture.storage().receiveSnapshot(announced)) {
-                Expect.equal(sink.position(), 0L, "where the transfer begins after '" + came + "' was refused");
+                Expect.equal(sink.position(), 0L, "where the transfer begins after '" + actual + "' was refused");
             }
         }
         Expect.equal(fixture.receive(LAST, "announced"), announced, "what is received in the end");

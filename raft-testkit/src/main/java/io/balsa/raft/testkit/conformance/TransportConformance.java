@@ -103,7 +103,7 @@ public final class TransportConformance {
     private static void deliversEveryLaneAndGroup(TransportFixture fixture) {
         Peer one = fixture.start(1);
         Peer two = fixture.start(2);
-        one.knows(two.member());
+        one.setMembers(two.member());
         long round = 0;
         for (Lane lane : Lane.values()) {
             for (int group : new int[] {0, -1, Integer.MAX_VALUE}) {
@@ -116,7 +116,7 @@ public final class TransportConformance {
     private static void joinsPartsWithoutConsumingThem(TransportFixture fixture) {
         Peer one = fixture.start(1);
         Peer two = fixture.start(2);
-        one.knows(two.member());
+        one.setMembers(two.member());
         ByteBuffer slice = ByteBuffer.wrap(new byte[] {1, 2, 3, 4}, 1, 2).asReadOnlyBuffer();
         ByteBuffer direct = ByteBuffer.allocateDirect(3).put(1, (byte) 9);
         Frame frame = new Frame(TransportFixture.GROUP, Lane.ENTRIES, List.of(slice, ByteBuffer.allocate(0), direct));
@@ -128,15 +128,15 @@ public final class TransportConformance {
     private static void deliversBurstsInOrder(TransportFixture fixture) {
         Peer one = fixture.start(1);
         Peer two = fixture.start(2);
-        one.knows(two.member());
+        one.setMembers(two.member());
         for (Lane lane : List.of(Lane.URGENT, Lane.ENTRIES, Lane.BULK)) {
-            fixture.reach(one, two, lane);
+            fixture.awaitLink(one, two, lane);
             List<Frame> burst =
                     Stream.generate(() -> fixture.newFrame(lane)).limit(30).toList();
             burst.forEach(frame -> one.transport.send(two.id, frame));
             one.transport.flush();
             fixture.await(
-                    "frames are lost in lane " + lane, () -> burst.stream().allMatch(frame -> two.has(one, frame)));
+                    "frames are lost in lane " + lane, () -> burst.stream().allMatch(frame -> two.hasReceived(one, frame)));
             List<ByteBuffer> sent = burst.stream().map(Frame::joined).toList();
             List<ByteBuffer> arrived = two.received.stream()
                     .map(Received::payload)
@@ -150,7 +150,7 @@ public final class TransportConformance {
     private static void honoursItsFrameLimit(TransportFixture fixture) {
         Peer one = fixture.start(1);
         Peer two = fixture.start(2);
-        one.knows(two.member());
+        one.setMembers(two.member());
         for (Lane lane : Lane.values()) {
             int limit = one.transport.maxFrameBytes(lane);
             Expect.that(limit > 0 && limit <= Frame.MAX_BYTES, "the limit of lane " + lane + " is " + limit);
@@ -161,7 +161,7 @@ public final class TransportConformance {
             one.send(two, largest);
             Received expected = new Received(one.id, largest.group(), largest.joined());
             fixture.await("a frame at the limit is lost in lane " + lane, () -> two.received.contains(expected));
-            Expect.that(!two.has(one, tooLarge), "a frame above the limit arrives in lane " + lane);
+            Expect.that(!two.hasReceived(one, tooLarge), "a frame above the limit arrives in lane " + lane);
             two.received.clear();
         }
     }
@@ -171,46 +171,46 @@ public final class TransportConformance {
         Peer two = fixture.start(2);
         Frame frame = fixture.newFrame(Lane.ENTRIES);
         one.send(two, frame);
-        one.knows(two.member());
-        fixture.reach(one, two, Lane.ENTRIES);
-        Expect.that(!two.has(one, frame), "a frame arrives that was sent before its receiver was known");
+        one.setMembers(two.member());
+        fixture.awaitLink(one, two, Lane.ENTRIES);
+        Expect.that(!two.hasReceived(one, frame), "a frame arrives that was sent before its receiver was known");
     }
 
     private static void repliesToANonMember(TransportFixture fixture) {
         Peer one = fixture.start(1);
         Peer two = fixture.start(2);
         one.advertise();
-        one.knows(two.member());
-        fixture.reach(one, two, Lane.URGENT);
+        one.setMembers(two.member());
+        fixture.awaitLink(one, two, Lane.URGENT);
         for (Lane lane : Lane.values()) {
-            fixture.reach(two, one, lane);
+            fixture.awaitLink(two, one, lane);
         }
-        two.knows(fixture.start(3).member());
-        fixture.reach(two, one, Lane.URGENT);
+        two.setMembers(fixture.start(3).member());
+        fixture.awaitLink(two, one, Lane.URGENT);
     }
 
     private static void learnsAnAddressAdvertisedLater(TransportFixture fixture) {
         Peer one = fixture.start(1);
         Peer two = fixture.start(2);
-        one.knows(two.member());
-        fixture.reach(one, two, Lane.URGENT);
+        one.setMembers(two.member());
+        fixture.awaitLink(one, two, Lane.URGENT);
         one.advertise();
-        fixture.reach(one, two, Lane.URGENT);
-        fixture.reach(two, one, Lane.URGENT);
+        fixture.awaitLink(one, two, Lane.URGENT);
+        fixture.awaitLink(two, one, Lane.URGENT);
     }
 
     private static void repliesToAMemberThatMoved(TransportFixture fixture) {
         Peer one = fixture.start(1);
         Peer two = fixture.start(2);
-        one.knows(two.member());
-        fixture.reach(one, two, Lane.URGENT);
+        one.setMembers(two.member());
+        fixture.awaitLink(one, two, Lane.URGENT);
         two.transport.close();
         Peer moved = fixture.start(2);
         moved.advertise();
-        moved.knows(one.member());
-        fixture.reach(moved, one, Lane.URGENT);
-        fixture.reach(one, moved, Lane.URGENT);
-        fixture.reach(one, moved, Lane.BULK);
+        moved.setMembers(one.member());
+        fixture.awaitLink(moved, one, Lane.URGENT);
+        fixture.awaitLink(one, moved, Lane.URGENT);
+        fixture.awaitLink(one, moved, Lane.BULK);
     }
 
     private static void survivesAStaleAdvertisedAddress(TransportFixture fixture) {
@@ -220,23 +220,23 @@ public final class TransportConformance {
         two.transport.close();
         Peer moved = fixture.start(2);
         moved.transport.advertise(stale.address());
-        moved.knows(one.member());
-        one.knows(stale);
+        moved.setMembers(one.member());
+        one.setMembers(stale);
         one.send(moved, fixture.newFrame(Lane.URGENT));
-        fixture.reach(moved, one, Lane.URGENT);
-        one.knows(moved.member());
-        fixture.reach(one, moved, Lane.URGENT);
+        fixture.awaitLink(moved, one, Lane.URGENT);
+        one.setMembers(moved.member());
+        fixture.awaitLink(one, moved, Lane.URGENT);
     }
 
     private static void neverDeliversToAnotherNode(TransportFixture fixture) {
         Peer one = fixture.start(1);
         Peer two = fixture.start(2);
         Peer three = fixture.start(3);
-        one.knows(new Member(two.id, three.member().address()), three.member());
+        one.setMembers(new Member(two.id, three.member().address()), three.member());
         Frame frame = fixture.newFrame(Lane.URGENT);
         one.send(two, frame);
         fixture.deliver(one, three, fixture.newFrame(Lane.URGENT));
-        Expect.that(!three.has(one, frame), "a frame for n2 arrives at n3, which has its address");
+        Expect.that(!three.hasReceived(one, frame), "a frame for n2 arrives at n3, which has its address");
     }
 
     private static void survivesUnusableAddresses(TransportFixture fixture) {
@@ -250,9 +250,9 @@ public final class TransportConformance {
                 Expect.that(String.valueOf(e.getMessage()).contains(address), "the error does not name " + address);
             }
             one.transport.advertise(address);
-            one.knows(Member.of(3, address), two.member());
+            one.setMembers(Member.of(3, address), two.member());
             one.transport.send(NodeId.of(3), fixture.newFrame(Lane.URGENT));
-            fixture.reach(one, two, Lane.URGENT);
+            fixture.awaitLink(one, two, Lane.URGENT);
         }
         Expect.equal(one.transport.failure(), Optional.empty(), "failure()");
     }
@@ -265,13 +265,13 @@ public final class TransportConformance {
         Frame reply = fixture.newFrame(Lane.URGENT);
         two.onFrame = frame -> {
             two.transport.advertise(second.address());
-            two.knows(first);
+            two.setMembers(first);
             two.send(one, reply);
         };
-        one.knows(second);
+        one.setMembers(second);
         fixture.await("a reply sent within onFrame does not arrive", () -> {
             one.send(two, fixture.newFrame(Lane.URGENT));
-            return one.has(two, reply);
+            return one.hasReceived(two, reply);
         });
     }
 
@@ -279,17 +279,17 @@ public final class TransportConformance {
         Peer one = fixture.start(1);
         Peer two = fixture.start(2);
         Peer three = fixture.start(3);
-        one.knows(two.member(), three.member());
-        two.knows(one.member());
-        fixture.reach(one, two, Lane.URGENT);
-        fixture.reach(two, one, Lane.URGENT);
+        one.setMembers(two.member(), three.member());
+        two.setMembers(one.member());
+        fixture.awaitLink(one, two, Lane.URGENT);
+        fixture.awaitLink(two, one, Lane.URGENT);
         two.transport.close();
         two.transport.close();
         Frame frame = fixture.newFrame(Lane.URGENT);
         one.send(two, frame);
         two.send(one, frame);
         fixture.deliver(one, three, fixture.newFrame(Lane.URGENT));
-        Expect.that(!two.has(one, frame) && !one.has(two, frame), "a closed transport sends or receives");
+        Expect.that(!two.hasReceived(one, frame) && !one.hasReceived(two, frame), "a closed transport sends or receives");
         Expect.equal(one.transport.failure(), Optional.empty(), "failure() after a peer closed");
         Expect.equal(two.transport.failure(), Optional.empty(), "failure() after close");
     }

@@ -40,7 +40,7 @@ final class TransportFixture implements AutoCloseable {
             return new Member(id, subject.addressOf(id, transport));
         }
 
-        void knows(Member... members) {
+        void setMembers(Member... members) {
             transport.members(List.of(members));
         }
 
@@ -53,7 +53,7 @@ final class TransportFixture implements AutoCloseable {
             transport.flush();
         }
 
-        boolean has(Peer from, Frame frame) {
+        boolean hasReceived(Peer from, Frame frame) {
             return received.contains(new Received(from.id, frame.group(), frame.joined()));
         }
 
@@ -96,19 +96,19 @@ final class TransportFixture implements AutoCloseable {
     }
 
     /** Repeats a new frame until it arrives: a transport may drop frames while it connects. */
-    void reach(Peer from, Peer to, Lane lane) {
+    void awaitLink(Peer from, Peer to, Lane lane) {
         Frame frame = newFrame(lane);
         await(from.id + " does not reach " + to.id + " in lane " + lane, () -> {
             from.send(to, frame);
-            return to.has(from, frame);
+            return to.hasReceived(from, frame);
         });
     }
 
     /** Sends a frame once over a working link and waits for it. */
     void deliver(Peer from, Peer to, Frame frame) {
-        reach(from, to, frame.lane());
+        awaitLink(from, to, frame.lane());
         from.send(to, frame);
-        await(frame + " does not arrive intact", () -> to.has(from, frame));
+        await(frame + " does not arrive intact", () -> to.hasReceived(from, frame));
     }
 
     void await(String failure, BooleanSupplier condition) {

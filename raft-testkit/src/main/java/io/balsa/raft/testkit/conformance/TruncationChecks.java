@@ -49,9 +49,9 @@ final class TruncationChecks {
                 "the entries before the sync");
 
         fixture.append(run(2, 3, "B"));
-        EntryRun[] left = {run(1, 1, "a"), run(2, 3, "B")};
-        Expect.equal(fixture.entriesFrom(1), entries(left), "the entries once synced");
-        Expect.equal(fixture.entriesOf(fixture.reopen()), entries(left), "the entries after a restart");
+        EntryRun[] remaining = {run(1, 1, "a"), run(2, 3, "B")};
+        Expect.equal(fixture.entriesFrom(1), entries(remaining), "the entries once synced");
+        Expect.equal(fixture.entriesOf(fixture.reopen()), entries(remaining), "the entries after a restart");
     }
 
     private static void wholeLogCanBeDropped(StorageFixture fixture) {
@@ -71,9 +71,9 @@ final class TruncationChecks {
         Expect.equal(fixture.entriesOf(state), entries(run(1, 1, "a"), run(2, 2, "B")), "the entries after a restart");
 
         fixture.append(run(3, 2, "C"));
-        EntryRun[] left = {run(1, 1, "a"), run(2, 2, "B", "C")};
-        Expect.equal(fixture.entriesFrom(1), entries(left), "the entries when the log has grown");
-        Expect.equal(fixture.entriesOf(fixture.reopen()), entries(left), "the entries after another restart");
+        EntryRun[] remaining = {run(1, 1, "a"), run(2, 2, "B", "C")};
+        Expect.equal(fixture.entriesFrom(1), entries(remaining), "the entries when the log has grown");
+        Expect.equal(fixture.entriesOf(fixture.reopen()), entries(remaining), "the entries after another restart");
     }
 
     private static void droppedTermsAreNotReported(StorageFixture fixture) {

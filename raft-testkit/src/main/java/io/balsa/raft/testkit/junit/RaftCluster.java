@@ -122,7 +122,7 @@ public final class RaftCluster<S extends StateMachine>
         if (run != null) {
             throw new IllegalStateException("the cluster is in use by another test; declare it in an instance field");
         }
-        run = new Run(new LocalNetwork(1), new TreeMap<>(), new ClusterClient(this::latestLeader, () -> timeout));
+        run = new Run(new LocalNetwork(1), new TreeMap<>(), new ClusterClient(this::leaderOfHighestTerm, () -> timeout));
         ids.forEach(this::restart);
         leader();
     }
@@ -163,7 +163,7 @@ public final class RaftCluster<S extends StateMachine>
     public long leader() {
         return await(
                 "a leader",
-                () -> latestLeader()
+                () -> leaderOfHighestTerm()
                         .filter(node ->
                                 succeeds(node.barrier()) && node.status().isLeader())
                         .map(RaftCluster::idOf));
@@ -264,7 +264,7 @@ public final class RaftCluster<S extends StateMachine>
         return running().client.atLeader(node -> node.proposeInTerm(term, command));
     }
 
-    private Optional<RaftNode> latestLeader() {
+    private Optional<RaftNode> leaderOfHighestTerm() {
         return nodes().stream()
                 .filter(node -> node.status().isLeader())
                 .max(Comparator.comparingLong(node -> node.status().term()));

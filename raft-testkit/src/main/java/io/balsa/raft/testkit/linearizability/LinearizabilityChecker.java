@@ -35,36 +35,36 @@ public final class LinearizabilityChecker {
         return check(history, model, limit, false);
     }
 
-    private static <S, I, O> Verdict check(History<I, O> history, Model<S, I, O> model, long limit, boolean guesses) {
+    private static <S, I, O> Verdict check(History<I, O> history, Model<S, I, O> model, long limit, boolean useHints) {
         if (limit < 1) {
             throw new IllegalArgumentException("limit " + limit);
         }
         Map<String, List<Operation<I, O>>> partitions = new TreeMap<>();
-        for (Operation<I, O> known : history.operations()) {
-            Operation<I, O> operation = guesses ? known : known.guessed(Operation.NEVER);
+        for (Operation<I, O> recorded : history.operations()) {
+            Operation<I, O> operation = useHints ? recorded : recorded.guessed(Operation.NEVER);
             partitions
                     .computeIfAbsent(model.partition(operation.input()), absent -> new ArrayList<>())
                     .add(operation);
         }
         long steps = 0;
-        Optional<Verdict> unfinished = Optional.empty();
+        Optional<Verdict> inconclusive = Optional.empty();
         for (Map.Entry<String, List<Operation<I, O>>> partition : partitions.entrySet()) {
             Verdict verdict = check(model, partition.getKey(), partition.getValue(), limit);
             if (verdict instanceof Verdict.NotLinearizable) {
                 return verdict;
             }
             steps += verdict.steps();
-            if (unfinished.isEmpty() && verdict instanceof Verdict.Inconclusive) {
-                unfinished = Optional.of(verdict);
+            if (inconclusive.isEmpty() && verdict instanceof Verdict.Inconclusive) {
+                inconclusive = Optional.of(verdict);
             }
         }
-        return unfinished.orElse(new Verdict.Linearizable(steps));
+        return inconclusive.orElse(new Verdict.Linearizable(steps));
     }
 
     private static <S, I, O> Verdict check(
             Model<S, I, O> model, String partition, List<Operation<I, O>> operations, long limit) {
         Witness<I, O> witness = new Witness<>(operations);
-        return witness.explains(model)
+        return witness.isValid(model)
                 ? new Verdict.Linearizable(witness.size())
                 : new Search<>(model, partition, operations, limit).run();
     }

@@ -47,8 +47,8 @@ public record Operation<I, O>(
         return new Operation<>(process, input, Optional.empty(), begin, NEVER, time, NEVER);
     }
 
-    Operation<I, O> returned(O answer, long event, long time) {
-        return new Operation<>(process, input, Optional.of(answer), begin, event, invokedAt, time, guess);
+    Operation<I, O> returned(O response, long event, long time) {
+        return new Operation<>(process, input, Optional.of(response), begin, event, invokedAt, time, guess);
     }
 
     Operation<I, O> guessed(long place) {
@@ -57,8 +57,8 @@ public record Operation<I, O>(
 
     @Override
     public String toString() {
-        String answer = output.map(Object::toString).orElse("unknown");
+        String response = output.map(Object::toString).orElse("unknown");
         String returned = output.isPresent() ? Long.toString(returnedAt) : "";
-        return process + ": " + input + " -> " + answer + " [" + invokedAt + ".." + returned + "]";
+        return process + ": " + input + " -> " + response + " [" + invokedAt + ".." + returned + "]";
     }
 }

@@ -108,7 +108,7 @@ public final class RegisterModel implements Model<Optional<String>, RegisterMode
 
     @Override
     public Optional<Optional<String>> step(Optional<String> state, Input input, Output output) {
-        return output.equals(answer(state, input)) ? Optional.of(effect(state, input)) : Optional.empty();
+        return output.equals(response(state, input)) ? Optional.of(effect(state, input)) : Optional.empty();
     }
 
     @Override
@@ -122,7 +122,7 @@ public final class RegisterModel implements Model<Optional<String>, RegisterMode
         return input instanceof Cas cas && state.equals(cas.expected()) ? cas.value() : state;
     }
 
-    private static Output answer(Optional<String> state, Input input) {
+    private static Output response(Optional<String> state, Input input) {
         if (input instanceof Get) {
             return new Value(state);
         }

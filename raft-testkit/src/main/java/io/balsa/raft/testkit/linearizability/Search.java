@@ -31,10 +31,10 @@ final class Search<S, I, O> {
     private final Model<S, I, O> model;
     private final String partition;
     private final long limit;
-    private final List<Operation<I, O>> answered = new ArrayList<>(); // in the order of their invocations
+    private final List<Operation<I, O>> completed = new ArrayList<>(); // in the order of their invocations
     private final List<Operation<I, O>> unknown = new ArrayList<>(); // in the same order
     private final BitSet reads = new BitSet(); // positions in answered
-    private final int[] twins; // for each unknown operation, the previous one with the same input, or -1
+    private final int[] previousWithSameInput; // for each unknown operation, the previous one with the same input, or -1
 
     private final BitSet placed = new BitSet(); // positions in answered
     private final Deque<Level> levels = new ArrayDeque<>(); // one for each placed operation, plus the root
@@ -47,7 +47,7 @@ final class Search<S, I, O> {
     /** A partial linearization. */
     private record Configuration<S, I, O>(
             S state,
-            BitSet effects, // the unknown operations placed; never modified
+            BitSet placedUnknown, // the unknown operations placed; never modified
             @Nullable Configuration<S, I, O> before,
             @Nullable Operation<I, O> last) {}
 
@@ -60,22 +60,22 @@ final class Search<S, I, O> {
         this.partition = partition;
         this.limit = limit;
         for (Operation<I, O> operation : operations) {
-            (operation.output().isPresent() ? answered : unknown).add(operation);
+            (operation.output().isPresent() ? completed : unknown).add(operation);
         }
-        IntStream.range(0, answered.size()).filter(this::isRead).forEach(reads::set);
-        twins = IntStream.range(0, unknown.size()).map(this::twinOf).toArray();
+        IntStream.range(0, completed.size()).filter(this::isRead).forEach(reads::set);
+        previousWithSameInput = IntStream.range(0, unknown.size()).map(this::findPreviousWithSameInput).toArray();
         deepest = new Configuration<>(model.initial(), new BitSet(), null, null);
     }
 
     private boolean isRead(int index) {
-        Operation<I, O> operation = answered.get(index);
+        Operation<I, O> operation = completed.get(index);
         return operation
                 .output()
                 .filter(output -> model.isRead(operation.input(), output))
                 .isPresent();
     }
 
-    private int twinOf(int index) {
+    private int findPreviousWithSameInput(int index) {
         I input = unknown.get(index).input();
         return IntStream.iterate(index - 1, i -> i >= 0, i -> i - 1)
                 .filter(i -> unknown.get(i).input().equals(input))
@@ -85,7 +85,7 @@ final class Search<S, I, O> {
 
     Verdict run() {
         visit(deepest);
-        while (levels.size() <= answered.size()) {
+        while (levels.size() <= completed.size()) {
             Configuration<S, I, O> next = levels.element().next();
             if (steps >= limit) {
                 return new Verdict.Inconclusive(partition, steps);
@@ -115,7 +115,7 @@ final class Search<S, I, O> {
         if (levels.size() > depth) {
             depth = levels.size();
             deepest = configuration;
-            stuck = List.copyOf(level.candidates.stream().map(answered::get).toList());
+            stuck = List.copyOf(level.candidates.stream().map(completed::get).toList());
         }
     }
 
@@ -128,15 +128,15 @@ final class Search<S, I, O> {
         return true;
     }
 
-    private boolean isNew(S state, BitSet effects) {
+    private boolean isNew(S state, BitSet placedUnknown) {
         int prefix = placed.nextClearBit(0);
         Visit<S> visit = new Visit<>(prefix, placed.get(prefix, placed.length()), state);
         List<BitSet> known = visited.computeIfAbsent(visit, absent -> new ArrayList<>(1));
-        if (known.stream().anyMatch(fewer -> isSubset(fewer, effects))) {
+        if (known.stream().anyMatch(fewer -> isSubset(fewer, placedUnknown))) {
             return false;
         }
-        known.removeIf(more -> isSubset(effects, more));
-        known.add(effects);
+        known.removeIf(more -> isSubset(placedUnknown, more));
+        known.add(placedUnknown);
         return true;
     }
 
@@ -161,16 +161,16 @@ final class Search<S, I, O> {
 
         Level(Configuration<S, I, O> reached) {
             configurations.add(reached);
-            for (int i = placed.nextClearBit(0); i < answered.size(); i = placed.nextClearBit(i + 1)) {
-                if (answered.get(i).begin() > firstReturn) {
+            for (int i = placed.nextClearBit(0); i < completed.size(); i = placed.nextClearBit(i + 1)) {
+                if (completed.get(i).begin() > firstReturn) {
                     break;
                 }
                 candidates.add(i);
-                firstReturn = Math.min(firstReturn, answered.get(i).end());
+                firstReturn = Math.min(firstReturn, completed.get(i).end());
             }
             candidates.sort(Comparator.comparing((Integer i) -> !reads.get(i))
-                    .thenComparing(i -> answered.get(i).guess())
-                    .thenComparing(i -> answered.get(i).end()));
+                    .thenComparing(i -> completed.get(i).guess())
+                    .thenComparing(i -> completed.get(i).end()));
         }
 
         /** Places a completed operation in an untried way; null if none is left or the step limit is reached. */
@@ -179,21 +179,21 @@ final class Search<S, I, O> {
             while (configuration < configurations.size() && steps < limit) {
                 Configuration<S, I, O> from = configurations.get(configuration);
                 if (candidate == candidates.size()) {
-                    addEffects(from);
+                    placeUnknownOperations(from);
                     configuration++;
                     candidate = 0;
                     continue;
                 }
                 chosen = candidates.get(candidate++);
-                Operation<I, O> operation = answered.get(chosen);
+                Operation<I, O> operation = completed.get(chosen);
                 Optional<S> state = operation.output().flatMap(output -> step(from, operation, output));
                 if (state.isPresent() && reads.get(chosen)) {
                     configuration++; // any other candidate can also follow the read
                     candidate = 0;
                 }
                 placed.set(chosen);
-                if (state.isPresent() && isNew(state.get(), from.effects)) {
-                    return new Configuration<>(state.get(), from.effects, from, operation);
+                if (state.isPresent() && isNew(state.get(), from.placedUnknown)) {
+                    return new Configuration<>(state.get(), from.placedUnknown, from, operation);
                 }
                 placed.clear(chosen);
             }
@@ -206,21 +206,21 @@ final class Search<S, I, O> {
         }
 
         /** Tries each unknown operation that changes the state, but only one of those with equal inputs. */
-        private void addEffects(Configuration<S, I, O> from) {
+        private void placeUnknownOperations(Configuration<S, I, O> from) {
             for (int i = 0; i < unknown.size() && steps < limit; i++) {
                 Operation<I, O> operation = unknown.get(i);
                 if (operation.begin() > firstReturn) {
                     return;
                 }
-                if (from.effects.get(i) || (twins[i] >= 0 && !from.effects.get(twins[i]))) {
+                if (from.placedUnknown.get(i) || (previousWithSameInput[i] >= 0 && !from.placedUnknown.get(previousWithSameInput[i]))) {
                     continue;
                 }
                 steps++;
                 S state = model.effect(from.state, operation.input());
-                BitSet effects = from.effects.get(0, Math.max(i + 1, from.effects.length()));
-                effects.set(i);
-                if (!state.equals(from.state) && isNew(state, effects)) {
-                    configurations.add(new Configuration<>(state, effects, from, operation));
+                BitSet placedUnknown = from.placedUnknown.get(0, Math.max(i + 1, from.placedUnknown.length()));
+                placedUnknown.set(i);
+                if (!state.equals(from.state) && isNew(state, placedUnknown)) {
+                    configurations.add(new Configuration<>(state, placedUnknown, from, operation));
                 }
             }
         }

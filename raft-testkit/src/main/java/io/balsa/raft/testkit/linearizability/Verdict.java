@@ -37,7 +37,7 @@ public sealed interface Verdict {
             String partition, List<Operation<?, ?>> prefix, String state, List<Operation<?, ?>> stuck, long steps)
             implements Verdict {
 
-        private static final int SHOWN = 10;
+        private static final int MAX_OPERATIONS_SHOWN = 10;
 
         public NotLinearizable {
             prefix = List.copyOf(prefix);
@@ -46,7 +46,7 @@ public sealed interface Verdict {
 
         @Override
         public String explanation() {
-            int hidden = Math.max(0, prefix.size() - SHOWN);
+            int hidden = Math.max(0, prefix.size() - MAX_OPERATIONS_SHOWN);
             return "not linearizable: partition '" + partition + "'\nlongest order found, of " + prefix.size()
                     + " operations:" + (hidden > 0 ? "\n  ..." : "")
                     + lines(prefix.subList(hidden, prefix.size()))

@@ -11,7 +11,7 @@ import java.util.Optional;
 final class Witness<I, O> {
 
     private final List<Operation<I, O>> order; // includes the unknown operations that are claimed to have taken effect
-    private final boolean whole;
+    private final boolean coversAllCompleted;
 
     /** Orders the operations by their hints. */
     Witness(List<Operation<I, O>> operations) {
@@ -20,7 +20,7 @@ final class Witness<I, O> {
                 .sorted(Comparator.comparingLong((Operation<I, O> operation) -> operation.guess())
                         .thenComparing(operation -> operation.begin()))
                 .toList();
-        whole = operations.stream()
+        coversAllCompleted = operations.stream()
                 .allMatch(operation -> operation.output().isEmpty() || operation.guess() != Operation.NEVER);
     }
 
@@ -29,8 +29,8 @@ final class Witness<I, O> {
     }
 
     /** Whether the order includes all completed operations, agrees with real time, and yields their responses. */
-    boolean explains(Model<?, I, O> model) {
-        return whole && agreesWithRealTime() && isOf(model);
+    boolean isValid(Model<?, I, O> model) {
+        return coversAllCompleted && agreesWithRealTime() && matchesResponses(model);
     }
 
     /** An operation that has returned must precede all that are invoked later. */
@@ -45,7 +45,7 @@ final class Witness<I, O> {
         return true;
     }
 
-    private <S> boolean isOf(Model<S, I, O> model) {
+    private <S> boolean matchesResponses(Model<S, I, O> model) {
         S state = model.initial();
         for (Operation<I, O> operation : order) {
             S from = state;

@@ -28,8 +28,8 @@ public record NetworkProfile(
     /** A message delayed for longer than this does not block those behind it. */
     public static final long LATE_NANOS = 50_000_000L;
 
-    private static final long LATEST_NANOS = 6_000_000_000L;
-    private static final long STALEST_NANOS = 60_000_000_000L;
+    private static final long MAX_LATE_NANOS = 6_000_000_000L;
+    private static final long MAX_STALE_NANOS = 60_000_000_000L;
 
     /** Draws the fate of one message. */
     Fate fate(Draws draws) {
@@ -37,13 +37,13 @@ public record NetworkProfile(
             return Fate.LOST;
         }
         long delay = draws.chance(lateness)
-                ? draws.between(maxDelayNanos, Math.max(maxDelayNanos, LATEST_NANOS))
+                ? draws.between(maxDelayNanos, Math.max(maxDelayNanos, MAX_LATE_NANOS))
                 : draws.between(minDelayNanos, maxDelayNanos);
         if (draws.chance(duplication)) {
             return new Fate(false, delay, draws.between(minDelayNanos, 4 * maxDelayNanos));
         }
         if (draws.chance(staleness)) {
-            return new Fate(false, delay, draws.between(maxDelayNanos, STALEST_NANOS));
+            return new Fate(false, delay, draws.between(maxDelayNanos, MAX_STALE_NANOS));
         }
         return Fate.arrives(delay);
     }

@@ -56,8 +56,8 @@ public record Plan(
     public static final long MEMORY_BUDGET = 336L << 20;
 
     private static final long SECOND = 1_000_000_000L;
-    private static final Set<Fault> MILD = EnumSet.of(Fault.CRASH, Fault.RESTART, Fault.FALSE_ALARM, Fault.FALSE_DEATH);
-    private static final int MOST_DRIFT_WITH_LEASES = 40_000;
+    private static final Set<Fault> GENTLE_FAULTS = EnumSet.of(Fault.CRASH, Fault.RESTART, Fault.FALSE_ALARM, Fault.FALSE_DEATH);
+    private static final int MAX_DRIFT_PPM_WITH_LEASES = 40_000;
 
     /** Puts the faults in enum order, because the schedule is drawn from this set. */
     public Plan {
@@ -76,7 +76,7 @@ public record Plan(
     }
 
     private static Plan draw(long seed, Set<Trait> traits) {
-        Plan plan = any(seed);
+        Plan plan = drawOptions(seed);
         Draws profile = Draws.stream(seed, "profile");
         return profile.chance(0.08)
                 ? plan.withLeaderChurn()
@@ -113,7 +113,7 @@ public record Plan(
                 20_000, 5_000_000, networkProfile.inOrder(), Math.min(networkProfile.loss(), 0.05), 0, 0, 0);
         RunTiming longer =
                 new RunTiming(100 * SECOND, 2 * SECOND, 4, SECOND / 5, timing.sessionPercent(), false, false);
-        Set<Fault> few = EnumSet.copyOf(MILD);
+        Set<Fault> few = EnumSet.copyOf(GENTLE_FAULTS);
         if (!faults.contains(Fault.FALSE_DEATH)) {
             few.remove(Fault.FALSE_DEATH);
         }
@@ -125,7 +125,7 @@ public record Plan(
         return networkProfile.loss() <= 0.05
                 && networkProfile.lateness() == 0
                 && !timing.quietTail()
-                && MILD.containsAll(faults);
+                && GENTLE_FAULTS.containsAll(faults);
     }
 
     /**
@@ -133,15 +133,15 @@ public record Plan(
      * are sent one at a time.
      */
     private Plan withLeaderChurn() {
-        SnapshotConfig rare =
+        SnapshotConfig noSnapshots =
                 SnapshotConfig.builder().everyEntries(0).everyBytes(0).build();
         RaftConfig oneByOne = config(true)
                 .pipelining(window(1))
                 .preVote(false)
-                .snapshots(rare)
+                .snapshots(noSnapshots)
                 .build();
-        double old = (seed & 1) * 0.05; // a late message may belong to a term that its receiver once led
-        NetworkProfile slow = new NetworkProfile(500_000, 8_000_000, true, 0, 0, old, old);
+        double lateProbability = (seed & 1) * 0.05; // a late message may belong to a term that its receiver once led
+        NetworkProfile slow = new NetworkProfile(500_000, 8_000_000, true, 0, 0, lateProbability, lateProbability);
         RunTiming longer = new RunTiming(60 * SECOND, 8 * SECOND, 4, SECOND / 30, 0, false, false);
         return new Plan(
                 seed,
@@ -156,9 +156,9 @@ public record Plan(
                 Set.of());
     }
 
-    private static Plan any(long seed) {
+    private static Plan drawOptions(long seed) {
         Draws options = Draws.stream(seed, "options");
-        Draws more = Draws.stream(seed, "upkeep");
+        Draws maintenance = Draws.stream(seed, "upkeep");
         Membership initialMembership = initialMembership(options);
         RaftConfig.Builder config = config(options);
         Set<Fault> faults = faults(options);
@@ -169,23 +169,23 @@ public record Plan(
         RunTiming timing = timing(options);
         int driftPpm = options.chance(0.3) ? (int) options.logUniform(1_000, 50_000) : 100;
         int segmentBytes = options.chance(0.5) ? 4 << 10 : 64 << 10;
-        if (more.chance(0.35)) {
-            driftPpm = Math.min(driftPpm, MOST_DRIFT_WITH_LEASES);
-            config.checkQuorum(true).leaseReads(true).maxClockDrift(boundOf(driftPpm));
+        if (maintenance.chance(0.35)) {
+            driftPpm = Math.min(driftPpm, MAX_DRIFT_PPM_WITH_LEASES);
+            config.checkQuorum(true).leaseReads(true).maxClockDrift(relativeDriftBound(driftPpm));
         }
-        config.snapshots(snapshots(more))
-                .maxSyncDelay(more.chance(0.2) ? Duration.ofSeconds(1) : Duration.ofSeconds(5))
-                .catchUpTimeout(Duration.ofNanos(more.logUniform(SECOND / 2, 10 * SECOND)));
+        config.snapshots(snapshots(maintenance))
+                .maxSyncDelay(maintenance.chance(0.2) ? Duration.ofSeconds(1) : Duration.ofSeconds(5))
+                .catchUpTimeout(Duration.ofNanos(maintenance.logUniform(SECOND / 2, 10 * SECOND)));
         OperatorProfile operatorProfile =
-                operatorProfile(more, initialMembership.voters().size());
+                operatorProfile(maintenance, initialMembership.voters().size());
         Draws sessions = Draws.stream(seed, "sessions");
         if (sessions.chance(0.35)) {
             timing = timing.withSessions((int) sessions.logUniform(20, 100));
         }
-        Draws beside = Draws.stream(seed, "beside Raft");
-        config.forwardProposals(beside.chance(0.3))
-                .divergenceInterval(beside.chance(0.2) ? 0 : (int) beside.logUniform(4, 200));
-        int padding = more.chance(0.3) ? 0 : (int) more.logUniform(1 << 10, 16 << 10);
+        Draws features = Draws.stream(seed, "beside Raft");
+        config.forwardProposals(features.chance(0.3))
+                .divergenceInterval(features.chance(0.2) ? 0 : (int) features.logUniform(4, 200));
+        int padding = maintenance.chance(0.3) ? 0 : (int) maintenance.logUniform(1 << 10, 16 << 10);
         return new Plan(
                 seed,
                 initialMembership,
@@ -200,7 +200,7 @@ public record Plan(
     }
 
     /** A tight bound on the relative drift of two clocks that each drift by up to {@code driftPpm}. */
-    private static double boundOf(int driftPpm) {
+    private static double relativeDriftBound(int driftPpm) {
         return (1 + 21L * driftPpm / 10_000) / 1000.0;
     }
 
@@ -220,14 +220,14 @@ public record Plan(
         if (options.chance(0.1)) {
             return new OperatorProfile(spares, Set.of(), SECOND);
         }
-        EnumSet<ActionKind> acts = EnumSet.noneOf(ActionKind.class);
-        double share = options.logUniform(20, 100) / 100.0;
-        for (ActionKind act : ActionKind.values()) {
-            if (options.chance(share)) {
-                acts.add(act);
+        EnumSet<ActionKind> kinds = EnumSet.noneOf(ActionKind.class);
+        double probability = options.logUniform(20, 100) / 100.0;
+        for (ActionKind kind : ActionKind.values()) {
+            if (options.chance(probability)) {
+                kinds.add(kind);
             }
         }
-        return new OperatorProfile(spares, acts, options.logUniform(SECOND / 4, 3 * SECOND));
+        return new OperatorProfile(spares, kinds, options.logUniform(SECOND / 4, 3 * SECOND));
     }
 
     /** The {@link #basic} plan with this many voters, and no learners or spare servers. */
@@ -372,11 +372,11 @@ public record Plan(
 
     private static Set<Fault> faults(Draws options) {
         EnumSet<Fault> faults = EnumSet.noneOf(Fault.class);
-        double share = options.logUniform(5, 70) / 100.0; // either a few frequent kinds, or many
+        double probability = options.logUniform(5, 70) / 100.0; // either a few frequent kinds, or many
         List<Fault> all = new ArrayList<>(List.of(Fault.values()));
         all.remove(Fault.FALSE_DEATH); // drawn separately
         for (Fault fault : all) {
-            if (options.chance(share)) {
+            if (options.chance(probability)) {
                 faults.add(fault);
             }
         }

@@ -28,14 +28,14 @@ public final class SeededDecisions implements Decisions {
             faults.addAll(List.of(Fault.POWER_CUT, Fault.POWER_CUT));
         }
         Draws draws = Draws.stream(plan.seed(), "nemesis");
-        long mean = plan.timing().faultIntervalNanos();
-        long at = draws.between(0, 2 * mean);
+        long meanGap = plan.timing().faultIntervalNanos();
+        long at = draws.between(0, 2 * meanGap);
         while (at < plan.timing().chaosNanos() && !faults.isEmpty()) {
             Fault fault = faults.get(draws.nextInt(faults.size()));
             int victim = draws.chance(0.4) ? ScheduledFault.LEADER : 1 + draws.nextInt(plan.size());
             scheduledFaults.add(new ScheduledFault(
-                    scheduledFaults.size() + 1, at, fault, victim, lasts(fault, draws), draws.nextLong()));
-            at += draws.between(mean / 10, 2 * mean);
+                    scheduledFaults.size() + 1, at, fault, victim, duration(fault, draws), draws.nextLong()));
+            at += draws.between(meanGap / 10, 2 * meanGap);
         }
         if (plan.faults().contains(Fault.FALSE_DEATH)) {
             addFalseDeaths(scheduledFaults);
@@ -47,15 +47,15 @@ public final class SeededDecisions implements Decisions {
     /** False reports are harmless, so there can be many. Adding them does not change the other faults. */
     private void addFalseDeaths(List<ScheduledFault> scheduledFaults) {
         Draws draws = Draws.stream(plan.seed(), "false deaths at work");
-        long most = draws.logUniform(SECOND / 10, 2 * SECOND);
-        for (long at = draws.between(0, most); at < plan.timing().chaosNanos(); at += draws.between(most / 10, most)) {
+        long maxGap = draws.logUniform(SECOND / 10, 2 * SECOND);
+        for (long at = draws.between(0, maxGap); at < plan.timing().chaosNanos(); at += draws.between(maxGap / 10, maxGap)) {
             int notified = 1 + draws.nextInt(plan.size());
             scheduledFaults.add(new ScheduledFault(
                     scheduledFaults.size() + 1, at, Fault.FALSE_DEATH, notified, 0, draws.nextLong()));
         }
     }
 
-    private static long lasts(Fault fault, Draws draws) {
+    private static long duration(Fault fault, Draws draws) {
         return switch (fault) {
             case STALL -> draws.logUniform(SECOND / 20, 30 * SECOND);
             case PAUSE -> draws.logUniform(SECOND / 100, 10 * SECOND);
@@ -73,25 +73,25 @@ public final class SeededDecisions implements Decisions {
     @Override
     public List<AdminAction> adminActions() {
         List<AdminAction> adminActions = new ArrayList<>();
-        List<ActionKind> acts = new ArrayList<>(plan.operatorProfile().actionKinds());
+        List<ActionKind> kinds = new ArrayList<>(plan.operatorProfile().actionKinds());
         Draws draws = Draws.stream(plan.seed(), "operator");
-        long mean = plan.operatorProfile().actionIntervalNanos();
+        long meanGap = plan.operatorProfile().actionIntervalNanos();
         // short, so that the triggered fault hits while only some servers have the change
-        long within = 3 * plan.networkProfile().maxDelayNanos() + SECOND / 100;
-        long at = draws.between(SECOND, 2 * SECOND + mean);
-        while (at < plan.timing().chaosNanos() && !acts.isEmpty()) {
-            ActionKind act = acts.get(draws.nextInt(acts.size()));
-            int asked = draws.chance(0.85) ? AdminAction.LEADER : 1 + draws.nextInt(plan.size());
+        long maxFaultDelay = 3 * plan.networkProfile().maxDelayNanos() + SECOND / 100;
+        long at = draws.between(SECOND, 2 * SECOND + meanGap);
+        while (at < plan.timing().chaosNanos() && !kinds.isEmpty()) {
+            ActionKind kind = kinds.get(draws.nextInt(kinds.size()));
+            int target = draws.chance(0.85) ? AdminAction.LEADER : 1 + draws.nextInt(plan.size());
             adminActions.add(new AdminAction(
-                    adminActions.size() + 1, at, act, asked, moment(act, draws), within, draws.nextLong()));
-            at += draws.between(mean / 10, 2 * mean);
+                    adminActions.size() + 1, at, kind, target, trigger(kind, draws), maxFaultDelay, draws.nextLong()));
+            at += draws.between(meanGap / 10, 2 * meanGap);
         }
         return adminActions;
     }
 
-    private Trigger moment(ActionKind act, Draws draws) {
+    private Trigger trigger(ActionKind kind, Draws draws) {
         List<Trigger> all = List.of(Trigger.values());
-        boolean mayBeJoint = act == ActionKind.SEVERAL || act == ActionKind.REPLACE;
+        boolean mayBeJoint = kind == ActionKind.SEVERAL || kind == ActionKind.REPLACE;
         Trigger drawn = draws.chance(mayBeJoint ? 0.25 : 0.5) ? Trigger.ANY : all.get(draws.nextInt(all.size()));
         if (mayBeJoint && drawn.waitsForEvent() && drawn != Trigger.NEW_LEADER) {
             drawn = drawn == Trigger.INSTALLING

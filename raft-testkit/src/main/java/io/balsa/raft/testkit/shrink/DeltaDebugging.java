@@ -12,14 +12,14 @@ final class DeltaDebugging {
     /**
      * Returns a sublist from which no element can be removed. To stop early, the predicate returns false from then on.
      */
-    static <T> List<T> minimize(List<T> all, Predicate<List<T>> isEnough) {
-        if (all.isEmpty() || isEnough.test(List.of())) {
+    static <T> List<T> minimize(List<T> all, Predicate<List<T>> predicate) {
+        if (all.isEmpty() || predicate.test(List.of())) {
             return List.of();
         }
         List<T> kept = all;
         int parts = 2;
         while (kept.size() >= 2) {
-            List<T> fewer = withoutOnePart(kept, parts, isEnough);
+            List<T> fewer = withoutOnePart(kept, parts, predicate);
             if (fewer.size() < kept.size()) {
                 kept = fewer;
                 parts = Math.max(2, Math.min(parts - 1, kept.size()));
@@ -32,13 +32,13 @@ final class DeltaDebugging {
         return kept;
     }
 
-    private static <T> List<T> withoutOnePart(List<T> all, int parts, Predicate<List<T>> isEnough) {
+    private static <T> List<T> withoutOnePart(List<T> all, int parts, Predicate<List<T>> predicate) {
         for (int part = parts - 1; part >= 0; part--) {
             int from = (int) ((long) all.size() * part / parts);
             int to = (int) ((long) all.size() * (part + 1) / parts);
             List<T> others = new ArrayList<>(all.subList(0, from));
             others.addAll(all.subList(to, all.size()));
-            if (isEnough.test(others)) {
+            if (predicate.test(others)) {
                 return others;
             }
         }

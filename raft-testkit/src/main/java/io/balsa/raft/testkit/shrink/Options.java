@@ -32,13 +32,13 @@ final class Options {
     }
 
     /** The options of a fault-free run of this seed with three voters. */
-    static Options quiet(long seed) {
+    static Options faultFree(long seed) {
         Map<String, String> values = new LinkedHashMap<>();
         values.put("seed", Long.toString(seed));
         values.put("voters", "3");
         values.put("learners", "0");
         values.put("faults", NONE);
-        putConfig(values, usual());
+        putConfig(values, defaultConfig());
         putNetworkProfile(values, NetworkProfile.RELIABLE);
         putTiming(values, new RunTiming(15_000_000_000L, 1_000_000_000L, 4, 100_000_000L, 0, false, false));
         values.put("clocks.driftPpm", "0");
@@ -50,7 +50,7 @@ final class Options {
     }
 
     static Options of(Plan plan) {
-        Options options = quiet(plan.seed());
+        Options options = faultFree(plan.seed());
         Map<String, String> values = options.values;
         values.put("voters", Integer.toString(plan.initialMembership().voters().size()));
         values.put(
@@ -67,8 +67,8 @@ final class Options {
         return options;
     }
 
-    private static String names(Set<? extends Enum<?>> some) {
-        String names = some.stream().map(Enum::name).collect(Collectors.joining(", "));
+    private static String names(Set<? extends Enum<?>> constants) {
+        String names = constants.stream().map(Enum::name).collect(Collectors.joining(", "));
         return names.isEmpty() ? NONE : names;
     }
 
@@ -79,7 +79,7 @@ final class Options {
     }
 
     /** The defaults on a large heap. */
-    static RaftConfig usual() {
+    static RaftConfig defaultConfig() {
         return RaftConfig.builder().memoryBudget(Plan.MEMORY_BUDGET).build();
     }
 
@@ -161,13 +161,13 @@ final class Options {
     /** Validates an option as it is read, so that an error can name its line. */
     private void check(String key) {
         String value = get(key);
-        boolean isFlag = List.of("true", "false").contains(quiet(0).get(key));
+        boolean isFlag = List.of("true", "false").contains(faultFree(0).get(key));
         if (key.equals("faults")) {
             var unused = faults();
         } else if (key.equals("acts")) {
-            var unused = acts();
+            var unused = actionKinds();
         } else if (key.equals("traits")) {
-            var unused = named(key, Trait.class);
+            var unused = enumSet(key, Trait.class);
         } else if (isFlag && !List.of("true", "false").contains(value)) {
             throw new IllegalArgumentException("'" + value + "' is neither true nor false");
         } else if (!isFlag) {
@@ -199,8 +199,8 @@ final class Options {
                 timing(),
                 integer("clocks.driftPpm"),
                 new Plan.Sizes(integer("segmentBytes"), integer("padding")),
-                new OperatorProfile(integer("spares"), acts(), nanos("errandEach")),
-                named("traits", Trait.class));
+                new OperatorProfile(integer("spares"), actionKinds(), nanos("errandEach")),
+                enumSet("traits", Trait.class));
     }
 
     private RaftConfig config() {
@@ -245,21 +245,21 @@ final class Options {
     }
 
     private Set<Fault> faults() {
-        return named("faults", Fault.class);
+        return enumSet("faults", Fault.class);
     }
 
-    private Set<ActionKind> acts() {
-        return named("acts", ActionKind.class);
+    private Set<ActionKind> actionKinds() {
+        return enumSet("acts", ActionKind.class);
     }
 
-    private <E extends Enum<E>> Set<E> named(String key, Class<E> kind) {
-        EnumSet<E> some = EnumSet.noneOf(kind);
+    private <E extends Enum<E>> Set<E> enumSet(String key, Class<E> kind) {
+        EnumSet<E> constants = EnumSet.noneOf(kind);
         if (!get(key).equals(NONE)) {
             for (String name : get(key).split(",", -1)) {
-                some.add(Enum.valueOf(kind, name.strip()));
+                constants.add(Enum.valueOf(kind, name.strip()));
             }
         }
-        return Collections.unmodifiableSet(some);
+        return Collections.unmodifiableSet(constants);
     }
 
     private NetworkProfile networkProfile() {

@@ -48,23 +48,23 @@ public final class RecordedDecisions implements Decisions {
     }
 
     /** The decisions so far, as the scenario of a run that ended at this time. */
-    public Scenario scenario(Plan plan, String expects, long endNanos) {
+    public Scenario scenario(Plan plan, String invariant, long endNanos) {
         List<ScheduledFault> scheduledFaults = decisions.scheduledFaults().stream()
                 .filter(scheduled -> scheduled.atNanos() <= endNanos)
                 .toList();
         List<AdminAction> adminActions = decisions.adminActions().stream()
                 .filter(adminAction -> adminAction.atNanos() <= endNanos)
                 .toList();
-        return new Scenario(expects, plan, scheduledFaults, adminActions, steps, fates);
+        return new Scenario(invariant, plan, scheduledFaults, adminActions, steps, fates);
     }
 
     /** Whether the run requested this step. */
-    boolean hasDecided(StepKey step) {
+    boolean wasRequested(StepKey step) {
         return steps.containsKey(step);
     }
 
     /** Whether the run requested the fate of this message. */
-    boolean hasDecided(MessageKey message) {
+    boolean wasRequested(MessageKey message) {
         return fates.containsKey(message);
     }
 }

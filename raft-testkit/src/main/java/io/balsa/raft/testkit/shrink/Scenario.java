@@ -22,7 +22,7 @@ import java.util.function.Function;
  * A run with its external decisions listed explicitly. The seed still draws the client steps of the liveness phase, and
  * the fate (loss, delay or duplication) of each unlisted message.
  *
- * @param expects the invariant that it violates, or once did; empty if none
+ * @param invariant the invariant that it violates, or once did; empty if none
  * @param plan the options
  * @param scheduledFaults the scheduled faults, in time order
  * @param adminActions the admin actions, in time order
@@ -30,7 +30,7 @@ import java.util.function.Function;
  * @param fates the message fates that override the plan's network profile
  */
 public record Scenario(
-        String expects,
+        String invariant,
         Plan plan,
         List<ScheduledFault> scheduledFaults,
         List<AdminAction> adminActions,
@@ -47,27 +47,27 @@ public record Scenario(
 
     /** Returns a copy with this plan. */
     public Scenario with(Plan other) {
-        return new Scenario(expects, other, scheduledFaults, adminActions, steps, fates);
+        return new Scenario(invariant, other, scheduledFaults, adminActions, steps, fates);
     }
 
     /** Returns a copy with these scheduled faults. */
     public Scenario with(List<ScheduledFault> others) {
-        return new Scenario(expects, plan, others, adminActions, steps, fates);
+        return new Scenario(invariant, plan, others, adminActions, steps, fates);
     }
 
     /** Returns a copy with these admin actions. */
     public Scenario withAdminActions(List<AdminAction> others) {
-        return new Scenario(expects, plan, scheduledFaults, others, steps, fates);
+        return new Scenario(invariant, plan, scheduledFaults, others, steps, fates);
     }
 
     /** Returns a copy with these client steps. */
     public Scenario withSteps(SortedMap<StepKey, ClientStep> others) {
-        return new Scenario(expects, plan, scheduledFaults, adminActions, others, fates);
+        return new Scenario(invariant, plan, scheduledFaults, adminActions, others, fates);
     }
 
     /** Returns a copy with these message fates. */
     public Scenario withFates(SortedMap<MessageKey, Fate> others) {
-        return new Scenario(expects, plan, scheduledFaults, adminActions, steps, others);
+        return new Scenario(invariant, plan, scheduledFaults, adminActions, steps, others);
     }
 
     /** The number of listed decisions. */

@@ -50,14 +50,14 @@ public final class ScenarioText {
             "InstallSnapshotReply",
             "TimeoutNow");
 
-    private static final int SERVERS = 256;
+    private static final int LINK_RADIX = 256;
 
     private final List<ScheduledFault> scheduledFaults = new ArrayList<>();
     private final List<AdminAction> adminActions = new ArrayList<>();
     private final SortedMap<StepKey, ClientStep> steps = new TreeMap<>();
     private final SortedMap<MessageKey, Fate> fates = new TreeMap<>();
-    private Options options = Options.quiet(0);
-    private String expects = "";
+    private Options options = Options.faultFree(0);
+    private String invariant = "";
 
     private ScenarioText() {}
 
@@ -67,7 +67,7 @@ public final class ScenarioText {
     public static String write(Scenario scenario, String comment) {
         StringBuilder text = new StringBuilder();
         comment.lines().forEach(line -> text.append("# ").append(line).append('\n'));
-        text.append("expects = ").append(scenario.expects()).append('\n');
+        text.append("expects = ").append(scenario.invariant()).append('\n');
         Options.of(scenario.plan())
                 .values()
                 .forEach((key, value) ->
@@ -84,7 +84,7 @@ public final class ScenarioText {
 
     private static String line(ScheduledFault scheduled) {
         return "strike " + scheduled.number() + " at " + Seconds.text(scheduled.atNanos()) + " " + scheduled.fault()
-                + " of " + actor(scheduled.victim()) + " for " + Seconds.text(scheduled.durationNanos()) + " chance "
+                + " of " + target(scheduled.victim()) + " for " + Seconds.text(scheduled.durationNanos()) + " chance "
                 + scheduled.seed();
     }
 
@@ -92,17 +92,17 @@ public final class ScenarioText {
         return "errand " + adminAction.number() + " at " + Seconds.text(adminAction.atNanos()) + " "
                 + adminAction.kind()
                 + " of "
-                + actor(adminAction.target()) + " when " + adminAction.trigger() + " within "
+                + target(adminAction.target()) + " when " + adminAction.trigger() + " within "
                 + Seconds.text(adminAction.maxFaultDelayNanos()) + " chance " + adminAction.seed();
     }
 
     /** Formats the target of a fault or admin action; 0 stands for the leader. */
-    private static String actor(int number) {
+    private static String target(int number) {
         return number == ScheduledFault.LEADER ? "leader" : Integer.toString(number);
     }
 
-    private static int number(String actor) {
-        return actor.equals("leader") ? ScheduledFault.LEADER : Integer.parseInt(actor);
+    private static int parseTarget(String target) {
+        return target.equals("leader") ? ScheduledFault.LEADER : Integer.parseInt(target);
     }
 
     private static String line(StepKey name, ClientStep step) {
@@ -111,7 +111,7 @@ public final class ScenarioText {
     }
 
     private static String line(MessageKey name, Fate fate) {
-        String which = "fate " + name.link() / SERVERS + "->" + name.link() % SERVERS + " " + kind(name.kind()) + " "
+        String which = "fate " + name.link() / LINK_RADIX + "->" + name.link() % LINK_RADIX + " " + kind(name.kind()) + " "
                 + name.number();
         if (fate.lost()) {
             return which + " lost";
@@ -136,7 +136,7 @@ public final class ScenarioText {
         List<String> lines = text.lines().toList();
         for (int i = 0; i < lines.size(); i++) {
             try {
-                reader.line(lines.get(i).strip());
+                reader.readLine(lines.get(i).strip());
             } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
                 throw new IllegalArgumentException(
                         "line " + (i + 1) + ", '" + lines.get(i) + "': " + e.getMessage(), e);
@@ -145,7 +145,7 @@ public final class ScenarioText {
         reader.scheduledFaults.sort(Comparator.comparingLong(ScheduledFault::atNanos));
         reader.adminActions.sort(Comparator.comparingLong(AdminAction::atNanos));
         return new Scenario(
-                reader.expects,
+                reader.invariant,
                 reader.options.plan(),
                 reader.scheduledFaults,
                 reader.adminActions,
@@ -153,7 +153,7 @@ public final class ScenarioText {
                 reader.fates);
     }
 
-    private void line(String line) {
+    private void readLine(String line) {
         if (line.isEmpty() || line.startsWith("#")) {
             return;
         }
@@ -161,13 +161,13 @@ public final class ScenarioText {
         switch (words.get(0)) {
             case "strike" -> readFault(words);
             case "errand" -> readAction(words);
-            case "step" -> step(words);
-            case "fate" -> fate(words);
-            default -> option(line);
+            case "step" -> readStep(words);
+            case "fate" -> readFate(words);
+            default -> readOption(line);
         }
     }
 
-    private void option(String line) {
+    private void readOption(String line) {
         int equals = line.indexOf('=');
         if (equals < 0) {
             throw new IllegalArgumentException("is neither an option nor a strike, an errand, a step or a fate");
@@ -175,7 +175,7 @@ public final class ScenarioText {
         String key = line.substring(0, equals).strip();
         String value = line.substring(equals + 1).strip();
         if (key.equals("expects")) {
-            expects = value;
+            invariant = value;
         } else {
             options = options.with(key, value);
         }
@@ -186,7 +186,7 @@ public final class ScenarioText {
                 Integer.parseInt(words.get(1)),
                 Seconds.nanos(after("at", words)),
                 Fault.valueOf(words.get(words.indexOf("of") - 1)),
-                number(after("of", words)),
+                parseTarget(after("of", words)),
                 Seconds.nanos(after("for", words)),
                 Long.parseLong(after("chance", words))));
     }
@@ -196,13 +196,13 @@ public final class ScenarioText {
                 Integer.parseInt(words.get(1)),
                 Seconds.nanos(after("at", words)),
                 ActionKind.valueOf(words.get(words.indexOf("of") - 1)),
-                number(after("of", words)),
+                parseTarget(after("of", words)),
                 Trigger.valueOf(after("when", words)),
                 Seconds.nanos(after("within", words)),
                 Long.parseLong(after("chance", words))));
     }
 
-    private void step(List<String> words) {
+    private void readStep(List<String> words) {
         String[] name = words.get(1).split("\\.", -1);
         steps.put(
                 new StepKey(Integer.parseInt(name[0]), Long.parseLong(name[1])),
@@ -212,11 +212,11 @@ public final class ScenarioText {
                         Long.parseLong(after("chance", words))));
     }
 
-    private void fate(List<String> words) {
+    private void readFate(List<String> words) {
         String[] link = words.get(1).split("->", -1);
         int named = KINDS.indexOf(words.get(2));
         MessageKey name = new MessageKey(
-                Integer.parseInt(link[0]) * SERVERS + Integer.parseInt(link[1]),
+                Integer.parseInt(link[0]) * LINK_RADIX + Integer.parseInt(link[1]),
                 named >= 0 ? named : Integer.parseInt(words.get(2)),
                 Long.parseLong(words.get(3)));
         if (words.contains("lost")) {

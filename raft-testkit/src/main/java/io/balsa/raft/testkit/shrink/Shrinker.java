@@ -42,9 +42,9 @@ public final class Shrinker {
     public record Shrunk(Scenario scenario, RunResult result, int runs, boolean complete) {}
 
     private static final int MAX_ROUNDS = 5;
-    private static final long LEAST_CHAOS_NANOS = 100_000_000L;
+    private static final long CHAOS_STEP_NANOS = 100_000_000L;
 
-    private static final List<String> SIMPLER = List.of(
+    private static final List<String> OPTIONS_TO_RESET = List.of(
             "preVote",
             "checkQuorum",
             "quietTail",
@@ -79,8 +79,8 @@ public final class Shrinker {
     public static Recorded record(Plan plan, Workload workload) {
         RecordedDecisions recorder = new RecordedDecisions(new SeededDecisions(plan));
         RunResult result = new ClusterRun(plan, recorder, workload, Optional.empty()).run();
-        String expects = result.violation().map(found -> found.invariant()).orElse("");
-        return new Recorded(recorder.scenario(plan, expects, result.simulatedNanos()), result);
+        String invariant = result.violation().map(found -> found.invariant()).orElse("");
+        return new Recorded(recorder.scenario(plan, invariant, result.simulatedNanos()), result);
     }
 
     /** A recorded run. */
@@ -100,7 +100,7 @@ public final class Shrinker {
         return Optional.of(new Search(recorded).run());
     }
 
-    private boolean isSpent() {
+    private boolean isLimitReached() {
         return runs >= maxRuns || outOfTime.getAsBoolean();
     }
 
@@ -119,22 +119,22 @@ public final class Shrinker {
 
         Shrunk run() {
             reportProgress("fails");
-            for (int round = 1, before = -1; round <= MAX_ROUNDS && best.size() != before && !isSpent(); round++) {
+            for (int round = 1, before = -1; round <= MAX_ROUNDS && best.size() != before && !isLimitReached(); round++) {
                 before = best.size();
                 reduceNetworkFaults();
-                pass("strikes", best.scheduledFaults(), scheduledFaults -> best.with(scheduledFaults));
-                pass("errands", best.adminActions(), adminActions -> best.withAdminActions(adminActions));
-                pass("client steps", List.copyOf(best.steps().keySet()), this::withSteps);
-                pass("message faults", faulty(), names -> withFates(ordinary(), names));
-                pass("message delays", ordinary(), names -> withFates(faulty(), names));
-                shorten();
-                simplify();
+                minimize("strikes", best.scheduledFaults(), scheduledFaults -> best.with(scheduledFaults));
+                minimize("errands", best.adminActions(), adminActions -> best.withAdminActions(adminActions));
+                minimize("client steps", List.copyOf(best.steps().keySet()), this::withSteps);
+                minimize("message faults", faultyMessages(), keys -> withFates(ordinaryMessages(), keys));
+                minimize("message delays", ordinaryMessages(), keys -> withFates(faultyMessages(), keys));
+                shortenChaos();
+                simplifyOptions();
             }
-            return new Shrunk(best, result, runs, !isSpent());
+            return new Shrunk(best, result, runs, !isLimitReached());
         }
 
-        private <T> void pass(String what, List<T> all, Function<List<T>, Scenario> without) {
-            DeltaDebugging.minimize(all, kept -> attempt(without.apply(kept)));
+        private <T> void minimize(String what, List<T> all, Function<List<T>, Scenario> keepOnly) {
+            DeltaDebugging.minimize(all, kept -> attempt(keepOnly.apply(kept)));
             if (!all.isEmpty()) {
                 reportProgress(what);
             }
@@ -151,29 +151,29 @@ public final class Shrinker {
 
         /** Keeps a candidate that violates the same invariant, without the decisions that its run did not use. */
         private boolean attempt(Scenario candidate) {
-            if (isSpent()) {
+            if (isLimitReached()) {
                 return false;
             }
             runs++;
             RecordedDecisions recorder = new RecordedDecisions(candidate.decisions());
-            RunResult its = new ClusterRun(
+            RunResult candidateResult = new ClusterRun(
                             candidate.plan(), recorder, workloads.apply(candidate.plan()), Optional.empty())
                     .run();
-            boolean same = its.violation()
-                    .map(found -> found.invariant().equals(best.expects()))
+            boolean same = candidateResult.violation()
+                    .map(found -> found.invariant().equals(best.invariant()))
                     .orElse(false);
             if (same) {
-                best = withoutUnasked(candidate, recorder, its.simulatedNanos());
-                result = its;
+                best = withoutUnused(candidate, recorder, candidateResult.simulatedNanos());
+                result = candidateResult;
             }
             return same;
         }
 
-        private static Scenario withoutUnasked(Scenario scenario, RecordedDecisions recorder, long endNanos) {
+        private static Scenario withoutUnused(Scenario scenario, RecordedDecisions recorder, long endNanos) {
             SortedMap<StepKey, ClientStep> steps = new TreeMap<>(scenario.steps());
-            steps.keySet().removeIf(name -> !recorder.hasDecided(name));
+            steps.keySet().removeIf(name -> !recorder.wasRequested(name));
             SortedMap<MessageKey, Fate> fates = new TreeMap<>(scenario.fates());
-            fates.keySet().removeIf(name -> !recorder.hasDecided(name));
+            fates.keySet().removeIf(name -> !recorder.wasRequested(name));
             List<ScheduledFault> scheduledFaults = new ArrayList<>(scenario.scheduledFaults());
             scheduledFaults.removeIf(scheduled -> scheduled.atNanos() > endNanos);
             List<AdminAction> adminActions = new ArrayList<>(scenario.adminActions());
@@ -189,8 +189,8 @@ public final class Shrinker {
             if (best.fates().isEmpty()) {
                 return;
             }
-            Plan fair = Options.of(best.plan()).with(NetworkProfile.RELIABLE).plan();
-            NetworkProfile even = new NetworkProfile(
+            Plan reliable = Options.of(best.plan()).with(NetworkProfile.RELIABLE).plan();
+            NetworkProfile delayProfile = new NetworkProfile(
                     networkProfile.minDelayNanos(),
                     networkProfile.maxDelayNanos(),
                     networkProfile.inOrder(),
@@ -198,46 +198,46 @@ public final class Shrinker {
                     0,
                     0,
                     0);
-            Plan reduceNetworkFaults = Options.of(best.plan()).with(even).plan();
-            boolean done = attempt(best.with(fair).withFates(new TreeMap<>()))
-                    || attempt(best.with(reduceNetworkFaults).withFates(new TreeMap<>()))
-                    || attempt(withFates(faulty(), List.of()).with(fair))
-                    || attempt(withFates(faulty(), List.of()).with(reduceNetworkFaults))
-                    || attempt(best.with(reduceNetworkFaults));
+            Plan delaysOnly = Options.of(best.plan()).with(delayProfile).plan();
+            boolean done = attempt(best.with(reliable).withFates(new TreeMap<>()))
+                    || attempt(best.with(delaysOnly).withFates(new TreeMap<>()))
+                    || attempt(withFates(faultyMessages(), List.of()).with(reliable))
+                    || attempt(withFates(faultyMessages(), List.of()).with(delaysOnly))
+                    || attempt(best.with(delaysOnly));
             reportProgress(done ? "fewer network faults" : "network faults kept");
         }
 
-        private List<MessageKey> faulty() {
-            return named(this::isFaulty);
+        private List<MessageKey> faultyMessages() {
+            return messagesWhere(this::isFaulty);
         }
 
-        private List<MessageKey> ordinary() {
-            return named(fate -> !isFaulty(fate));
+        private List<MessageKey> ordinaryMessages() {
+            return messagesWhere(fate -> !isFaulty(fate));
         }
 
-        private List<MessageKey> named(Predicate<Fate> which) {
-            List<MessageKey> names = new ArrayList<>();
+        private List<MessageKey> messagesWhere(Predicate<Fate> which) {
+            List<MessageKey> keys = new ArrayList<>();
             best.fates().forEach((name, fate) -> {
                 if (which.test(fate)) {
-                    names.add(name);
+                    keys.add(name);
                 }
             });
-            return names;
+            return keys;
         }
 
         private boolean isFaulty(Fate fate) {
             return fate.lost() || fate.isDuplicated() || fate.delayNanos() > networkProfile.maxDelayNanos();
         }
 
-        private Scenario withSteps(List<StepKey> names) {
+        private Scenario withSteps(List<StepKey> keys) {
             SortedMap<StepKey, ClientStep> kept = new TreeMap<>(best.steps());
-            kept.keySet().retainAll(new TreeSet<>(names));
+            kept.keySet().retainAll(new TreeSet<>(keys));
             return best.withSteps(kept);
         }
 
-        private Scenario withFates(List<MessageKey> names, List<MessageKey> more) {
+        private Scenario withFates(List<MessageKey> keys, List<MessageKey> more) {
             SortedMap<MessageKey, Fate> kept = new TreeMap<>(best.fates());
-            TreeSet<MessageKey> all = new TreeSet<>(names);
+            TreeSet<MessageKey> all = new TreeSet<>(keys);
             all.addAll(more);
             kept.keySet().retainAll(all);
             return best.withFates(kept);
@@ -246,14 +246,14 @@ public final class Shrinker {
         /**
          * Shortens the chaos phase if the failure comes in the liveness phase. An earlier failure already ends the run.
          */
-        private void shorten() {
+        private void shortenChaos() {
             long shortest = 0;
             long chaos = best.plan().timing().chaosNanos();
             if (result.simulatedNanos() < chaos) {
-                attempt(withChaos(result.simulatedNanos() + LEAST_CHAOS_NANOS));
+                attempt(withChaos(result.simulatedNanos() + CHAOS_STEP_NANOS));
                 return;
             }
-            while (chaos - shortest > LEAST_CHAOS_NANOS && !isSpent()) {
+            while (chaos - shortest > CHAOS_STEP_NANOS && !isLimitReached()) {
                 long middle = shortest + (chaos - shortest) / 2;
                 if (attempt(withChaos(middle))) {
                     chaos = middle;
@@ -269,19 +269,19 @@ public final class Shrinker {
                     Options.of(best.plan()).with("chaos", Seconds.text(nanos)).plan());
         }
 
-        private void simplify() {
-            Options quiet = Options.quiet(best.plan().seed());
-            Options defaults = Options.of(best.plan()).with(Options.usual());
+        private void simplifyOptions() {
+            Options faultFree = Options.faultFree(best.plan().seed());
+            Options defaults = Options.of(best.plan()).with(Options.defaultConfig());
             attempt(best.with(defaults.plan()));
-            Set<Fault> left = EnumSet.noneOf(Fault.class);
-            best.scheduledFaults().forEach(scheduled -> left.add(scheduled.fault()));
-            if (!left.equals(best.plan().faults())) {
-                attempt(best.with(best.plan().with(left)));
+            Set<Fault> usedFaults = EnumSet.noneOf(Fault.class);
+            best.scheduledFaults().forEach(scheduled -> usedFaults.add(scheduled.fault()));
+            if (!usedFaults.equals(best.plan().faults())) {
+                attempt(best.with(best.plan().with(usedFaults)));
             }
-            for (String key : SIMPLER) {
+            for (String key : OPTIONS_TO_RESET) {
                 Options options = Options.of(best.plan());
-                if (!options.get(key).equals(quiet.get(key))) {
-                    attempt(best.with(options.with(key, quiet.get(key)).plan()));
+                if (!options.get(key).equals(faultFree.get(key))) {
+                    attempt(best.with(options.with(key, faultFree.get(key)).plan()));
                 }
             }
             reportProgress("simpler options");

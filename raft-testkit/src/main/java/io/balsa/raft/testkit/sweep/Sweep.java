@@ -45,9 +45,9 @@ public final class Sweep {
      * @param count the number of consecutive seeds
      * @param threads the number of parallel runs
      * @param stopAtFirst whether to stop at the first failing seed
-     * @param mostNanos the time after which no new run starts
+     * @param timeLimitNanos the time after which no new run starts
      */
-    public record Request(long from, long count, int threads, boolean stopAtFirst, long mostNanos) {
+    public record Request(long from, long count, int threads, boolean stopAtFirst, long timeLimitNanos) {
 
         /** Runs all seeds, without a time limit. */
         public Request(long from, long count, int threads) {
@@ -59,23 +59,23 @@ public final class Sweep {
             if (count < 1 || threads < 1) {
                 throw new IllegalArgumentException(count + " seeds on " + threads + " threads");
             }
-            if (mostNanos < 1) {
+            if (timeLimitNanos < 1) {
                 throw new IllegalArgumentException("the time limit must be positive");
             }
         }
     }
 
-    private static final long TWICE_ONE_IN = 100;
+    private static final long DETERMINISM_CHECK_INTERVAL = 100;
     private static final long PROGRESS_MILLIS = 250;
 
     private final Request request;
     private final Engine engine;
     private final Listener listener;
-    private final SweepTotals sums;
-    private final AtomicLong handedOut = new AtomicLong();
-    private final AtomicReference<Throwable> broken = new AtomicReference<>();
+    private final SweepTotals totals;
+    private final AtomicLong nextPosition = new AtomicLong();
+    private final AtomicReference<Throwable> abortCause = new AtomicReference<>();
     private final ThreadMXBean threads = ManagementFactory.getThreadMXBean();
-    private volatile long begun;
+    private volatile long startNanos;
 
     /** Creates a sweep with the built-in register workload. */
     public Sweep(Request request, Listener listener) {
@@ -87,12 +87,12 @@ public final class Sweep {
         this.request = request;
         this.engine = engine;
         this.listener = listener;
-        sums = new SweepTotals(request, listener);
+        totals = new SweepTotals(request, listener);
     }
 
     /** Runs the seeds, and returns when all are done or the sweep stops early. */
     public SweepResult run() {
-        begun = System.nanoTime();
+        startNanos = System.nanoTime();
         CountDownLatch done = new CountDownLatch(request.threads());
         for (int i = 1; i <= request.threads(); i++) {
             Thread worker = new Thread(() -> work(done), "sweep-" + i);
@@ -101,43 +101,43 @@ public final class Sweep {
         }
         try {
             while (!done.await(PROGRESS_MILLIS, TimeUnit.MILLISECONDS)) {
-                listener.onProgress(sums.result(System.nanoTime() - begun));
+                listener.onProgress(totals.result(System.nanoTime() - startNanos));
             }
         } catch (InterruptedException e) {
-            broken.compareAndSet(null, e);
+            abortCause.compareAndSet(null, e);
             Thread.currentThread().interrupt();
         }
-        Throwable failure = broken.get();
+        Throwable failure = abortCause.get();
         if (failure != null) {
             throw new IllegalStateException("the sweep aborted: " + failure, failure);
         }
-        return sums.result(System.nanoTime() - begun);
+        return totals.result(System.nanoTime() - startNanos);
     }
 
     private void work(CountDownLatch done) {
         try {
             long before = threads.getCurrentThreadCpuTime();
-            while (!isOver()) {
+            while (!shouldStop()) {
                 // A thread that takes a position must report its outcome, or later runs are never
                 // summed.
-                long next = handedOut.getAndIncrement();
+                long next = nextPosition.getAndIncrement();
                 if (next >= request.count()) {
                     return;
                 }
-                sums.add(next, outcome(request.from() + next));
+                totals.add(next, outcome(request.from() + next));
                 long now = threads.getCurrentThreadCpuTime();
-                sums.addCpu(now - before);
+                totals.addCpu(now - before);
                 before = now;
             }
         } catch (RuntimeException | Error e) { // a failure of the JVM or the sweep; those of runs are caught below
-            broken.compareAndSet(null, e);
+            abortCause.compareAndSet(null, e);
         } finally {
             done.countDown();
         }
     }
 
-    private boolean isOver() {
-        return sums.isOver() || broken.get() != null || System.nanoTime() - begun >= request.mostNanos();
+    private boolean shouldStop() {
+        return totals.shouldStop() || abortCause.get() != null || System.nanoTime() - startNanos >= request.timeLimitNanos();
     }
 
     private SweepTotals.Outcome outcome(long seed) {
@@ -170,6 +170,6 @@ public final class Sweep {
 
     /** The first seed, and one in a hundred of the others. */
     private boolean isRunTwice(long seed) {
-        return seed == request.from() || Math.floorMod(seed, TWICE_ONE_IN) == 0;
+        return seed == request.from() || Math.floorMod(seed, DETERMINISM_CHECK_INTERVAL) == 0;
     }
 }

@@ -26,7 +26,7 @@ final class SweepTotals {
 
     private final Sweep.Request request;
     private final Sweep.Listener listener;
-    private final Map<Long, Outcome> early = new TreeMap<>(); // outcomes that wait for an earlier run
+    private final Map<Long, Outcome> outOfOrder = new TreeMap<>(); // outcomes that wait for an earlier run
     private final Coverage coverage = new Coverage();
     private final List<Failure> failures = new ArrayList<>();
     private long next;
@@ -36,7 +36,7 @@ final class SweepTotals {
     private long crashes;
     private long operations;
     private long cpuNanos;
-    private boolean over;
+    private boolean stopped;
 
     SweepTotals(Sweep.Request request, Sweep.Listener listener) {
         this.request = request;
@@ -44,13 +44,13 @@ final class SweepTotals {
     }
 
     /** Adds the outcome of the seed at this position, counted from 0. */
-    synchronized void add(long place, Outcome outcome) {
-        early.put(place, outcome);
-        @Nullable Outcome due = early.remove(next);
-        while (due != null && !over) {
+    synchronized void add(long position, Outcome outcome) {
+        outOfOrder.put(position, outcome);
+        @Nullable Outcome due = outOfOrder.remove(next);
+        while (due != null && !stopped) {
             next++;
             addNext(due);
-            due = early.remove(next);
+            due = outOfOrder.remove(next);
         }
     }
 
@@ -68,7 +68,7 @@ final class SweepTotals {
             failures.add(failure);
             listener.onFailure(failure);
         });
-        over = request.stopAtFirst() && outcome.failure().isPresent();
+        stopped = request.stopAtFirst() && outcome.failure().isPresent();
     }
 
     synchronized void addCpu(long nanos) {
@@ -76,8 +76,8 @@ final class SweepTotals {
     }
 
     /** Whether the remaining runs can be skipped. */
-    synchronized boolean isOver() {
-        return over;
+    synchronized boolean shouldStop() {
+        return stopped;
     }
 
     synchronized SweepResult result(long wallNanos) {

@@ -103,12 +103,12 @@ final class CrashBugs {
 
                 @Override
                 public void append(EntryRun run) {
-                    LogBugs.noteDropped(this, bugState, run);
+                    LogBugs.recordDropped(this, bugState, run);
                     super.append(run);
                 }
             }),
-            onDisk("what-was-told-is-durable", CrashBugs::unforcedOpening),
-            onDisk("crashes-while-opening-do-no-harm", CrashBugs::rewriting),
+            onDisk("what-was-told-is-durable", CrashBugs::openingWithoutSyncs),
+            onDisk("crashes-while-opening-do-no-harm", CrashBugs::rewritingOnOpen),
             inMemory("committed-snapshots-survive", (correct, bugState) -> new Wrapped(correct) {
                 @Override
                 public StoredState open(NodeIdentity identity, Membership initialMembership) {
@@ -228,7 +228,7 @@ final class CrashBugs {
                     try {
                         return super.open(identity, initialMembership);
                     } catch (StorageException e) {
-                        change(disk, CrashBugs::beginAnew);
+                        change(disk, CrashBugs::deleteAllFiles);
                         throw e;
                     }
                 }
@@ -248,7 +248,7 @@ final class CrashBugs {
         }
     }
 
-    private static void beginAnew(Disk disk) throws IOException {
+    private static void deleteAllFiles(Disk disk) throws IOException {
         for (String name : disk.list()) {
             disk.delete(name);
         }
@@ -256,7 +256,7 @@ final class CrashBugs {
     }
 
     /** Opens without making anything durable. */
-    private static Wrapped unforcedOpening(Disk disk) {
+    private static Wrapped openingWithoutSyncs(Disk disk) {
         LazyDisk lazy = new LazyDisk(disk);
         return new Wrapped(fileStorage(lazy)) {
             @Override
@@ -278,7 +278,7 @@ final class CrashBugs {
     }
 
     /** Rewrites a file in place whenever it opens the store. */
-    private static Wrapped rewriting(Disk disk) {
+    private static Wrapped rewritingOnOpen(Disk disk) {
         return new Wrapped(fileStorage(disk)) {
             @Override
             public StoredState open(NodeIdentity identity, Membership initialMembership) {

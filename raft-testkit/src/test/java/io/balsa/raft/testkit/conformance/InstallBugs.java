@@ -38,7 +38,7 @@ final class InstallBugs {
                     List<EntryRun> laterRuns = runsFrom(snapshot.index() + 1);
                     super.installSnapshot(snapshot);
                     if (runsFrom(snapshot.index() + 1).isEmpty()) {
-                        laterRuns.forEach(old -> super.append(LogBugs.recoded(
+                        laterRuns.forEach(old -> super.append(LogBugs.copyWith(
                                 old, Math.max(old.term(), snapshot.last().term()), old.kind())));
                     }
                 }

@@ -18,24 +18,24 @@ import java.util.Optional;
 /** Storage bugs in appending and truncating. */
 final class LogBugs {
 
-    private static final int LONGEST = 1 << 20;
+    private static final int MAX_PAYLOAD_BYTES = 1 << 20;
 
     static final List<StorageBug> ALL = List.of(
             inMemory("entries-are-kept", (correct, bugState) -> new Wrapped(correct) {
                 @Override
                 public void append(EntryRun run) {
                     EntryKind kind = run.kind() == EntryKind.NO_OP ? EntryKind.COMMAND : run.kind();
-                    super.append(recoded(run, run.term(), kind));
+                    super.append(copyWith(run, run.term(), kind));
                 }
             }),
             inMemory("any-size-is-kept", (correct, bugState) -> new Wrapped(correct) {
                 @Override
                 public void append(EntryRun run) {
-                    if (run.sizeBytes() <= LONGEST) {
+                    if (run.sizeBytes() <= MAX_PAYLOAD_BYTES) {
                         super.append(run);
                         return;
                     }
-                    byte[] cut = Arrays.copyOf(run.copyOfPayload(run.firstIndex()), LONGEST);
+                    byte[] cut = Arrays.copyOf(run.copyOfPayload(run.firstIndex()), MAX_PAYLOAD_BYTES);
                     super.append(EntryRun.of(run.firstIndex(), run.term(), run.kind(), List.of(cut)));
                 }
             }),
@@ -104,9 +104,9 @@ final class LogBugs {
             inMemory("appending-drops-what-follows", (correct, bugState) -> new Wrapped(correct) {
                 @Override
                 public void append(EntryRun run) {
-                    List<EntryRun> behind = runsFrom(run.lastIndex() + 1);
+                    List<EntryRun> later = runsFrom(run.lastIndex() + 1);
                     super.append(run);
-                    behind.forEach(old -> super.append(recoded(old, run.term(), old.kind())));
+                    later.forEach(old -> super.append(copyWith(old, run.term(), old.kind())));
                 }
             }),
             inMemory("whole-log-can-be-dropped", (correct, bugState) -> new Wrapped(correct) {
@@ -131,7 +131,7 @@ final class LogBugs {
 
                 @Override
                 public void append(EntryRun run) {
-                    noteDropped(this, bugState, run);
+                    recordDropped(this, bugState, run);
                     super.append(run);
                 }
             }),
@@ -146,7 +146,7 @@ final class LogBugs {
 
                 @Override
                 public void append(EntryRun run) {
-                    noteDropped(this, bugState, run);
+                    recordDropped(this, bugState, run);
                     super.append(run);
                 }
             }),
@@ -174,13 +174,13 @@ final class LogBugs {
         };
     }
 
-    static EntryRun recoded(EntryRun run, long term, EntryKind kind) {
+    static EntryRun copyWith(EntryRun run, long term, EntryKind kind) {
         List<byte[]> payloads = run.entries().stream().map(LogEntry::data).toList();
         return EntryRun.of(run.firstIndex(), term, kind, payloads);
     }
 
     /** Records the entries that this run truncates without replacing. */
-    static void noteDropped(Wrapped storage, StorageBug.BugState bugState, EntryRun run) {
+    static void recordDropped(Wrapped storage, StorageBug.BugState bugState, EntryRun run) {
         bugState.dropped.addAll(storage.runsFrom(run.lastIndex() + 1));
     }
 
@@ -189,7 +189,7 @@ final class LogBugs {
         boolean any = false;
         for (EntryRun run : bugState.dropped) {
             if (run.firstIndex() > state.last().index()) {
-                storage.correct().append(recoded(run, state.last().term(), run.kind()));
+                storage.correct().append(copyWith(run, state.last().term(), run.kind()));
                 any = true;
             }
         }

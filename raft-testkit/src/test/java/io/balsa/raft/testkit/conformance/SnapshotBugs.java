@@ -65,8 +65,8 @@ final class SnapshotBugs {
                     (correct, bugState) -> withSource(correct, source -> new Wrapped.WrappedSource(source) {
                         @Override
                         public int read(long position, ByteBuffer into) {
-                            ByteBuffer little = into.slice(into.position(), Math.min(4096, into.remaining()));
-                            int read = super.read(position, little);
+                            ByteBuffer block = into.slice(into.position(), Math.min(4096, into.remaining()));
+                            int read = super.read(position, block);
                             into.position(into.position() + read);
                             return read;
                         }
@@ -161,7 +161,7 @@ final class SnapshotBugs {
             inMemory("transfers-go-on", (correct, bugState) -> new Wrapped(correct) {
                 @Override
                 public SnapshotSink receiveSnapshot(SnapshotInfo announced) {
-                    forgetTransfer(correct);
+                    discardPartialTransfer(correct);
                     return super.receiveSnapshot(announced);
                 }
             }),
@@ -169,15 +169,15 @@ final class SnapshotBugs {
                 @Override
                 public StoredState open(NodeIdentity identity, Membership initialMembership) {
                     StoredState state = super.open(identity, initialMembership);
-                    forgetTransfer(correct);
+                    discardPartialTransfer(correct);
                     return state;
                 }
             }),
             inMemory("transfers-are-not-mixed", (correct, bugState) -> new Wrapped(correct) {
                 @Override
                 public SnapshotSink receiveSnapshot(SnapshotInfo announced) {
-                    @Nullable SnapshotInfo begun = bugState.snapshot;
-                    SnapshotInfo taken = begun != null && begun.last().equals(announced.last()) ? begun : announced;
+                    @Nullable SnapshotInfo earlier = bugState.snapshot;
+                    SnapshotInfo taken = earlier != null && earlier.last().equals(announced.last()) ? earlier : announced;
                     bugState.snapshot = taken;
                     return super.receiveSnapshot(taken);
                 }
@@ -212,7 +212,7 @@ final class SnapshotBugs {
 
     private SnapshotBugs() {}
 
-    private static void forgetTransfer(Storage correct) {
+    private static void discardPartialTransfer(Storage correct) {
         correct.receiveSnapshot(Values.announced(new LogPosition(1, 1), "another"))
                 .close();
     }

@@ -118,7 +118,7 @@ class StorageConformanceTest {
 
     @Test
     @DisplayName("can run as a whole, and reports the first broken promise with the others suppressed")
-    void runsAsAWhole() {
+    void runsAllPromises() {
         StorageConformance.assertKept(MemoryUnderTest.CORRECT);
 
         StorageBug bug = bugs().filter(m -> m.promise().equals("term-and-vote-are-kept"))

@@ -21,7 +21,7 @@ final class AtomicRegisters {
     private final Shape shape;
     private final Store store = new Store();
     private final List<Client> clients = new ArrayList<>();
-    private final List<Input> late = new ArrayList<>();
+    private final List<Input> delayedRequests = new ArrayList<>();
     private final List<Operation<Input, Output>> history = new ArrayList<>();
     private long now;
     private long written;
@@ -36,8 +36,8 @@ final class AtomicRegisters {
 
     private static final class Client {
         private final String name;
-        private Optional<Input> asked = Optional.empty();
-        private Optional<Output> answer = Optional.empty();
+        private Optional<Input> request = Optional.empty();
+        private Optional<Output> response = Optional.empty();
         private long begin;
 
         Client(String name) {
@@ -57,14 +57,14 @@ final class AtomicRegisters {
     List<Operation<Input, Output>> run(int operations) {
         while (history.size() < operations) {
             now++;
-            if (!late.isEmpty() && draws.chance(0.02)) {
-                var unused = store.apply(late.remove(draws.nextInt(late.size())));
+            if (!delayedRequests.isEmpty() && draws.chance(0.02)) {
+                var unused = store.apply(delayedRequests.remove(draws.nextInt(delayedRequests.size())));
             }
             act(clients.get(draws.nextInt(clients.size())));
         }
         for (Client client : clients) {
-            if (client.asked.isPresent()) {
-                client.answer = Optional.empty();
+            if (client.request.isPresent()) {
+                client.response = Optional.empty();
                 end(client, Operation.NEVER);
             }
         }
@@ -72,29 +72,29 @@ final class AtomicRegisters {
     }
 
     private void act(Client client) {
-        if (client.asked.isEmpty()) {
-            client.asked = Optional.of(ask());
+        if (client.request.isEmpty()) {
+            client.request = Optional.of(randomRequest());
             client.begin = now;
-        } else if (client.answer.isPresent()) {
+        } else if (client.response.isPresent()) {
             end(client, now);
         } else if (draws.chance(shape.lost)) {
             if (draws.nextBoolean()) {
-                late.add(client.asked.get());
+                delayedRequests.add(client.request.get());
             }
             end(client, Operation.NEVER);
         } else {
-            client.answer = Optional.of(store.apply(client.asked.get()));
+            client.response = Optional.of(store.apply(client.request.get()));
         }
     }
 
     private void end(Client client, long end) {
         history.add(new Operation<>(
-                client.name, client.asked.orElseThrow(), client.answer, client.begin, end, client.begin, end));
-        client.asked = Optional.empty();
-        client.answer = Optional.empty();
+                client.name, client.request.orElseThrow(), client.response, client.begin, end, client.begin, end));
+        client.request = Optional.empty();
+        client.response = Optional.empty();
     }
 
-    private Input ask() {
+    private Input randomRequest() {
         String key = "k" + draws.nextInt(shape.keys);
         return switch (draws.nextInt(8)) {
             case 0 -> new Delete(key);

@@ -54,8 +54,8 @@ final class BruteForce {
                     return false;
                 }
             }
-            Output answer = store.apply(operation.input());
-            if (!operation.output().orElse(answer).equals(answer)) {
+            Output response = store.apply(operation.input());
+            if (!operation.output().orElse(response).equals(response)) {
                 return false;
             }
         }

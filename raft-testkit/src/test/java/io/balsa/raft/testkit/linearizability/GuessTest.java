@@ -51,7 +51,7 @@ class GuessTest {
 
     @Test
     @DisplayName("is ignored by a plain search")
-    void isLeftOut() {
+    void isIgnoredBySearch() {
         assertThat(LinearizabilityChecker.search(history(true), new RegisterModel(), LIMIT))
                 .isInstanceOf(Verdict.Inconclusive.class);
     }

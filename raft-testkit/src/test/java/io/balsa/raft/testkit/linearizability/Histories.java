@@ -47,7 +47,7 @@ final class Histories {
     private static Operation<Input, Output> operation(String process, Matcher interval, boolean known) {
         String[] words = interval.group("what").strip().split(" ");
         String key = words[words.length - 1].startsWith("@") ? words[words.length - 1].substring(1) : "x";
-        Output output = answer(words);
+        Output output = response(words);
         long begin = 2L * interval.start(); // an invocation comes before a return in the same column
         long end = 2L * (interval.end() - 1) + 1;
         return new Operation<>(
@@ -70,7 +70,7 @@ final class Histories {
         };
     }
 
-    private static Output answer(String[] words) {
+    private static Output response(String[] words) {
         return switch (words[0]) {
             case "get" -> new Value(words.length > 1 ? value(words[1]) : Optional.empty());
             case "cas" -> new Swapped(words.length > 3 && words[3].equals("ok"));

@@ -28,7 +28,7 @@ class HistoryTest {
 
     @Test
     @DisplayName("gives an unknown or pending operation no return time")
-    void unknownReturnsNever() {
+    void unknownOperationsNeverReturn() {
         history.unknown(history.invoke("a", "ask", 10));
         history.invoke("a", "ask again", 11);
 
@@ -90,7 +90,7 @@ class HistoryTest {
 
     @Test
     @DisplayName("is unchanged by a rejected call")
-    void refusalsLeaveNoTrace() {
+    void rejectedCallsChangeNothing() {
         long id = history.invoke("a", "ask", 10);
         assertThatThrownBy(() -> history.complete(id, "yes", 9)).isInstanceOf(IllegalArgumentException.class);
 

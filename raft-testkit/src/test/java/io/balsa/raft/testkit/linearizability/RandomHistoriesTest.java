@@ -24,10 +24,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 @DisplayName("The linearizability checker, given random histories,")
 class RandomHistoriesTest {
 
-    private static final long FIRST = Long.getLong("seed", 1);
-    private static final int SMALL_ONES = Integer.getInteger("histories", 6_000);
-    private static final int LARGE_ONES = 3;
-    private static final int LARGE = 4_000;
+    private static final long FIRST_SEED = Long.getLong("seed", 1);
+    private static final int SMALL_HISTORIES = Integer.getInteger("histories", 6_000);
+    private static final int LARGE_HISTORIES = 3;
+    private static final int LARGE_HISTORY_SIZE = 4_000;
     private static final long LIMIT = 5_000_000;
     private static final RegisterModel MODEL = new RegisterModel();
 
@@ -45,17 +45,17 @@ class RandomHistoriesTest {
                     .as("-Dseed=%d %s", seed, operations)
                     .isInstanceOf(expected ? Verdict.Linearizable.class : Verdict.NotLinearizable.class);
         });
-        assertThat(linearizable[0]).isBetween(SMALL_ONES / 4, SMALL_ONES * 3 / 4);
+        assertThat(linearizable[0]).isBetween(SMALL_HISTORIES / 4, SMALL_HISTORIES * 3 / 4);
     }
 
     @Test
     @DisplayName("gives the same verdict with and without partitioning")
     void agreesWithoutPartitions() {
         eachSmallHistory(3, (seed, operations) -> {
-            Verdict apart = LinearizabilityChecker.check(Histories.record(operations), MODEL, LIMIT);
-            Verdict together = LinearizabilityChecker.check(Histories.record(operations), new Store.Whole(), LIMIT);
+            Verdict partitioned = LinearizabilityChecker.check(Histories.record(operations), MODEL, LIMIT);
+            Verdict unpartitioned = LinearizabilityChecker.check(Histories.record(operations), new Store.Whole(), LIMIT);
 
-            assertThat(together.getClass()).as("-Dseed=%d %s", seed, operations).isEqualTo(apart.getClass());
+            assertThat(unpartitioned.getClass()).as("-Dseed=%d %s", seed, operations).isEqualTo(partitioned.getClass());
         });
     }
 
@@ -86,15 +86,15 @@ class RandomHistoriesTest {
         "3, 1, 0, 0.01", "6, 1, 0, 0.01", "10, 1, 0, 0.01", "10, 4, 0, 0.05", "6, 1, 5, 0.01"
     })
     @DisplayName("accepts large linearizable ones in few steps, for any seed")
-    void acceptsLargeOnes(int clients, int keys, int values, double lost) {
+    void acceptsLargeHistories(int clients, int keys, int values, double lost) {
         Shape shape = new Shape(clients, keys, values, lost);
-        for (long seed = FIRST; seed < FIRST + LARGE_ONES; seed++) {
-            List<Operation<Input, Output>> operations = new AtomicRegisters(new Draws(seed), shape).run(LARGE);
+        for (long seed = FIRST_SEED; seed < FIRST_SEED + LARGE_HISTORIES; seed++) {
+            List<Operation<Input, Output>> operations = new AtomicRegisters(new Draws(seed), shape).run(LARGE_HISTORY_SIZE);
 
             Verdict verdict = LinearizabilityChecker.check(Histories.record(operations), MODEL, LIMIT);
 
             assertThat(verdict).as("-Dseed=%d", seed).isInstanceOf(Verdict.Linearizable.class);
-            assertThat(verdict.steps()).as("-Dseed=%d", seed).isLessThan((lost == 0 ? 10L : 100L) * LARGE);
+            assertThat(verdict.steps()).as("-Dseed=%d", seed).isLessThan((lost == 0 ? 10L : 100L) * LARGE_HISTORY_SIZE);
         }
     }
 
@@ -104,9 +104,9 @@ class RandomHistoriesTest {
     @DisplayName("rejects large ones in which one read is stale")
     void rejectsAStaleRead(int clients, int keys, double lost) {
         Shape shape = new Shape(clients, keys, 0, lost);
-        for (long seed = FIRST; seed < FIRST + LARGE_ONES; seed++) {
+        for (long seed = FIRST_SEED; seed < FIRST_SEED + LARGE_HISTORIES; seed++) {
             Draws draws = new Draws(seed);
-            List<Operation<Input, Output>> operations = new AtomicRegisters(draws, shape).run(LARGE);
+            List<Operation<Input, Output>> operations = new AtomicRegisters(draws, shape).run(LARGE_HISTORY_SIZE);
             makeStale(operations, draws);
 
             Verdict verdict = LinearizabilityChecker.check(Histories.record(operations), MODEL, LIMIT);
@@ -141,30 +141,30 @@ class RandomHistoriesTest {
 
     /** About half of them linearizable. */
     private static void eachSmallHistory(int keys, BiConsumer<Long, List<Operation<Input, Output>>> check) {
-        for (long seed = FIRST; seed < FIRST + SMALL_ONES; seed++) {
+        for (long seed = FIRST_SEED; seed < FIRST_SEED + SMALL_HISTORIES; seed++) {
             Draws draws = new Draws(seed);
             Shape shape = new Shape(2 + draws.nextInt(2), keys, 2, 0.3 * draws.nextInt(3) / 2);
             List<Operation<Input, Output>> operations = new AtomicRegisters(draws, shape).run(1 + draws.nextInt(6));
             int wrong = draws.nextInt(6);
             for (int i = 0; i < wrong; i++) {
-                answerAtRandom(operations, draws);
+                randomizeOneResponse(operations, draws);
             }
             operations.sort(Comparator.comparing(Operation::begin));
             check.accept(seed, operations);
         }
     }
 
-    private static void answerAtRandom(List<Operation<Input, Output>> operations, Draws draws) {
+    private static void randomizeOneResponse(List<Operation<Input, Output>> operations, Draws draws) {
         int at = draws.nextInt(operations.size());
         Operation<Input, Output> operation = operations.get(at);
         if (operation.output().isPresent()) {
-            Output answer = operation.output().get();
+            Output response = operation.output().get();
             if (operation.input() instanceof Get) {
-                answer = new Value(draws.nextInt(3) == 0 ? Optional.empty() : Optional.of("v" + draws.nextInt(2)));
+                response = new Value(draws.nextInt(3) == 0 ? Optional.empty() : Optional.of("v" + draws.nextInt(2)));
             } else if (operation.input() instanceof Cas) {
-                answer = new Swapped(draws.nextBoolean());
+                response = new Swapped(draws.nextBoolean());
             }
-            operations.set(at, operation.returned(answer, operation.end(), operation.returnedAt()));
+            operations.set(at, operation.returned(response, operation.end(), operation.returnedAt()));
         }
     }
 }

@@ -51,13 +51,13 @@ final class MiscountingWorkload implements Workload {
     @Override
     public void operate(Call call) {
         Counting machine = (Counting) call.machine();
-        long begun = ledger.begin();
+        long invocation = ledger.begin();
         if (call.draws().nextBoolean()) {
             var unused = call.node()
                     .read(ReadPolicy.LINEARIZABLE, () -> machine.lastIndex)
                     .whenComplete((Long index, @Nullable Throwable failure) -> {
                         if (failure == null) {
-                            ledger.check(() -> ledger.onRead(begun, index));
+                            ledger.check(() -> ledger.onRead(invocation, index));
                         }
                         call.done().run();
                     });
@@ -67,7 +67,7 @@ final class MiscountingWorkload implements Workload {
         ledger.propose(command);
         var unused = call.node().propose(command.clone()).whenComplete((Applied done, @Nullable Throwable failure) -> {
             if (failure == null) {
-                ledger.check(() -> ledger.onAcknowledged(begun, command, done));
+                ledger.check(() -> ledger.onAcknowledged(invocation, command, done));
             } else {
                 ledger.onFailed(command, failure);
             }

@@ -26,7 +26,7 @@ class ScenarioTest {
     @ParameterizedTest(name = "seed {0}")
     @ValueSource(longs = {1, 2, 3, 4, 5, 6})
     @DisplayName("replays the run that it recorded, event by event")
-    void isTheRunThatItRecords(long seed) {
+    void replaysTheRecordedRun(long seed) {
         Shrinker.Recorded recorded = Shrinker.record(Plan.of(seed), new RegisterWorkload(Plan.of(seed)));
 
         Scenario read = ScenarioText.read(ScenarioText.write(recorded.scenario(), "seed " + seed));

@@ -52,7 +52,7 @@ class ShrinkerTest {
                 .run(plan -> new MiscountingWorkload(), Optional.empty());
         assertThat(again.hash()).isEqualTo(shrunk.result().hash());
         assertThat(again.violation().orElseThrow().invariant())
-                .isEqualTo(shrunk.scenario().expects());
+                .isEqualTo(shrunk.scenario().invariant());
     }
 
     @Tag("long")

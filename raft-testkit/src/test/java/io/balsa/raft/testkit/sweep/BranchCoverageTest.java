@@ -89,12 +89,12 @@ class BranchCoverageTest {
     }
 
     private static Map<String, byte[]> classesOfTheCore() throws Exception {
-        URI place = Class.forName("io.balsa.raft.RaftNode")
+        URI location = Class.forName("io.balsa.raft.RaftNode")
                 .getProtectionDomain()
                 .getCodeSource()
                 .getLocation()
                 .toURI();
-        Path path = Path.of(place);
+        Path path = Path.of(location);
         if (Files.isDirectory(path)) {
             return classesBelow(path.resolve(CORE));
         }

@@ -31,14 +31,14 @@ class SweepTest {
 
     @Test
     @DisplayName("of a few fixed seeds finds no violation")
-    void passesAtFirst() {
+    void passesWithAFewSeeds() {
         assertThat(sweep(QUICK_SEEDS).failures()).as("-Dsweep.from=%d", FROM).isEmpty();
     }
 
     @Tag("long")
     @Test
     @DisplayName("of more fixed seeds finds no violation")
-    void passesWithMore() {
+    void passesWithMoreSeeds() {
         assertThat(sweep(FEW_SEEDS).failures()).as("-Dsweep.from=%d", FROM).isEmpty();
     }
 
@@ -59,16 +59,16 @@ class SweepTest {
     @Test
     @DisplayName("gives the same result on one thread and on three, in seed order")
     void doesNotDependOnThreads() {
-        List<String> alone = new ArrayList<>();
-        List<String> together = new ArrayList<>();
+        List<String> oneThread = new ArrayList<>();
+        List<String> threeThreads = new ArrayList<>();
 
-        SweepResult one = new Sweep(new Sweep.Request(100, 12, 1), everyFifthFails(), into(alone)).run();
-        SweepResult three = new Sweep(new Sweep.Request(100, 12, 3), everyFifthFails(), into(together)).run();
+        SweepResult one = new Sweep(new Sweep.Request(100, 12, 1), everyFifthFails(), recordingInto(oneThread)).run();
+        SweepResult three = new Sweep(new Sweep.Request(100, 12, 3), everyFifthFails(), recordingInto(threeThreads)).run();
 
         assertThat(three.volume()).isEqualTo(one.volume());
         assertThat(three.coverage().line()).isEqualTo(one.coverage().line());
         assertThat(three.failures()).extracting(Failure::seed).containsExactly(100L, 105L, 110L);
-        assertThat(together).isEqualTo(alone).hasSize(15);
+        assertThat(threeThreads).isEqualTo(oneThread).hasSize(15);
     }
 
     @Test
@@ -84,7 +84,7 @@ class SweepTest {
 
     @Test
     @DisplayName("that stops at the first failure ignores later seeds")
-    void stopsAtTheFirst() {
+    void stopsAtTheFirstFailure() {
         Sweep.Request request = new Sweep.Request(101, 50, 3, true, Long.MAX_VALUE);
 
         SweepResult result = new Sweep(request, everyFifthFails(), NO_LISTENER).run();
@@ -108,7 +108,7 @@ class SweepTest {
 
     @Test
     @DisplayName("reports an exception that escapes from a run as a violation")
-    void noticesExceptions() {
+    void reportsEscapedExceptions() {
         SweepResult result = new Sweep(
                         new Sweep.Request(1, 2, 1),
                         seed -> {
@@ -123,7 +123,7 @@ class SweepTest {
 
     @Test
     @DisplayName("without violations but with too little coverage falls short")
-    void noticesIdleness() {
+    void reportsLowCoverage() {
         RunResult idle = new ClusterRun(1).run();
 
         SweepResult result = new Sweep(new Sweep.Request(1, 150, 1), seed -> idle, NO_LISTENER).run();
@@ -134,7 +134,7 @@ class SweepTest {
 
     @Test
     @DisplayName("starts no run after its time limit")
-    void minds() {
+    void stopsAtTheTimeLimit() {
         SweepResult result = new Sweep(new Sweep.Request(1, 1_000_000, 2, false, 1), NO_LISTENER).run();
 
         assertThat(result.seeds()).isLessThan(3);
@@ -175,7 +175,7 @@ class SweepTest {
                 Optional.of(new Violation("S1", "planted")));
     }
 
-    private static Sweep.Listener into(List<String> reported) {
+    private static Sweep.Listener recordingInto(List<String> reported) {
         return new Sweep.Listener() {
             @Override
             public void onRun(RunResult result) {

@@ -10,7 +10,7 @@ import java.util.List;
  * A model of a store without snapshots: every state of the log and the hard state, and which of them a sync has made
  * durable.
  */
-final class Ledger {
+final class WriteHistory {
 
     private final List<List<LogEntry>> logs = new ArrayList<>(List.of(List.of()));
     private final List<HardState> hardStates = new ArrayList<>(List.of(HardState.INITIAL));
