@@ -39,7 +39,7 @@ final class Contents {
         size = newSize;
     }
 
-    /** Copies the bytes from {@code position} on into {@code into}, as far as there are any. */
+    /** Fills {@code into} with the bytes that start at {@code position}, stopping at the end of the contents. */
     void copyTo(byte[] into, int position) {
         if (position < size) {
             System.arraycopy(bytes, position, into, 0, Math.min(into.length, size - position));

@@ -13,7 +13,7 @@ final class CrashedWrites {
     private final SimulatedDisk.Crash mode;
     private final Draws draws;
 
-    /** Takes the disk's directory entries. Its free blocks hold old contents of the {@code stale} files. */
+    /** Surviving directory changes go to {@code durableNames}. The {@code stale} files supply the old data of reused blocks. */
     CrashedWrites(
             Map<String, SimulatedFile> durableNames, List<SimulatedFile> stale, SimulatedDisk.Crash mode, Draws draws) {
         this.durableNames = durableNames;

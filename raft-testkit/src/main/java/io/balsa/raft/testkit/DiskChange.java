@@ -65,11 +65,12 @@ final class DiskChange {
     }
 
     /** A creation, rename or deletion. */
-    static DiskChange directoryChange(long number, SimulatedFile file, Optional<String> removed, Optional<String> added) {
+    static DiskChange directoryChange(
+            long number, SimulatedFile file, Optional<String> removed, Optional<String> added) {
         return new DiskChange(number, file, removed, added);
     }
 
-    /** Its position among all changes of the disk. */
+    /** The change's sequence number on its disk. */
     long number() {
         return number;
     }
@@ -87,7 +88,7 @@ final class DiskChange {
         return kind == Kind.DIRECTORY;
     }
 
-    /** Whether it carries a caller's data. */
+    /** Whether it writes data, rather than changing a size or a directory entry. */
     boolean isWrite() {
         return kind == Kind.WRITE;
     }

@@ -12,7 +12,7 @@ public final class Draws implements RandomGenerator {
 
     private long state;
 
-    /** The stream of this seed. */
+    /** Creates a generator with this seed. */
     public Draws(long seed) {
         this.state = seed;
     }
@@ -47,7 +47,7 @@ public final class Draws implements RandomGenerator {
         return z ^ (z >>> 31);
     }
 
-    /** From 0 to {@code bound - 1}. The tiny bias does no harm here. */
+    /** A value from 0 to {@code bound - 1}. The modulo bias is too small to matter in a simulation. */
     @Override
     public long nextLong(long bound) {
         if (bound <= 0) {
@@ -84,7 +84,7 @@ public final class Draws implements RandomGenerator {
         return Math.min(max, Math.max(min, drawn));
     }
 
-    /** From {@code min} to {@code max}, both included. */
+    /** A uniform value from {@code min} to {@code max}, inclusive. */
     public long between(long min, long max) {
         return min + nextLong(max - min + 1);
     }

@@ -116,7 +116,7 @@ final class SeedRuns<M extends StateMachine> {
         } catch (RuntimeException | AssertionError e) {
             return new SeedRun(0, SimulationTotals.none(), Optional.of(failureOf(plan, e)));
         } finally {
-            var unused = workload.closeMachines(); // what ended the run is reported instead
+            var unused = workload.closeMachines(); // after an exception, a failure to close is not reported
         }
     }
 

@@ -5,7 +5,7 @@ import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** The unreadable blocks of a {@link SimulatedFile}, by their first byte. A repair lasts only if it is synced. */
+/** The start offsets of a {@link SimulatedFile}'s unreadable blocks. A repair survives a crash only once it is synced. */
 final class SimulatedBadBlocks {
 
     private static final int BLOCK_BYTES = 4096;
@@ -30,7 +30,7 @@ final class SimulatedBadBlocks {
         return (int) Math.min(length, bad - position);
     }
 
-    /** Repairs the blocks that a write replaces; fails if it would keep a part of one. */
+    /** Repairs the bad blocks that a write covers completely. Throws if it covers only part of one. */
     void overwrite(long position, int length, long fileSize) throws IOException {
         if (current.isEmpty() || length == 0) {
             return;

@@ -34,7 +34,7 @@ public final class SimulatedDisk implements Disk {
     public enum Crash {
         /** Only the process dies: writes stay in the page cache, still unsynced. */
         PROCESS_ONLY,
-        /** Everything that was not synced is gone. */
+        /** All unsynced writes are lost. */
         LOSE_ALL,
         /** All writes survive. */
         KEEP_ALL,
@@ -100,7 +100,8 @@ public final class SimulatedDisk implements Disk {
         /**
          * Cuts the power.
          *
-         * @param completedFraction the fraction of a write that completes, 0 to 1; other operations complete from 0.5 up
+         * @param completedFraction the fraction of a write that completes, 0 to 1; any other operation completes if this
+         *     is at least 0.5
          */
         public PowerCut(double completedFraction) {
             super("the power is off");
@@ -111,8 +112,8 @@ public final class SimulatedDisk implements Disk {
     /**
      * The location of a flipped bit.
      *
-     * @param file name of the file
-     * @param offset of the byte in it
+     * @param file the file's name
+     * @param offset the offset of the affected byte
      */
     public record Rot(String file, long offset) {}
 
@@ -140,7 +141,7 @@ public final class SimulatedDisk implements Disk {
     private final Set<String> directories = new TreeSet<>(); // each ends in a slash
     private Map<String, SimulatedFile> names = new TreeMap<>();
     private final Map<String, SimulatedFile> durableNames = new TreeMap<>();
-    private long incarnation; // the incarnation; handles of earlier ones are invalid
+    private long incarnation; // incremented by each crash, which invalidates all open handles
     private boolean powerIsOff;
     private long nextChangeNumber;
     private long capacity = Long.MAX_VALUE;
@@ -189,7 +190,7 @@ public final class SimulatedDisk implements Disk {
         }
     }
 
-    /** What was written and may still become durable, in bytes. */
+    /** The number of unsynced bytes that may still become durable. */
     public long unsyncedBytes() {
         return dirtyFiles.stream()
                 .flatMap(file -> file.pending().stream())
@@ -237,7 +238,7 @@ public final class SimulatedDisk implements Disk {
     }
 
     /**
-     * Flips one bit at or below the end of a file's last synced write, excluding preallocated space.
+     * Like {@link #rot}, but spares the preallocated space after a file's synced data.
      *
      * @return its location; empty if nothing was written and synced
      */
@@ -292,7 +293,7 @@ public final class SimulatedDisk implements Disk {
         return found;
     }
 
-    /** Consults the fault injector, and runs {@code partial} if it cuts the power. */
+    /** Calls the fault injector before an operation. If it cuts the power, runs {@code partial} and then throws. */
     void before(Operation operation, String file, PartialOperation partial) throws IOException {
         requirePowerOn();
         try {
@@ -394,10 +395,11 @@ public final class SimulatedDisk implements Disk {
         }
     }
 
-    /** Keeps a directory in which a crash could bring a file back. */
+    /** Deletes an empty directory, unless it has unsynced changes, because a crash could then restore a file in it. */
     void deleteDirectory(String prefix) throws IOException {
         if (list(prefix).isEmpty()
-                && pendingDirectoryChanges.stream().noneMatch(change -> change.name().startsWith(prefix))) {
+                && pendingDirectoryChanges.stream()
+                        .noneMatch(change -> change.name().startsWith(prefix))) {
             runAtomic(Operation.RENAME, prefix + ".", () -> directories.remove(prefix));
         }
     }

@@ -104,8 +104,7 @@ final class SimulatedHandle implements DiskFile {
         try {
             disk.runAtomic(Operation.FORCE, name, () -> disk.force(file));
         } catch (IOException e) {
-            // The kernel marks the pages clean anyway, so a second sync would succeed without
-            // writing them.
+            // Linux marks the pages clean even so, and a second sync succeeds without writing them.
             file.dropPending();
             throw e;
         }

@@ -78,13 +78,13 @@ public final class Simulation<M extends StateMachine> {
     /**
      * Creates a simulation. By default it runs seeds 1 to 100 with short random commands and random cluster sizes.
      *
-     * @param machines must return a new, empty state machine on each call. Called for every server start and for
-     *     comparisons. One that is {@link AutoCloseable} is closed when its run ends
+     * @param machines must return a new, empty state machine on each call. It is called at every server start and for
+     *     comparisons. An {@link AutoCloseable} state machine is closed when its run ends
      */
     public static <M extends StateMachine> Simulation<M> of(Supplier<M> machines) {
         Objects.requireNonNull(machines, "machines");
-        return new Simulation<>(
-                new Application<>(machines, Simulation::randomCommand, Optional.empty(), ByteFormat::of, Optional.empty()));
+        return new Simulation<>(new Application<>(
+                machines, Simulation::randomCommand, Optional.empty(), ByteFormat::of, Optional.empty()));
     }
 
     private static byte[] randomCommand(RandomGenerator random) {
@@ -189,7 +189,7 @@ public final class Simulation<M extends StateMachine> {
     /**
      * Sets a listener that is called after each seed.
      *
-     * @param listener called on the threads of the runs, never twice at a time. An exception ends {@link #run}, which
+     * @param listener called on the threads of the runs, never concurrently. An exception ends {@link #run}, which
      *     throws it
      */
     public Simulation<M> onProgress(Consumer<SimulationProgress> listener) {
@@ -288,7 +288,7 @@ public final class Simulation<M extends StateMachine> {
         return onProgress;
     }
 
-    /** The line of code that makes a simulation of this seed alone. */
+    /** The Java expression that creates this simulation for only this seed. */
     String toRepeat(long seed) {
         return "Simulation.of(...)" + options + ".seeds(" + seed + ", 1)";
     }

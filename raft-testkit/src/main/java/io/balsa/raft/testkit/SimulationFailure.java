@@ -14,8 +14,8 @@ import java.util.OptionalLong;
  * @param index the log index of the first affected command, if known
  * @param command a description of that command, if known
  * @param cluster the cluster options that the seed chose
- * @param toRepeat the line of code that repeats this run alone, if the options are the same as before
- * @param cause the exception behind it, if there is one
+ * @param toRepeat the Java expression that creates a simulation of only this run; fill in the original arguments
+ * @param cause the underlying exception, if any
  */
 public record SimulationFailure(
         long seed,

@@ -5,7 +5,7 @@ package io.balsa.raft.testkit;
  *
  * @param done how many seeds have been run
  * @param of the total number of seeds
- * @param failed how many of those that were run have failed
+ * @param failed how many seeds have failed so far
  */
 public record SimulationProgress(int done, int of, int failed) {
 

@@ -108,8 +108,10 @@ public final class SimulationReport {
         if (passed()) {
             return summary + "; nothing was found";
         }
-        String shown =
-                failures.stream().limit(MAX_FAILURES_SHOWN).map(SimulationFailure::toString).collect(Collectors.joining("\n"));
+        String shown = failures.stream()
+                .limit(MAX_FAILURES_SHOWN)
+                .map(SimulationFailure::toString)
+                .collect(Collectors.joining("\n"));
         String more = failures.size() <= MAX_FAILURES_SHOWN
                 ? ""
                 : "\nand " + (failures.size() - MAX_FAILURES_SHOWN) + " more: "

@@ -6,10 +6,11 @@ import java.util.Optional;
 import java.util.function.BiFunction;
 
 /**
- * What {@code --hosts} simulates. The tests of {@code raft-remote} supply a stack with remote clients.
+ * The kind of run that {@code --hosts} starts. By default the clients are embedded in the hosts; the tests of
+ * {@code raft-remote} substitute remote clients.
  *
- * @param command starts this program with this stack
- * @param runs makes the run of a seed, optionally with a trace
+ * @param command the shell command that starts the program with these runs, printed in failure reports
+ * @param runs creates the run for a seed and an optional trace
  */
 public record HostStack(String command, BiFunction<Long, Optional<Trace>, HostRun> runs) {
 

@@ -56,7 +56,7 @@ final class ReplayCommand implements Callable<Integer> {
             names = "--last",
             paramLabel = "N",
             defaultValue = "80",
-            description = "How much of the trace the diagram shows. Default: ${DEFAULT-VALUE}.")
+            description = "Number of final events in the diagram. Default: ${DEFAULT-VALUE}.")
     private int last;
 
     @ParentCommand
@@ -113,7 +113,7 @@ final class ReplayCommand implements Callable<Integer> {
         return Verdict.of(result).exitCode();
     }
 
-    /** The scenario in this file. */
+    /** Reads a scenario file. Throws an IllegalArgumentException that names the file if it is unreadable or invalid. */
     static Scenario read(Path file) {
         try {
             return ScenarioText.read(Files.readString(file));

@@ -15,7 +15,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParentCommand;
 import picocli.CommandLine.Spec;
 
-/** {@code sweep}: runs many seeds and judges the totals. */
+/** {@code sweep}: runs many seeds and checks their total coverage. */
 @Command(name = "sweep", description = "Run many seeds, count events, and check the coverage floors.")
 final class SweepCommand implements Callable<Integer> {
 
@@ -29,7 +29,8 @@ final class SweepCommand implements Callable<Integer> {
             names = "--count",
             paramLabel = "N",
             defaultValue = "2000",
-            description = "Number of seeds; floors are scaled from 2000. Default: ${DEFAULT-VALUE}.")
+            description =
+                    "Number of seeds. The coverage floors are set for 2000 seeds, and scaled to this number. Default: ${DEFAULT-VALUE}.")
     private long count;
 
     @Option(names = "--threads", paramLabel = "T", description = "Number of parallel runs. Default: one per CPU.")

@@ -46,10 +46,9 @@ public final class TestkitMain implements Runnable {
         launch(HostStack.EMBEDDED, args);
     }
 
-    /** Like {@link #main}, with other runs for {@code --hosts}. */
+    /** Like {@link #main}, but {@code --hosts} uses the given kind of run. */
     public static void launch(HostStack hostStack, String[] args) {
-        // The core's assertions are part of a simulation's checks. Enable them before its classes
-        // load.
+        // The core's assertions are part of the checks, so enable them before its classes load.
         TestkitMain.class.getClassLoader().setPackageAssertionStatus("io.balsa.raft", true);
         // Node logs are not wanted here: the trace of a run is more informative.
         System.setProperty("slf4j.internal.verbosity", "ERROR");
@@ -57,7 +56,7 @@ public final class TestkitMain implements Runnable {
         System.exit(commandLine(hostStack).setOut(out).execute(args));
     }
 
-    /** The whole command line, without side effects on the process: for {@link #main} and for tests. */
+    /** Creates the command line for tests. Unlike {@link #main}, it does not configure or exit the JVM. */
     static CommandLine commandLine() {
         return commandLine(HostStack.EMBEDDED);
     }
@@ -80,7 +79,7 @@ public final class TestkitMain implements Runnable {
         return USAGE;
     }
 
-    /** Reports a user error in one sentence, such as an unreadable file or a passing seed given to {@code shrink}. */
+    /** Reports a user error in one sentence, such as an unreadable file. Rethrows any other exception. */
     private static int onFailure(Exception failure, CommandLine command) throws Exception {
         if (!(failure instanceof IllegalArgumentException)) {
             throw failure;

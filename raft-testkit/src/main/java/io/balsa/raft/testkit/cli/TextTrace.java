@@ -28,7 +28,7 @@ final class TextTrace implements Trace {
                 case DELIVERED -> log(nanos, "server " + message.to().value(), "hears " + message);
                 case LOST -> log(nanos, "network", "loses " + message);
                 case REPEATED -> log(nanos, "network", "redelivers " + message);
-                case STOPPED -> log(nanos, "network", "stops at a cut link " + message);
+                case STOPPED -> log(nanos, "network", "drops at a partition " + message);
             }
         }
     }

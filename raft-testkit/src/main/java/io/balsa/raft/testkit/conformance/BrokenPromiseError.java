@@ -19,7 +19,7 @@ public final class BrokenPromiseError extends AssertionError {
         return evidence instanceof Evidence ? String.valueOf(message) : "It threw " + evidence;
     }
 
-    /** {@linkplain StoragePromise#name Name} of the promise. */
+    /** The {@linkplain StoragePromise#name name} of the broken promise. */
     public String promise() {
         return promise;
     }

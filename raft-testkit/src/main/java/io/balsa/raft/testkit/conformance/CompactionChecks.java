@@ -66,13 +66,13 @@ final class CompactionChecks {
             fixture.storage().sync();
             Expect.that(
                     fixture.entriesFrom(index + 1).equals(all.subList(index, ENTRIES)),
-                    "The entries after " + index + " have changed by a compaction up to there.");
+                    "The entries after " + index + " changed when the log was compacted up to that index.");
             StoredState state = fixture.reopen();
             Expect.equal(state.last(), positionOf(ENTRIES), "the last entry");
             Expect.that(
                     fixture.entriesOf(state)
                             .equals(all.subList((int) state.base().index(), ENTRIES)),
-                    "The entries after " + state.base() + ", where the log begins, have changed.");
+                    "The entries after " + state.base() + ", the log's base, differ after a restart.");
         }
     }
 
@@ -88,8 +88,8 @@ final class CompactionChecks {
 
         long base = state.base().index();
         Expect.that(base <= 25, "The log begins after " + base + ", but was compacted up to 25 only.");
-        Expect.equal(state.base(), positionOf(base), "the position before the first entry");
-        Expect.equal(state.termStarts().get(0), positionOf(base + 1), "the first entry of the first term that is left");
+        Expect.equal(state.base(), positionOf(base), "the log's base");
+        Expect.equal(state.termStarts().get(0), positionOf(base + 1), "the start of the first remaining term");
         Expect.equal(state.memberships(), entries(kept), "the memberships");
         Expect.equal(state.snapshot().orElseThrow().last(), positionOf(30), "the end of the snapshot");
     }
@@ -105,7 +105,7 @@ final class CompactionChecks {
                 IllegalArgumentException.class,
                 "Compaction beyond the snapshot",
                 () -> fixture.storage().compact(5));
-        Expect.equal(fixture.entriesFrom(1).size(), 6, "how many entries there are");
+        Expect.equal(fixture.entriesFrom(1).size(), 6, "the number of entries");
     }
 
     private static void mayBeRepeated(StorageFixture fixture) {
@@ -118,7 +118,8 @@ final class CompactionChecks {
         fixture.storage().sync();
 
         StoredState state = fixture.reopen();
-        Expect.equal(fixture.entriesOf(state).size(), ENTRIES - (int) state.base().index(), "how many entries there are");
+        Expect.equal(
+                fixture.entriesOf(state).size(), ENTRIES - (int) state.base().index(), "the number of entries");
         Expect.equal(fixture.entriesFrom(31), entries(longLog()).subList(30, ENTRIES), "the entries after 30");
     }
 
@@ -129,7 +130,7 @@ final class CompactionChecks {
         fixture.append(run(7, 3, "a", "b", "c"));
         fixture.append(run(8, 4, "B"));
         EntryRun[] remaining = {run(7, 3, "a"), run(8, 4, "B")};
-        Expect.equal(fixture.entriesFrom(7), entries(remaining), "the entries after a log that was compacted whole");
+        Expect.equal(fixture.entriesFrom(7), entries(remaining), "the entries appended after compacting the whole log");
         StoredState state = fixture.reopen();
         Expect.equal(state.last(), at(8, 4), "the last entry");
         Expect.equal(fixture.entriesFrom(7), entries(remaining), "the entries after a restart");

@@ -30,7 +30,8 @@ final class ConnectionChecks {
         two = fixture.start(2);
         one.setMembers(two.member());
         two.setMembers(one.member());
-        // The last frame is sent only once, so its arrival shows that no earlier one is still in flight.
+        // deliver sends its frame once, after any repeated probes, so its arrival shows that no probe is still in
+        // flight.
         fixture.deliver(one, two, numbered(Lane.ENTRIES, -1));
         fixture.deliver(two, one, numbered(Lane.ENTRIES, -1));
         one.received.clear();
@@ -118,7 +119,7 @@ final class ConnectionChecks {
         one.send(two, frame);
         one.setMembers(two.member());
         fixture.awaitLink(one, two, Lane.ENTRIES);
-        Expect.that(!two.hasReceived(one, frame), "a frame for a former member arrives");
+        Expect.that(!two.hasReceived(one, frame), "a frame for a former member was delivered");
     }
 
     private void reportsAClosedPeer() {
@@ -131,7 +132,7 @@ final class ConnectionChecks {
         one.transport.close();
         one.send(two, numbered(Lane.ENTRIES, 1));
         one.setMembers();
-        Expect.that(two.received.isEmpty(), "a closed transport sends");
+        Expect.that(two.received.isEmpty(), "a closed transport sent a frame");
     }
 
     private void isSilentAfterCloseUnderLoad() {

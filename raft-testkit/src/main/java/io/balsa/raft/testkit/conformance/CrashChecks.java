@@ -13,7 +13,7 @@ import java.util.List;
 /** Checks the log and hard state that are recovered after a crash. */
 final class CrashChecks {
 
-    private static final int BEFORE_SECOND_SYNC_OF_TERM_3 = 13; // counted in the steps of the scenario below
+    private static final int BEFORE_SECOND_SYNC_OF_TERM_3 = 13; // a number of LogScenario's steps
 
     static final List<StoragePromise> ALL = List.of(
             promise(
@@ -87,7 +87,7 @@ final class CrashChecks {
                     () -> history.sync(fixture),
                     () -> history.write(fixture, notVoted(3)),
                     () -> history.append(fixture, run(3, 3, "C")),
-                    () -> history.sync(fixture), // the log is shorter now than it was
+                    () -> history.sync(fixture), // makes the truncation durable
                     () -> history.append(fixture, run(4, 3, "D")),
                     () -> history.append(fixture, runOfSize(5, 3, 2000)),
                     () -> history.sync(fixture),
@@ -110,7 +110,7 @@ final class CrashChecks {
         Expect.that(
                 entries.size() >= syncedEntries.size()
                         && entries.subList(0, syncedEntries.size()).equals(syncedEntries),
-                "The entries " + syncedEntries + " were synced, but there are only " + entries + ".");
+                "The entries " + syncedEntries + " were synced, but the recovered log is " + entries + ".");
     }
 
     private static void syncedTermAndVoteSurvive(WriteHistory history, StorageFixture fixture, StoredState found) {
@@ -128,14 +128,14 @@ final class CrashChecks {
     private static void termIsNotBehindItsEntries(WriteHistory history, StorageFixture fixture, StoredState found) {
         Expect.that(
                 found.last().term() <= found.hardState().currentTerm(),
-                "There is an entry " + found.last() + ", but only " + found.hardState() + ".");
+                "The last entry " + found.last() + " has a later term than " + found.hardState() + ".");
     }
 
     private static void unsyncedRunsAreAtomic(WriteHistory history, StorageFixture fixture, StoredState found) {
         List<LogEntry> entries = fixture.entriesOf(found);
         Expect.that(
                 history.logs().contains(entries),
-                "The log was " + history.logsSinceSync() + " since the last sync, but is found as " + entries + ".");
+                "Expected one of the logs " + history.logsSinceSync() + ", but recovered " + entries + ".");
     }
 
     private static void syncedTruncationsSurvive(WriteHistory history, StorageFixture fixture, StoredState found) {
@@ -143,11 +143,11 @@ final class CrashChecks {
         List<LogEntry> synced = history.logsSinceSync().get(0);
         for (LogEntry entry : entries) {
             boolean known = history.logsSinceSync().stream().anyMatch(log -> log.contains(entry));
-            Expect.that(known, entry + " was found, but was truncated before the last sync, of " + synced + ".");
+            Expect.that(known, entry + " was recovered, although it was truncated from the synced log " + synced + ".");
         }
         fixture.append(run(found.last().index() + 1, 9, "new"));
         List<LogEntry> grown = fixture.entriesOf(fixture.reopen());
-        Expect.equal(grown.subList(0, grown.size() - 1), entries, "the entries before one that was appended later");
+        Expect.equal(grown.subList(0, grown.size() - 1), entries, "the recovered entries after one more append");
     }
 
     private static void reportedStateIsDurable(WriteHistory history, StorageFixture fixture, StoredState found) {
@@ -155,7 +155,7 @@ final class CrashChecks {
         StoredState again = fixture.crashAndOpen(0);
 
         Expect.equal(again, found, "the state after reopening");
-        Expect.equal(fixture.entriesOf(again), entries, "the entries after the next opening");
+        Expect.equal(fixture.entriesOf(again), entries, "the entries after reopening");
     }
 
     private static void crashWhileOpening(StorageUnderTest storage) throws Exception {
@@ -183,9 +183,7 @@ final class CrashChecks {
         boolean hit = Crashes.cutPowerDuring(fixture, operation, fixture::open);
         fixture.crash(seed + 1L);
         Crashes.reopenAndVerify(
-                fixture,
-                scenario,
-                "When the power goes off at operation " + operation + " of an opening, seed " + seed);
+                fixture, scenario, "After a power cut at operation " + operation + " of open, with seed " + seed);
         return hit;
     }
 }

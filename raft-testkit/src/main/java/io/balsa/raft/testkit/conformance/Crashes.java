@@ -27,7 +27,8 @@ final class Crashes {
             for (int seed = 0; seed < SEEDS; seed++) {
                 int count = after;
                 int crashSeed = seed;
-                StorageFixture.use(storage, fixture -> steps[0] = crashAfter(fixture, scenarios.get(), count, crashSeed));
+                StorageFixture.use(
+                        storage, fixture -> steps[0] = crashAfter(fixture, scenarios.get(), count, crashSeed));
             }
         }
         if (storage.abilities().contains(Ability.CRASH_AT_OPERATION)) {
@@ -40,7 +41,8 @@ final class Crashes {
         List<Runnable> steps = scenario.steps(fixture);
         steps.subList(0, count).forEach(Runnable::run);
         fixture.crash(seed);
-        reopenAndVerify(fixture, scenario, "After " + count + " of " + steps.size() + " steps, and a crash with seed " + seed);
+        reopenAndVerify(
+                fixture, scenario, "After " + count + " of " + steps.size() + " steps, and a crash with seed " + seed);
         return steps.size();
     }
 
@@ -53,7 +55,7 @@ final class Crashes {
                 StorageFixture.use(storage, fixture -> hit[0] = crashAt(fixture, scenarios.get(), at, crashSeed));
             }
         }
-        Expect.that(!hit[0], "A few steps take more than " + MAX_OPERATIONS + " operations.");
+        Expect.that(!hit[0], "The scenario takes more than " + MAX_OPERATIONS + " operations.");
     }
 
     private static boolean crashAt(StorageFixture fixture, CrashScenario scenario, int operation, int seed) {
@@ -61,7 +63,7 @@ final class Crashes {
         List<Runnable> steps = scenario.steps(fixture);
         boolean hit = cutPowerDuring(fixture, operation, () -> steps.forEach(Runnable::run));
         fixture.crash(seed);
-        reopenAndVerify(fixture, scenario, "When the power goes off at operation " + operation + ", seed " + seed);
+        reopenAndVerify(fixture, scenario, "After a power cut at operation " + operation + ", with seed " + seed);
         return hit;
     }
 

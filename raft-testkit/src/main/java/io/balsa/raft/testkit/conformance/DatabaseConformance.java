@@ -21,8 +21,8 @@ import java.util.Map;
  * DatabaseConformance.checks().stream().map(check -> dynamicTest(check.name(), () -> check.run(subject, tempDir)))
  * }</pre>
  *
- * <p>A crash is imitated by copying the files of the open database, between calls and while a restore reads its input. That
- * shows what a killed process leaves there, but not a missing fsync or a crash inside {@code commit}.
+ * <p>A crash is imitated by copying the files of the open database, between calls and while a restore reads its input. The
+ * copy is what a killed process would leave on disk, so it cannot reveal a missing fsync or a crash inside {@code commit}.
  */
 public final class DatabaseConformance {
 
@@ -122,8 +122,8 @@ public final class DatabaseConformance {
         batched.applyAll(4);
         batched.applyNext();
         batched.commitPosition();
-        Expect.equal(batched.results(), single.results(), "the results of one transaction per command");
-        Expect.equal(batched.state(), single.state(), "the state of one transaction per command");
+        Expect.equal(batched.results(), single.results(), "the same results as with one transaction per command");
+        Expect.equal(batched.state(), single.state(), "the same state as with one transaction per command");
     }
 
     private static void closeDiscardsTheTransaction(DatabaseFixture<?> fixture) throws IOException {

@@ -68,7 +68,7 @@ final class DatabaseFixture<M extends DurableStateMachine> implements AutoClosea
         return described;
     }
 
-    /** Repeats the copy if background work, such as a compaction, changed the files meanwhile. */
+    /** Copies a database's files. Retries if background work, such as a compaction, changed the files meanwhile. */
     private Path copyOf(Path directory) throws IOException {
         Exception failure = null;
         for (int attempt = 0; attempt < MAX_COPY_ATTEMPTS; attempt++) {
@@ -111,7 +111,7 @@ final class DatabaseFixture<M extends DurableStateMachine> implements AutoClosea
         replicas.forEach(Replica::close);
     }
 
-    /** Drives one database as a node would, and remembers the data that belongs to each committed set of records. */
+    /** Drives one database as a node would. For each commit it remembers the library's records and the application's state. */
     final class Replica {
 
         private final Path directory;
@@ -225,7 +225,9 @@ final class DatabaseFixture<M extends DurableStateMachine> implements AutoClosea
                             commits.containsKey(found),
                             "A crash left records that were never committed here: " + found);
                     Expect.equal(
-                            subject.state(recovered), commits.get(found), "the data of the records that a crash left");
+                            subject.state(recovered),
+                            commits.get(found),
+                            "the state that was committed with the recovered records");
                 }
             }
         }

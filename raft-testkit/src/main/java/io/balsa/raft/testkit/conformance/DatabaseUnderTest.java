@@ -14,7 +14,8 @@ public interface DatabaseUnderTest<M extends DurableStateMachine> {
     M create(Path directory);
 
     /**
-     * The command for a log index, from 1 on; the same at each call. Each must lead to a new state, and should read what the
+     * The command for a log index, starting at 1. Must be deterministic. Each command must produce a new state,
+     * and should read what the
      * previous one wrote and add a new key or row.
      */
     byte[] command(int index);

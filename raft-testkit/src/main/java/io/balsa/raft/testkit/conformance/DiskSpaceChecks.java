@@ -115,7 +115,7 @@ final class DiskSpaceChecks {
         }
     }
 
-    /** Appends and syncs entries from the first on until one is refused, and returns what was thrown. */
+    /** Appends and syncs entries, starting at index 1, until an append throws. Returns that exception. */
     private static RuntimeException fill(StorageFixture fixture, int freeBytes, List<LogEntry> accepted) {
         while (accepted.size() < MAX_RUNS) {
             EntryRun run = runOfSize(accepted.size() + 1, 1, runBytes(freeBytes));
@@ -140,13 +140,13 @@ final class DiskSpaceChecks {
         List<LogEntry> accepted = new ArrayList<>();
         RuntimeException refusal = fill(fixture, freeBytes, accepted);
         if (refusal instanceof StorageFullException) {
-            Expect.equal(entriesOf(fixture, accepted), accepted, "the entries when one was refused");
+            Expect.equal(entriesOf(fixture, accepted), accepted, "the entries after a refused append");
             EntryRun replacing = runOfSize(1, 2, 1 << 20);
             Expect.refusal(
                     StorageFullException.class,
-                    "A run that replaces all",
+                    "An append that overwrites the whole log",
                     () -> fixture.storage().append(replacing));
-            Expect.equal(entriesOf(fixture, accepted), accepted, "the entries when their replacement was refused");
+            Expect.equal(entriesOf(fixture, accepted), accepted, "the entries after a refused overwrite");
             fixture.storage().sync();
         } else {
             Expect.refusal(RuntimeException.class, "A sync after " + refusal, fixture.storage()::sync);
@@ -168,7 +168,7 @@ final class DiskSpaceChecks {
         try {
             fixture.storage().installSnapshot(snapshot);
         } catch (StorageFullException e) {
-            Expect.equal(fixture.entriesFrom(1), before, "the entries when the snapshot was refused");
+            Expect.equal(fixture.entriesFrom(1), before, "the entries after a refused installation");
             fixture.storage().sync();
             fixture.store().leaveRoom(Long.MAX_VALUE);
             fixture.storage().installSnapshot(snapshot);
@@ -183,8 +183,7 @@ final class DiskSpaceChecks {
                 StorageException.class,
                 "Reading entries that the snapshot covers",
                 () -> fixture.storage().read(1, 1, StorageFixture.UNLIMITED));
-        Expect.equal(
-                fixture.crashAndOpen(0).base(), snapshot.last(), "the position before the first entry after a crash");
+        Expect.equal(fixture.crashAndOpen(0).base(), snapshot.last(), "the log's base after a crash");
     }
 
     private static void freedSpaceIsFound(StorageFixture fixture, int freeBytes) {

@@ -4,7 +4,7 @@ import io.balsa.raft.testkit.conformance.BrokenPromiseError.Evidence;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Assertions that describe a storage's wrong behaviour in one sentence. */
+/** Assertions that describe the wrong behaviour of the implementation under test in one sentence. */
 final class Expect {
 
     private static final int MAX_SHOWN_CHARS = 400;
@@ -16,7 +16,7 @@ final class Expect {
         return new Evidence(sentence);
     }
 
-    /** Throws with this sentence unless the condition holds. */
+    /** Throws unless the condition holds. The sentence describes the violation, not the expectation. */
     static void that(boolean condition, String sentence) {
         if (!condition) {
             throw failure(sentence);
@@ -44,6 +44,8 @@ final class Expect {
 
     private static String abbreviate(@Nullable Object value) {
         String text = String.valueOf(value);
-        return text.length() <= MAX_SHOWN_CHARS ? text : text.substring(0, MAX_SHOWN_CHARS) + "... (" + text.length() + " characters)";
+        return text.length() <= MAX_SHOWN_CHARS
+                ? text
+                : text.substring(0, MAX_SHOWN_CHARS) + "... (" + text.length() + " characters)";
     }
 }

@@ -24,8 +24,8 @@ final class FailureChecks {
     static final List<StoragePromise> ALL = List.of(
             promise(
                     "failed-writes-are-told",
-                    "If an operation of the disk fails while term, vote or entries are written and synced, one of these"
-                            + " calls throws, and the next opening finds what was synced before.",
+                    "An I/O error while writing or syncing the term, vote or entries makes one of those calls throw,"
+                            + " and the data that was synced earlier survives.",
                     FailureChecks::failedWritesAreReported),
             promise(
                     "failed-syncs-are-not-tried-again",
@@ -70,7 +70,7 @@ final class FailureChecks {
                 }
             });
         }
-        Expect.that(!hit[0], "A few calls take more than " + Crashes.MAX_OPERATIONS + " operations.");
+        Expect.that(!hit[0], "The calls take more than " + Crashes.MAX_OPERATIONS + " operations.");
     }
 
     /** Runs the calls with one failing operation, and returns their exception, if any. */
@@ -115,9 +115,8 @@ final class FailureChecks {
         StoredState found = fixture.crashAndOpen(0);
         List<LogEntry> entries = fixture.entriesOf(found);
         if (thrown.isEmpty()) {
-            Expect.equal(entries, history.log(), "the entries after a crash, since no call has thrown");
-            Expect.equal(
-                    found.hardState(), history.hardState(), "term and vote after a crash, since no call has thrown");
+            Expect.equal(entries, history.log(), "the entries after a crash, because no call threw");
+            Expect.equal(found.hardState(), history.hardState(), "term and vote after a crash, because no call threw");
         }
         Expect.that(
                 history.logsSinceSync().contains(entries)
@@ -156,16 +155,16 @@ final class FailureChecks {
         StoredState found = fixture.crashAndOpen(0);
         List<LogEntry> entries = fixture.entriesOf(found);
         Expect.equal(entries.subList(0, before.size()), before, "the earlier entries");
-        Expect.that(!appended || entries.size() > before.size(), "An entry was synced after the failure, and is gone.");
+        Expect.that(!appended || entries.size() > before.size(), "An entry that was synced after the failure is lost.");
         Expect.that(
                 thrown.isPresent() || found.snapshot().isPresent(),
-                "The commit has returned, but there is no snapshot.");
+                "The commit succeeded, but the snapshot is missing.");
         if (found.snapshot().isPresent()) {
             SnapshotInfo expected = announced(at(4, 2), contents);
             Expect.equal(found.snapshot().get(), expected, "the snapshot");
             Expect.that(fixture.contentsOf(at(4, 2)).equals(contents), "The bytes read differ from those written.");
         } else {
-            Expect.that(!fixture.hasSnapshot(at(4, 2)), "A snapshot can be opened that could not be written.");
+            Expect.that(!fixture.hasSnapshot(at(4, 2)), "A snapshot whose write failed can be opened.");
         }
         return hit;
     }
@@ -186,7 +185,7 @@ final class FailureChecks {
         fixture.takeSnapshot(at(4, 2), contents);
         fixture.reopen();
         Optional<Throwable> thrown = thrown(fixture, operation, () -> {
-            Expect.equal(fixture.entriesFrom(1).size(), 6, "how many entries are read");
+            Expect.equal(fixture.entriesFrom(1).size(), 6, "the number of entries read");
             Expect.that(fixture.contentsOf(at(4, 2)).equals(contents), "The bytes read differ from those written.");
         });
         boolean hit = fixture.store().isHit();
@@ -210,7 +209,7 @@ final class FailureChecks {
 
         StoredState found = fixture.crashAndOpen(0);
         Expect.equal(found, before, "the state after reopening");
-        Expect.equal(fixture.entriesOf(found), entries, "the entries after the next opening");
+        Expect.equal(fixture.entriesOf(found), entries, "the entries after reopening");
         return hit;
     }
 }

@@ -84,7 +84,7 @@ final class InstallChecks {
 
         Expect.equal(fixture.entriesFrom(101), entries(run(101, 3, "next")), "the entries after the snapshot");
         StoredState state = fixture.reopen();
-        Expect.equal(state.base(), at(100, 3), "the position before the first entry");
+        Expect.equal(state.base(), at(100, 3), "the log's base");
         Expect.equal(state.last(), at(101, 3), "the last entry");
         Expect.equal(state.termStarts(), List.of(at(101, 3)), "the terms");
         Expect.equal(state.snapshot(), Optional.of(announced(at(100, 3), "received")), "the snapshot");
@@ -98,12 +98,12 @@ final class InstallChecks {
 
         Expect.equal(fixture.entriesFrom(5), List.of(), "the entries after the snapshot");
         StoredState state = fixture.reopen();
-        Expect.equal(state.base(), at(4, 3), "the position before the first entry");
+        Expect.equal(state.base(), at(4, 3), "the log's base");
         Expect.equal(state.last(), at(4, 3), "the position of the last entry");
         Expect.equal(state.termStarts(), List.of(), "the terms");
         fixture.append(run(5, 3, "new"));
         StoredState later = fixture.reopen();
-        Expect.equal(fixture.entriesOf(later), entries(run(5, 3, "new")), "the entries that were appended after it");
+        Expect.equal(fixture.entriesOf(later), entries(run(5, 3, "new")), "the entries appended after the snapshot");
     }
 
     private static void replacesMemberships(StorageFixture fixture) {
@@ -129,7 +129,7 @@ final class InstallChecks {
         for (long from : List.of(1L, 4L, 99L, 100L)) {
             Expect.refusal(
                     StorageException.class,
-                    "Reading entry " + from + ", which is before 100/3,",
+                    "Reading entry " + from + ", which the snapshot at index 100 replaced,",
                     () -> fixture.storage().read(from, 101, StorageFixture.UNLIMITED));
         }
         Expect.equal(fixture.entriesFrom(101), entries(run(101, 3, "next")), "the entries after the snapshot");
@@ -142,11 +142,11 @@ final class InstallChecks {
         for (long index : List.of(1L, 50L, 100L)) {
             Expect.refusal(
                     RuntimeException.class,
-                    "A run at " + index + " of a log that begins after 100",
+                    "An append at index " + index + " to a log that begins after 100",
                     () -> fixture.storage().append(run(index, 3, "x")));
         }
         StoredState state = fixture.reopen();
-        Expect.equal(state.base(), at(100, 3), "the position before the first entry");
+        Expect.equal(state.base(), at(100, 3), "the log's base");
         Expect.equal(fixture.entriesOf(state), entries(run(101, 3, "next")), "the entries");
     }
 
@@ -156,11 +156,11 @@ final class InstallChecks {
         try {
             fixture.install(at(50, 2), "late");
         } catch (IllegalArgumentException e) {
-            // It was discarded because a newer one exists, so there is nothing to install.
+            // The storage may discard the older snapshot on commit, and then has nothing to install.
         }
         Expect.equal(fixture.entriesFrom(101), entries(run(101, 3, "next")), "the entries");
         StoredState state = fixture.reopen();
-        Expect.equal(state.base(), at(100, 3), "the position before the first entry");
+        Expect.equal(state.base(), at(100, 3), "the log's base");
         Expect.equal(fixture.entriesOf(state), entries(run(101, 3, "next")), "the entries after a restart");
     }
 
@@ -169,19 +169,19 @@ final class InstallChecks {
                 IllegalArgumentException.class,
                 "Installing a missing snapshot",
                 () -> fixture.storage().installSnapshot(announced(at(4, 2), "nowhere")));
-        Expect.equal(fixture.reopen().base(), LogPosition.ZERO, "the position before the first entry");
+        Expect.equal(fixture.reopen().base(), LogPosition.ZERO, "the log's base");
     }
 
     private static void openingFinishesInstalling(StorageFixture fixture) {
         fixture.appendSix();
         fixture.receive(at(4, 3), "contradicts");
         StoredState state = fixture.reopen();
-        Expect.equal(state.base(), at(4, 3), "the position before the first entry, of a log that was contradicted");
-        Expect.equal(fixture.entriesOf(state), List.of(), "the entries of a log that was contradicted");
+        Expect.equal(state.base(), at(4, 3), "the base of a log that conflicted with the snapshot");
+        Expect.equal(fixture.entriesOf(state), List.of(), "the entries of a log that conflicted with the snapshot");
 
         fixture.receive(at(100, 3), "received");
         StoredState later = fixture.reopen();
-        Expect.equal(later.base(), at(100, 3), "the position before the first entry, of a log that was too short");
+        Expect.equal(later.base(), at(100, 3), "the base of a log that ended before the snapshot");
         Expect.equal(later.last(), at(100, 3), "the position of the last entry");
         Expect.equal(later.snapshot(), Optional.of(announced(at(100, 3), "received")), "the snapshot");
         Expect.equal(fixture.reopen(), later, "the state after reopening");
@@ -192,13 +192,13 @@ final class InstallChecks {
         fixture.storage().writeHardState(voted(2, 2));
         fixture.storage().sync();
         fixture.receive(at(100, 7), "received");
-        Expect.equal(fixture.reopen().hardState(), notVoted(7), "the term that came with a snapshot of term 7");
+        Expect.equal(fixture.reopen().hardState(), notVoted(7), "term and vote after a snapshot of term 7");
 
         fixture.storage().writeHardState(voted(9, 2));
         fixture.storage().sync();
         fixture.receive(at(200, 8), "received");
-        Expect.equal(fixture.reopen().hardState(), voted(9, 2), "term and vote, where the snapshot is of term 8");
+        Expect.equal(fixture.reopen().hardState(), voted(9, 2), "term and vote after a snapshot of term 8");
         fixture.receive(at(300, 9), "received");
-        Expect.equal(fixture.reopen().hardState(), voted(9, 2), "term and vote, where the snapshot is of term 9");
+        Expect.equal(fixture.reopen().hardState(), voted(9, 2), "term and vote after a snapshot of term 9");
     }
 }

@@ -42,7 +42,7 @@ final class LogChecks {
                     LogChecks::membershipsAreReported),
             StoragePromise.of(
                     "nothing-is-promised-that-is-not-there",
-                    "A store that lost nothing reports its last entry as the promised position.",
+                    "A store that lost no entries reports its last entry as StoredState.promised.",
                     LogChecks::promisedPositionIsTheLastEntry),
             StoragePromise.of(
                     "gaps-are-refused",
@@ -80,10 +80,11 @@ final class LogChecks {
         };
         fixture.append(runs);
 
-        Expect.that(fixture.entriesFrom(1).equals(entries(runs)), "The entries that are read are not those appended.");
+        Expect.that(fixture.entriesFrom(1).equals(entries(runs)), "The entries read differ from those appended.");
         StoredState state = fixture.reopen();
         Expect.that(
-                fixture.entriesOf(state).equals(entries(runs)), "The entries after a restart are not those appended.");
+                fixture.entriesOf(state).equals(entries(runs)),
+                "The entries read after a restart differ from those appended.");
     }
 
     private static void lastPositionIsReported(StorageFixture fixture) {
@@ -91,7 +92,7 @@ final class LogChecks {
 
         StoredState state = fixture.reopen();
 
-        Expect.equal(state.base(), LogPosition.ZERO, "the position before the first entry");
+        Expect.equal(state.base(), LogPosition.ZERO, "the log's base");
         Expect.equal(state.last(), at(4, 8), "the position of the last entry");
     }
 
@@ -114,7 +115,7 @@ final class LogChecks {
         fixture.append(run(2, 2, "B"));
         StoredState state = fixture.reopen();
 
-        Expect.equal(state.promised(), state.last(), "the position up to which entries were promised");
+        Expect.equal(state.promised(), state.last(), "StoredState.promised");
     }
 
     private static void gapsAreRefused(StorageFixture fixture) {
@@ -122,7 +123,7 @@ final class LogChecks {
 
         Expect.refusal(
                 RuntimeException.class,
-                "A run at 3 after an entry at 1",
+                "An append at index 3 to a log that ends at 1",
                 () -> fixture.storage().append(run(3, 1, "c")));
 
         StoredState state = fixture.reopen();

@@ -26,7 +26,7 @@ import java.util.function.Function;
  */
 public final class OnSimulatedDisk implements StorageUnderTest {
 
-    /** Indexed by seed. */
+    /** The crash modes, indexed by the seed modulo their number. */
     private static final List<Crash> CRASHES = List.of(
             Crash.LOSE_ALL,
             Crash.KEEP_ALL,

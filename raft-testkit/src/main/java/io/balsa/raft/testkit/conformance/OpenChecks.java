@@ -117,8 +117,9 @@ final class OpenChecks {
                     () -> storage.open(otherIdentity, LATER_MEMBERSHIP));
         }
 
-        Expect.equal(fixture.open(), before, "what the owner finds");
-        Expect.equal(fixture.entriesFrom(1), Values.entries(run(1, 1, "x")), "the entries that the owner finds");
+        Expect.equal(fixture.open(), before, "the state when the owner reopens the store");
+        Expect.equal(
+                fixture.entriesFrom(1), Values.entries(run(1, 1, "x")), "the entries when the owner reopens the store");
     }
 
     private static void oneOwnerAtATime(StorageFixture fixture) {
@@ -129,7 +130,7 @@ final class OpenChecks {
 
         fixture.append(run(2, 1, "y"));
         Expect.equal(fixture.entriesFrom(1), Values.entries(run(1, 1, "x", "y")), "the entries that the owner reads");
-        Expect.equal(fixture.reopen().last(), at(2, 1), "the last entry that the owner finds");
+        Expect.equal(fixture.reopen().last(), at(2, 1), "the last entry after a restart");
     }
 
     private static void closeReleasesTheStore(StorageFixture fixture) {
@@ -145,7 +146,7 @@ final class OpenChecks {
         for (int i = 0; i < 20; i++) {
             fixture.reopen();
         }
-        Expect.that(!fixture.entriesFrom(1).isEmpty(), "The entries are gone after many restarts.");
+        Expect.that(!fixture.entriesFrom(1).isEmpty(), "The entries are lost after many restarts.");
     }
 
     private static void closedStorageThrows(StorageFixture fixture) {
@@ -154,15 +155,14 @@ final class OpenChecks {
         Storage closed = fixture.storage();
         fixture.closeStorage();
         calls(closed)
-                .forEach((name, call) ->
-                        Expect.refusal(RuntimeException.class, name + " of a storage that is closed", call));
-        Expect.equal(fixture.open().last(), at(6, 2), "the last entry, after calls of a closed storage");
+                .forEach((name, call) -> Expect.refusal(RuntimeException.class, name + " on a closed storage", call));
+        Expect.equal(fixture.open().last(), at(6, 2), "the last entry after calls on a closed storage");
         fixture.closeStorage();
 
         Storage unopened = fixture.store().storage();
         calls(unopened)
-                .forEach((name, call) ->
-                        Expect.refusal(RuntimeException.class, name + " of a storage that was not opened", call));
+                .forEach(
+                        (name, call) -> Expect.refusal(RuntimeException.class, name + " on an unopened storage", call));
         unopened.close();
     }
 

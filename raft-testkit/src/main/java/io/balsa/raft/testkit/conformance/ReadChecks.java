@@ -27,13 +27,11 @@ final class ReadChecks {
                     ReadChecks::readsUnsyncedEntries),
             StoragePromise.of(
                     "reads-exactly-the-range",
-                    "A read returns the requested range of entries, in runs without a gap, and"
-                            + " none before or after.",
+                    "A read returns exactly the requested range of entries, as runs without gaps.",
                     ReadChecks::readsExactlyTheRange),
             StoragePromise.of(
                     "reads-what-there-is",
-                    "A read that asks for more entries than the log has returns those that it has, and none if it ends"
-                            + " before the first.",
+                    "A read that extends past the end of the log returns the entries up to the end, which may be none.",
                     ReadChecks::readsUpToTheEnd),
             StoragePromise.of(
                     "reads-stop-at-the-limit",
@@ -41,12 +39,12 @@ final class ReadChecks {
                     ReadChecks::readsStopAtTheLimit),
             StoragePromise.of(
                     "reads-at-least-one",
-                    "At least one entry is returned, however few bytes were asked for.",
+                    "A read returns at least one entry, however small maxBytes is.",
                     ReadChecks::readsAtLeastOne),
             StoragePromise.of(
                     "reads-never-mix",
-                    "While entries are dropped and appended by another thread, a run that is read has the old entries or"
-                            + " the new, never both.",
+                    "While another thread overwrites entries, each run that a read returns holds only old entries or"
+                            + " only new ones.",
                     ReadChecks::readsNeverMix,
                     Ability.THREADS));
 
@@ -77,9 +75,13 @@ final class ReadChecks {
         fixture.append(run(1, 1, "a", "b"));
 
         List<EntryRun> runs = fixture.storage().read(2, Long.MAX_VALUE, UNLIMITED);
-        Expect.equal(runs, List.of(run(2, 1, "b")), "what is read from 2 on of a log that ends there");
-        Expect.equal(fixture.storage().read(3, 3, UNLIMITED), List.of(), "what is read past the end of the log");
-        Expect.equal(fixture.storage().read(9, 12, UNLIMITED), List.of(), "what is read far past the end of the log");
+        Expect.equal(runs, List.of(run(2, 1, "b")), "the result of a read that starts at the last entry");
+        Expect.equal(
+                fixture.storage().read(3, 3, UNLIMITED), List.of(), "the result of a read past the end of the log");
+        Expect.equal(
+                fixture.storage().read(9, 12, UNLIMITED),
+                List.of(),
+                "the result of a read far past the end of the log");
     }
 
     private static void readsStopAtTheLimit(StorageFixture fixture) {
@@ -91,10 +93,7 @@ final class ReadChecks {
 
         for (int runs = 1; runs <= 6; runs++) {
             List<EntryRun> read = fixture.storage().read(1, 6, runs * size);
-            Expect.equal(
-                    read.size(),
-                    runs,
-                    "how many of 6 runs, of " + size + " bytes each, are read within " + runs * size);
+            Expect.equal(read.size(), runs, "the number of " + size + "-byte runs read with maxBytes " + runs * size);
         }
     }
 
@@ -102,8 +101,8 @@ final class ReadChecks {
         fixture.append(run(1, 1, "a", "b", "c"), runOfSize(4, 1, 100_000));
         for (int from = 1; from <= 4; from++) {
             List<EntryRun> read = fixture.storage().read(from, 4, 1);
-            Expect.that(!read.isEmpty(), "Nothing is read of entry " + from + " within 1 byte.");
-            Expect.equal(read.get(0).firstIndex(), (long) from, "the first index that is read within 1 byte");
+            Expect.that(!read.isEmpty(), "A read from index " + from + " with maxBytes 1 returned nothing.");
+            Expect.equal(read.get(0).firstIndex(), (long) from, "the first index read with maxBytes 1");
         }
     }
 
@@ -122,7 +121,7 @@ final class ReadChecks {
         try {
             reader.join().forEach(ReadChecks::requireOneTerm);
         } catch (CompletionException e) {
-            throw Expect.failure("A read by another thread has thrown " + e.getCause());
+            throw Expect.failure("A concurrent read threw " + e.getCause());
         }
     }
 

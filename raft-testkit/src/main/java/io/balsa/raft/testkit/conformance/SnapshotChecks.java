@@ -68,7 +68,7 @@ final class SnapshotChecks {
                     SnapshotChecks::commitEndsASink),
             StoragePromise.of(
                     "snapshots-stay-while-they-are-read",
-                    "A snapshot that is open for reading stays readable while others are taken and it is deleted.",
+                    "An open snapshot stays readable, even after newer snapshots have caused its deletion.",
                     SnapshotChecks::snapshotsStayWhileTheyAreRead));
 
     private SnapshotChecks() {}
@@ -77,11 +77,11 @@ final class SnapshotChecks {
         fixture.appendSix();
         for (String contents : List.of("state", "", Values.longText())) {
             SnapshotInfo taken = fixture.takeSnapshot(at(4, 2), contents);
-            Expect.equal(taken, announced(at(4, 2), contents), "what a commit returns");
+            Expect.equal(taken, announced(at(4, 2), contents), "the result of commit");
             Expect.that(fixture.contentsOf(at(4, 2)).equals(contents), "The bytes read differ from those written.");
 
             Expect.equal(fixture.reopen().snapshot(), Optional.of(taken), "the snapshot after a restart");
-            Expect.that(fixture.contentsOf(at(4, 2)).equals(contents), "The bytes have changed in a restart.");
+            Expect.that(fixture.contentsOf(at(4, 2)).equals(contents), "The snapshot's bytes differ after a restart.");
         }
     }
 
@@ -127,7 +127,7 @@ final class SnapshotChecks {
 
         StoredState state = fixture.reopen();
 
-        Expect.equal(state.base(), LogPosition.ZERO, "the position before the first entry");
+        Expect.equal(state.base(), LogPosition.ZERO, "the log's base");
         Expect.equal(fixture.entriesOf(state), before, "the entries");
     }
 
@@ -139,7 +139,7 @@ final class SnapshotChecks {
 
         SnapshotInfo again = fixture.takeSnapshot(at(5, 2), "five, once more");
         Expect.equal(fixture.contentsOf(at(5, 2)), "five, once more", "the contents of the later snapshot");
-        Expect.equal(fixture.reopen().snapshot(), Optional.of(again), "the later one of the same position");
+        Expect.equal(fixture.reopen().snapshot(), Optional.of(again), "the later of two snapshots at one position");
         Expect.equal(fixture.contentsOf(at(5, 2)), "five, once more", "its contents after a restart");
 
         SnapshotInfo newest = fixture.takeSnapshot(at(6, 2), "six");
@@ -155,45 +155,45 @@ final class SnapshotChecks {
                 for (int bufferBytes : List.of(1, 7, 4096, 150_000)) {
                     ByteBuffer into = ByteBuffer.allocate(bufferBytes);
                     int length = Math.min(bufferBytes, contents.length() - from);
-                    String what = bufferBytes + " bytes from " + from + " on";
-                    Expect.equal(source.read(from, into), length, "how many are read, of " + what);
+                    String what = bufferBytes + " bytes at offset " + from;
+                    Expect.equal(source.read(from, into), length, "the result of reading " + what);
                     Expect.that(
                             Values.text(into.flip()).equals(contents.substring(from, from + length)),
                             "The bytes read differ from those written: " + what);
                 }
             }
             ByteBuffer into = ByteBuffer.allocate(10);
-            Expect.equal(source.read(contents.length(), into), 0, "how many bytes are read at the end");
-            Expect.equal(source.read(contents.length() + 1000L, into), 0, "how many bytes are read behind the end");
+            Expect.equal(source.read(contents.length(), into), 0, "the bytes read at the end");
+            Expect.equal(source.read(contents.length() + 1000L, into), 0, "the bytes read past the end");
         }
     }
 
     private static void missingSnapshotsAreNotOpened(StorageFixture fixture) {
         fixture.appendSix();
-        Expect.that(!fixture.hasSnapshot(at(4, 2)), "A snapshot is opened that was never taken.");
+        Expect.that(!fixture.hasSnapshot(at(4, 2)), "A snapshot that was never taken can be opened.");
         fixture.takeSnapshot(at(4, 2), "state");
-        Expect.that(!fixture.hasSnapshot(at(5, 2)), "A snapshot of 5/2 is opened where there is one of 4/2.");
-        Expect.that(!fixture.hasSnapshot(at(4, 1)), "A snapshot of 4/1 is opened where there is one of 4/2.");
+        Expect.that(!fixture.hasSnapshot(at(5, 2)), "Opening index 5 finds the snapshot at index 4.");
+        Expect.that(!fixture.hasSnapshot(at(4, 1)), "Opening term 1 finds the snapshot of term 2.");
     }
 
     private static void unfinishedSnapshotsAreInvisible(StorageFixture fixture) {
         fixture.appendSix();
         SnapshotSink sink = fixture.storage().beginSnapshot(at(4, 2), 2, LATER_MEMBERSHIP);
         sink.write(bytes(Values.longText()));
-        Expect.that(!fixture.hasSnapshot(at(4, 2)), "A snapshot can be opened that is still being written.");
+        Expect.that(!fixture.hasSnapshot(at(4, 2)), "A snapshot that is still being written can be opened.");
         sink.close();
-        Expect.that(!fixture.hasSnapshot(at(4, 2)), "A snapshot can be opened that was given up.");
-        Expect.equal(fixture.reopen().snapshot(), Optional.empty(), "the snapshot when one was given up");
-        Expect.that(!fixture.hasSnapshot(at(4, 2)), "A snapshot can be opened that was given up before the restart.");
+        Expect.that(!fixture.hasSnapshot(at(4, 2)), "An abandoned snapshot can be opened.");
+        Expect.equal(fixture.reopen().snapshot(), Optional.empty(), "the snapshot after one was abandoned");
+        Expect.that(!fixture.hasSnapshot(at(4, 2)), "An abandoned snapshot can be opened after a restart.");
 
         fixture.takeSnapshot(at(4, 2), "whole");
-        Expect.equal(fixture.contentsOf(at(4, 2)), "whole", "the contents of the next one");
+        Expect.equal(fixture.contentsOf(at(4, 2)), "whole", "the contents of the next snapshot");
     }
 
     private static void sinksReportTheirPosition(StorageFixture fixture) {
         fixture.appendSix();
         try (SnapshotSink sink = fixture.storage().beginSnapshot(at(4, 2), 2, LATER_MEMBERSHIP)) {
-            Expect.equal(sink.position(), 0L, "the position at first");
+            Expect.equal(sink.position(), 0L, "the initial position");
             sink.write(bytes("1234"));
             Expect.equal(sink.position(), 4L, "the position after 4 bytes");
             sink.write(bytes(""));
@@ -213,12 +213,12 @@ final class SnapshotChecks {
                     () -> fixture.storage().beginSnapshot(at(5, 2), 2, LATER_MEMBERSHIP));
             Expect.refusal(
                     IllegalStateException.class,
-                    "A transfer beside a snapshot",
+                    "A transfer while a snapshot is being written",
                     () -> fixture.storage().receiveSnapshot(announced(at(9, 2), "x")));
             first.write(bytes("first"));
             first.commit();
         }
-        Expect.equal(fixture.contentsOf(at(4, 2)), "first", "the contents of the one that was open");
+        Expect.equal(fixture.contentsOf(at(4, 2)), "first", "the contents of the first snapshot");
     }
 
     private static void commitEndsASink(StorageFixture fixture) {
@@ -234,7 +234,7 @@ final class SnapshotChecks {
         Expect.equal(fixture.contentsOf(at(4, 2)), "state", "the contents after the sink was closed");
         fixture.takeSnapshot(at(5, 2), "next");
         sink.close();
-        Expect.equal(fixture.contentsOf(at(5, 2)), "next", "the contents of the next one");
+        Expect.equal(fixture.contentsOf(at(5, 2)), "next", "the contents of the next snapshot");
         Expect.equal(taken.sizeBytes(), 5L, "the size of the snapshot");
     }
 
@@ -250,8 +250,9 @@ final class SnapshotChecks {
             }
             fixture.storage().sync();
             Expect.that(
-                    StorageFixture.contentsOf(oldest).equals(contents), "The bytes have changed while they were read.");
-            Expect.equal(oldest.info(), announced(at(1, 1), contents), "what the snapshot says it is");
+                    StorageFixture.contentsOf(oldest).equals(contents),
+                    "The snapshot's bytes changed while it was open.");
+            Expect.equal(oldest.info(), announced(at(1, 1), contents), "the snapshot's metadata");
         }
     }
 }

@@ -21,17 +21,17 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Checks the snapshots, and the log that they cover, that are recovered after a crash. */
+/** Checks recovery from a crash while a snapshot is taken, received or installed, or while the log is compacted. */
 final class SnapshotCrashChecks {
 
     static final List<StoragePromise> ALL = List.of(
             promise(
                     "committed-snapshots-survive",
-                    "A snapshot whose commit returned is found after any crash, unless a later one is.",
+                    "A committed snapshot survives any crash, unless a later one replaces it.",
                     () -> new Taking(true)),
             promise(
                     "snapshots-are-whole-or-not-there",
-                    "A snapshot whose commit did not return is found whole after a crash, byte by byte, or not at all.",
+                    "After a crash, a snapshot whose commit had not returned is either intact or absent.",
                     () -> new Taking(false)),
             promise(
                     "transfers-survive-crashes",
@@ -39,8 +39,8 @@ final class SnapshotCrashChecks {
                     Receiving::new),
             promise(
                     "installing-is-all-or-nothing",
-                    "After a crash while a snapshot is installed either the old log is found or the snapshot in its place,"
-                            + " and no later entry without it.",
+                    "A crash during installation leaves either the old log or the snapshot. Entries appended later never"
+                            + " survive without the snapshot.",
                     () -> new Installing(false)),
             promise(
                     "synced-installing-survives",
@@ -55,7 +55,8 @@ final class SnapshotCrashChecks {
     private SnapshotCrashChecks() {}
 
     private static StoragePromise promise(String name, String sentence, Supplier<CrashScenario> scenarios) {
-        return StoragePromise.withManyStores(name, sentence, storage -> Crashes.atEveryPoint(storage, scenarios), Ability.CRASH);
+        return StoragePromise.withManyStores(
+                name, sentence, storage -> Crashes.atEveryPoint(storage, scenarios), Ability.CRASH);
     }
 
     /** Takes one snapshot, and then another. */
@@ -104,7 +105,8 @@ final class SnapshotCrashChecks {
             List<Optional<SnapshotInfo>> all = List.of(Optional.empty(), first, second);
             int survivors = all.indexOf(found.snapshot());
             if (onlyCommitted) {
-                Expect.that(survivors >= committed, committed + " snapshots were committed, but found " + found.snapshot());
+                Expect.that(
+                        survivors >= committed, committed + " snapshots were committed, but found " + found.snapshot());
                 return;
             }
             int maxSurvivors = Math.min(committed + 1, 2);
@@ -114,10 +116,13 @@ final class SnapshotCrashChecks {
                             + all.subList(0, maxSurvivors + 1));
             found.snapshot().map(SnapshotInfo::last).ifPresent(last -> {
                 String contents = last.index() == 3 ? FIRST : SECOND;
-                Expect.that(fixture.contentsOf(last).equals(contents), "The snapshot of " + last + " has other bytes.");
+                Expect.that(
+                        fixture.contentsOf(last).equals(contents),
+                        "The snapshot of " + last + " has the wrong contents.");
             });
             Expect.that(
-                    survivors == 2 || !fixture.hasSnapshot(at(5, 2)), "A snapshot can be opened that open did not report.");
+                    survivors == 2 || !fixture.hasSnapshot(at(5, 2)),
+                    "A snapshot that open did not report can be opened.");
         }
     }
 
@@ -137,7 +142,8 @@ final class SnapshotCrashChecks {
                     () -> currentSink().write(bytes(CONTENTS.substring(0, PART))),
                     () -> currentSink().close(),
                     () -> sink = fixture.storage().receiveSnapshot(announced(LAST, CONTENTS)),
-                    () -> currentSink().write(bytes(CONTENTS.substring((int) currentSink().position()))));
+                    () -> currentSink()
+                            .write(bytes(CONTENTS.substring((int) currentSink().position()))));
         }
 
         private SnapshotSink currentSink() {
@@ -146,14 +152,14 @@ final class SnapshotCrashChecks {
 
         @Override
         public void verify(StorageFixture fixture, StoredState found) {
-            Expect.equal(found.snapshot(), Optional.empty(), "the snapshot, of which none was committed");
-            Expect.that(!fixture.hasSnapshot(LAST), "A snapshot can be opened that was not committed.");
+            Expect.equal(found.snapshot(), Optional.empty(), "the snapshot when none was committed");
+            Expect.that(!fixture.hasSnapshot(LAST), "An uncommitted snapshot can be opened.");
             fixture.receive(LAST, CONTENTS);
             Expect.that(fixture.contentsOf(LAST).equals(CONTENTS), "The snapshot differs from the bytes received.");
         }
     }
 
-    /** Receives a snapshot that the log contradicts, installs it, and appends to it. */
+    /** Receives a snapshot that conflicts with the log, installs it, and appends an entry after it. */
     private static final class Installing implements CrashScenario {
 
         private static final LogPosition LAST = at(5, 3);
@@ -199,13 +205,12 @@ final class SnapshotCrashChecks {
             if (onlySynced) {
                 Expect.that(isNew || !isSynced, "The snapshot of " + LAST + " was installed, but found " + found);
             } else {
-                Expect.that(
-                        isNew || isOld, "Neither the old log is found nor the new one, but " + found + " " + entries);
+                Expect.that(isNew || isOld, "Expected the old log or the new one, but found " + found + " " + entries);
             }
         }
     }
 
-    /** Takes a snapshot of a log of several segments, and drops what it covers. */
+    /** Takes a snapshot of a log of several segments, and compacts the log up to it. */
     private static final class Compacting implements CrashScenario {
 
         private static final int LAST = 12;

@@ -45,7 +45,7 @@ final class StorageFixture implements AutoCloseable {
         return store;
     }
 
-    /** The storage that is open. */
+    /** The open storage. Throws if the store is closed. */
     Storage storage() {
         Storage open = storage;
         if (open == null) {
@@ -97,7 +97,7 @@ final class StorageFixture implements AutoCloseable {
         storage().sync();
     }
 
-    /** Entries 1 to 6, of the terms 1, 1, 1, 2, 2, 2, each a run of its own, synced. */
+    /** Appends entries 1 to 3 in term 1 and 4 to 6 in term 2, one per run, and syncs. */
     void appendSix() {
         for (int index = 1; index <= 6; index++) {
             storage().append(Values.run(index, index <= 3 ? 1 : 2, "e" + index));
@@ -147,7 +147,7 @@ final class StorageFixture implements AutoCloseable {
         }
     }
 
-    /** Receives a snapshot and installs it; durable afterwards. */
+    /** Receives a snapshot, installs it and syncs. */
     void install(LogPosition last, String contents) {
         storage().installSnapshot(receive(last, contents));
         storage().sync();
@@ -166,7 +166,7 @@ final class StorageFixture implements AutoCloseable {
             if (source == null) {
                 throw Expect.failure("There is no snapshot of " + last + ".");
             }
-            Expect.equal(source.info().last(), last, "the position that the opened snapshot says it ends at");
+            Expect.equal(source.info().last(), last, "the last position of the opened snapshot");
             return contentsOf(source);
         }
     }

@@ -45,12 +45,12 @@ public final class StoragePromise {
         return name;
     }
 
-    /** What is promised, in a sentence. */
+    /** The rule, in one sentence. */
     public String sentence() {
         return sentence;
     }
 
-    /** What the storage under test must be able to do. */
+    /** The abilities that the check requires of the storage under test. */
     public Set<Ability> needs() {
         return needs;
     }

@@ -36,7 +36,7 @@ public interface StorageUnderTest {
 
     /** Optional capabilities that some checks need. */
     enum Ability {
-        /** The storage may be used by several threads as {@link Storage} says. Only a simulated one may not. */
+        /** The storage supports the concurrent calls that {@link Storage} allows. Only a simulated storage may lack this. */
         THREADS,
         /** {@link Store#crash} works. */
         CRASH,
@@ -102,7 +102,7 @@ public interface StorageUnderTest {
             return false;
         }
 
-        /** Cleans up. Called last; its storages are closed, or have crashed. */
+        /** Releases the location. Called last, when all its storages have been closed or have crashed. */
         @Override
         default void close() throws IOException {}
     }

@@ -52,11 +52,11 @@ final class TransferChecks {
     private static void receivedSnapshotsAreKept(StorageFixture fixture) {
         for (String contents : List.of(CONTENTS, "", "short")) {
             SnapshotInfo received = fixture.receive(LAST, contents);
-            Expect.equal(received, announced(LAST, contents), "what a commit returns");
+            Expect.equal(received, announced(LAST, contents), "the result of commit");
             Expect.that(fixture.contentsOf(LAST).equals(contents), "The snapshot differs from the bytes received.");
 
             Expect.equal(fixture.reopen().snapshot(), Optional.of(received), "the snapshot after a restart");
-            Expect.that(fixture.contentsOf(LAST).equals(contents), "The bytes have changed in a restart.");
+            Expect.that(fixture.contentsOf(LAST).equals(contents), "The snapshot's bytes differ after a restart.");
         }
     }
 
@@ -77,7 +77,7 @@ final class TransferChecks {
                     sink.position() > PART / 2 && sink.position() <= PART,
                     "A transfer that stopped at " + PART + " resumes at " + sink.position() + ".");
             sink.write(bytes(CONTENTS.substring((int) sink.position())));
-            Expect.equal(sink.commit(), announced(LAST, CONTENTS), "what the commit returns");
+            Expect.equal(sink.commit(), announced(LAST, CONTENTS), "the result of commit");
         }
         Expect.that(fixture.contentsOf(LAST).equals(CONTENTS), "The snapshot differs from the bytes received.");
     }
@@ -86,28 +86,28 @@ final class TransferChecks {
         receivePart(fixture);
         String other = CONTENTS.replace("line", "LINE");
         try (SnapshotSink sink = fixture.storage().receiveSnapshot(announced(LAST, other))) {
-            Expect.equal(sink.position(), 0L, "where a transfer of other bytes begins");
+            Expect.equal(sink.position(), 0L, "the start offset of a transfer with other contents");
         }
         try (SnapshotSink sink = fixture.storage().receiveSnapshot(announced(LAST, CONTENTS))) {
-            Expect.equal(sink.position(), 0L, "where the first transfer begins, after another");
+            Expect.equal(sink.position(), 0L, "the start offset of the first transfer after a different one");
         }
         receivePart(fixture);
         try (SnapshotSink sink = fixture.storage().receiveSnapshot(announced(at(10, 2), CONTENTS))) {
-            Expect.equal(sink.position(), 0L, "where a transfer of another position begins");
+            Expect.equal(sink.position(), 0L, "the start offset of a transfer for another log position");
         }
-        Expect.equal(fixture.receive(LAST, other), announced(LAST, other), "what is received in the end");
+        Expect.equal(fixture.receive(LAST, other), announced(LAST, other), "the result of a complete transfer");
     }
 
     private static void unfinishedTransfersAreInvisible(StorageFixture fixture) {
         receivePart(fixture);
-        Expect.that(!fixture.hasSnapshot(LAST), "A snapshot can be opened that was received in part.");
+        Expect.that(!fixture.hasSnapshot(LAST), "A partly received snapshot can be opened.");
         try (SnapshotSink sink = fixture.storage().receiveSnapshot(announced(LAST, CONTENTS))) {
             sink.write(bytes(CONTENTS.substring((int) sink.position())));
-            Expect.that(!fixture.hasSnapshot(LAST), "A snapshot can be opened that is not committed.");
+            Expect.that(!fixture.hasSnapshot(LAST), "A snapshot can be opened before its commit.");
         }
-        Expect.that(!fixture.hasSnapshot(LAST), "A snapshot can be opened that was not committed.");
+        Expect.that(!fixture.hasSnapshot(LAST), "A snapshot that was closed without a commit can be opened.");
         Expect.equal(fixture.reopen().snapshot(), Optional.empty(), "the snapshot when none was committed");
-        Expect.equal(fixture.reopen().base(), LogPosition.ZERO, "the position before the first entry");
+        Expect.equal(fixture.reopen().base(), LogPosition.ZERO, "the log's base");
     }
 
     private static void corruptTransfersAreRefused(StorageFixture fixture) {
@@ -115,16 +115,16 @@ final class TransferChecks {
         for (String actual : List.of("short", "otherwise", "much too long for it", "")) {
             try (SnapshotSink sink = fixture.storage().receiveSnapshot(announced)) {
                 Expect.refusal(
-                        DamagedSnapshotException.class, "'" + actual + "', where 'announced' was announced,", () -> {
+                        DamagedSnapshotException.class, "Receiving '" + actual + "' instead of 'announced'", () -> {
                             sink.write(bytes(actual));
                             sink.commit();
                         });
             }
-            Expect.that(!fixture.hasSnapshot(LAST), "A snapshot can be opened that was refused.");
+            Expect.that(!fixture.hasSnapshot(LAST), "A refused snapshot can be opened.");
             try (SnapshotSink sink = fixture.storage().receiveSnapshot(announced)) {
-                Expect.equal(sink.position(), 0L, "where the transfer begins after '" + actual + "' was refused");
+                Expect.equal(sink.position(), 0L, "the start offset after '" + actual + "' was refused");
             }
         }
-        Expect.equal(fixture.receive(LAST, "announced"), announced, "what is received in the end");
+        Expect.equal(fixture.receive(LAST, "announced"), announced, "the result of a complete transfer");
     }
 }

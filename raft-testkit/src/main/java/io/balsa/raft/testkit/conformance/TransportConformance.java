@@ -136,7 +136,8 @@ public final class TransportConformance {
             burst.forEach(frame -> one.transport.send(two.id, frame));
             one.transport.flush();
             fixture.await(
-                    "frames are lost in lane " + lane, () -> burst.stream().allMatch(frame -> two.hasReceived(one, frame)));
+                    "frames are lost in lane " + lane,
+                    () -> burst.stream().allMatch(frame -> two.hasReceived(one, frame)));
             List<ByteBuffer> sent = burst.stream().map(Frame::joined).toList();
             List<ByteBuffer> arrived = two.received.stream()
                     .map(Received::payload)
@@ -173,7 +174,9 @@ public final class TransportConformance {
         one.send(two, frame);
         one.setMembers(two.member());
         fixture.awaitLink(one, two, Lane.ENTRIES);
-        Expect.that(!two.hasReceived(one, frame), "a frame arrives that was sent before its receiver was known");
+        Expect.that(
+                !two.hasReceived(one, frame),
+                "a frame was delivered although its receiver was unknown when it was sent");
     }
 
     private static void repliesToANonMember(TransportFixture fixture) {
@@ -236,7 +239,9 @@ public final class TransportConformance {
         Frame frame = fixture.newFrame(Lane.URGENT);
         one.send(two, frame);
         fixture.deliver(one, three, fixture.newFrame(Lane.URGENT));
-        Expect.that(!three.hasReceived(one, frame), "a frame for n2 arrives at n3, which has its address");
+        Expect.that(
+                !three.hasReceived(one, frame),
+                "a frame for n2 was delivered to n3, which listens at the address given for n2");
     }
 
     private static void survivesUnusableAddresses(TransportFixture fixture) {
@@ -289,7 +294,9 @@ public final class TransportConformance {
         one.send(two, frame);
         two.send(one, frame);
         fixture.deliver(one, three, fixture.newFrame(Lane.URGENT));
-        Expect.that(!two.hasReceived(one, frame) && !one.hasReceived(two, frame), "a closed transport sends or receives");
+        Expect.that(
+                !two.hasReceived(one, frame) && !one.hasReceived(two, frame),
+                "a closed transport sent or received a frame");
         Expect.equal(one.transport.failure(), Optional.empty(), "failure() after a peer closed");
         Expect.equal(two.transport.failure(), Optional.empty(), "failure() after close");
     }

@@ -24,8 +24,7 @@ final class TruncationChecks {
                     TruncationChecks::wholeLogCanBeDropped),
             StoragePromise.of(
                     "dropped-entries-stay-away",
-                    "Entries that were dropped do not come back, neither when the store is opened again nor when the log"
-                            + " has grown past them.",
+                    "Truncated entries never reappear, even after a reopen or once the log has grown past them.",
                     TruncationChecks::droppedEntriesDoNotReturn),
             StoragePromise.of(
                     "dropped-terms-are-not-told",
@@ -82,7 +81,7 @@ final class TruncationChecks {
         Expect.equal(fixture.reopen().termStarts(), List.of(at(1, 1), at(2, 4)), "the terms");
 
         fixture.append(run(1, 4, "A"));
-        Expect.equal(fixture.reopen().termStarts(), List.of(at(1, 4)), "the terms of a log that was dropped whole");
+        Expect.equal(fixture.reopen().termStarts(), List.of(at(1, 4)), "the terms after the whole log was overwritten");
     }
 
     private static void droppedMembershipsAreNotReported(StorageFixture fixture) {

@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A model of a store without snapshots: every state of the log and the hard state, and which of them a sync has made
+ * The writes made to a store without snapshots: every state of the log and the hard state, and which of them a sync has made
  * durable.
  */
 final class WriteHistory {

@@ -44,7 +44,8 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  * </pre>
  *
  * <p>The cluster is also a client: commands take effect exactly once, and requests are retried at the current leader until
- * the {@link #timeout}. A test fails if a node has failed or diverged at its end; {@link #kill} one that is expected to.
+ * the {@link #timeout}. After each test the extension fails it if a running node has failed or diverged, so {@link #kill}
+ * any node that is expected to fail.
  *
  * <p>Requests may come from any thread. Control the cluster from one thread, and do not share it between parallel tests.
  *
@@ -96,7 +97,7 @@ public final class RaftCluster<S extends StateMachine>
         return this;
     }
 
-    /** Adjusts the builder of nodes started later, for example to add a validator. Keep its storage and transport. */
+    /** Adjusts the builder of nodes started later, for example to add a validator. Do not replace the storage or transport. */
     public RaftCluster<S> customize(Consumer<RaftNode.Builder> change) {
         customizer = customizer.andThen(change);
         return this;
@@ -108,7 +109,7 @@ public final class RaftCluster<S extends StateMachine>
         return this;
     }
 
-    /** Limits later waits and retries; 30 seconds by default. */
+    /** Sets the time limit for waits and retries. The default is 30 seconds. */
     public RaftCluster<S> timeout(Duration limit) {
         if (limit.isNegative() || limit.isZero()) {
             throw new IllegalArgumentException("the timeout must be positive, not " + limit);
@@ -122,7 +123,8 @@ public final class RaftCluster<S extends StateMachine>
         if (run != null) {
             throw new IllegalStateException("the cluster is in use by another test; declare it in an instance field");
         }
-        run = new Run(new LocalNetwork(1), new TreeMap<>(), new ClusterClient(this::leaderOfHighestTerm, () -> timeout));
+        run = new Run(
+                new LocalNetwork(1), new TreeMap<>(), new ClusterClient(this::leaderOfHighestTerm, () -> timeout));
         ids.forEach(this::restart);
         leader();
     }
@@ -258,7 +260,7 @@ public final class RaftCluster<S extends StateMachine>
         return running().client.read(policy, query);
     }
 
-    /** Makes one attempt at the current leader. */
+    /** Sends the command to the current leader once, without retries. */
     @Override
     public CompletableFuture<Applied> proposeInTerm(long term, byte[] command) {
         return running().client.atLeader(node -> node.proposeInTerm(term, command));
@@ -286,7 +288,7 @@ public final class RaftCluster<S extends StateMachine>
                         .collect(Collectors.joining()));
     }
 
-    /** Bounded, because a partitioned leader without CheckQuorum may never reply. */
+    /** Waits for the request with a time limit, because a partitioned leader without CheckQuorum may never reply. */
     private boolean succeeds(CompletableFuture<?> request) {
         long nanos =
                 Math.min(timeout.toNanos(), 4 * config.build().electionTimeout().toNanos());

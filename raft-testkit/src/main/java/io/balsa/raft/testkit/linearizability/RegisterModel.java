@@ -77,7 +77,7 @@ public final class RegisterModel implements Model<Optional<String>, RegisterMode
     /**
      * The response to a get.
      *
-     * @param value the register's; empty if it is absent
+     * @param value the register's value; empty if it is absent
      */
     public record Value(Optional<String> value) implements Output {
         @Override
@@ -89,7 +89,7 @@ public final class RegisterModel implements Model<Optional<String>, RegisterMode
     /**
      * The response to a compare-and-set.
      *
-     * @param success whether the register held what was expected
+     * @param success whether the register held the expected value
      */
     public record Swapped(boolean success) implements Output {
         @Override
@@ -98,7 +98,7 @@ public final class RegisterModel implements Model<Optional<String>, RegisterMode
         }
     }
 
-    /** All registers are absent. */
+    /** Creates the model. */
     public RegisterModel() {}
 
     @Override

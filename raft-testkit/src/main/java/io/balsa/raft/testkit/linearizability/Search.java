@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  * yet placed; if the model rejects them all, the search backtracks. Following Lowe, a configuration (placed operations
  * and state) is never visited twice.
  *
- * <p>A read that fits is placed at once, with no alternatives tried, because it cannot invalidate another operation.
+ * <p>A read whose response matches the current state is placed at once, with no alternatives tried, because it cannot
+ * invalidate another operation.
  *
  * <p>Operations with unknown outcomes are optional, and each one doubles the search space. They are placed only where
  * the completed operations alone reach a dead end, fewest first. A configuration is skipped if a visited one differs
@@ -34,7 +35,7 @@ final class Search<S, I, O> {
     private final List<Operation<I, O>> completed = new ArrayList<>(); // in the order of their invocations
     private final List<Operation<I, O>> unknown = new ArrayList<>(); // in the same order
     private final BitSet reads = new BitSet(); // positions in answered
-    private final int[] previousWithSameInput; // for each unknown operation, the previous one with the same input, or -1
+    private final int[] previousWithSameInput; // positions in unknown, or -1
 
     private final BitSet placed = new BitSet(); // positions in answered
     private final Deque<Level> levels = new ArrayDeque<>(); // one for each placed operation, plus the root
@@ -51,7 +52,7 @@ final class Search<S, I, O> {
             @Nullable Configuration<S, I, O> before,
             @Nullable Operation<I, O> last) {}
 
-    /** The set of placed completed operations, as a prefix length and those beyond it, and the resulting state. */
+    /** A memoization key: the state, and the placed completed operations as a prefix length plus a set of later positions. */
     private record Visit<S>(int prefix, BitSet others, S state) {}
 
     /** Takes the operations in invocation order. */
@@ -63,7 +64,9 @@ final class Search<S, I, O> {
             (operation.output().isPresent() ? completed : unknown).add(operation);
         }
         IntStream.range(0, completed.size()).filter(this::isRead).forEach(reads::set);
-        previousWithSameInput = IntStream.range(0, unknown.size()).map(this::findPreviousWithSameInput).toArray();
+        previousWithSameInput = IntStream.range(0, unknown.size())
+                .map(this::findPreviousWithSameInput)
+                .toArray();
         deepest = new Configuration<>(model.initial(), new BitSet(), null, null);
     }
 
@@ -148,11 +151,11 @@ final class Search<S, I, O> {
         return next < 0;
     }
 
-    /** A set of answered operations placed, and all ways to place one more. */
+    /** One level of the search: iterates over the ways to place the next completed operation. */
     private final class Level {
 
         private final List<Integer> candidates = new ArrayList<>(); // positions in answered
-        // by increasing number of effects
+        // those with the fewest unknown operations come first
         private final List<Configuration<S, I, O>> configurations = new ArrayList<>();
         private long firstReturn = Operation.NEVER;
         private int configuration;
@@ -212,7 +215,8 @@ final class Search<S, I, O> {
                 if (operation.begin() > firstReturn) {
                     return;
                 }
-                if (from.placedUnknown.get(i) || (previousWithSameInput[i] >= 0 && !from.placedUnknown.get(previousWithSameInput[i]))) {
+                if (from.placedUnknown.get(i)
+                        || (previousWithSameInput[i] >= 0 && !from.placedUnknown.get(previousWithSameInput[i]))) {
                     continue;
                 }
                 steps++;

@@ -6,9 +6,9 @@ public enum ActionKind {
     ADD_LEARNER,
     /** Adds a non-member, which becomes a voter once it has caught up. */
     ADD_VOTER,
-    /** A learner becomes a voter. */
+    /** Promotes a learner to a voter. */
     PROMOTE,
-    /** A voter becomes a learner. */
+    /** Demotes a voter to a learner. */
     DEMOTE,
     /** Removes a member, often the leader. */
     REMOVE,
@@ -22,7 +22,7 @@ public enum ActionKind {
     PRIORITIZE,
     /** Transfers leadership to a given voter, the best one, or an ineligible server. */
     TRANSFER,
-    /** A snapshot is taken now. */
+    /** Triggers a snapshot. */
     SNAPSHOT,
     /** Exports the newest snapshot. */
     EXPORT,

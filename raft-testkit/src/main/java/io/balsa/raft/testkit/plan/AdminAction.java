@@ -5,10 +5,11 @@ package io.balsa.raft.testkit.plan;
  *
  * @param number its position among the run's actions, from 1
  * @param atNanos the virtual time at which it is due
+ * @param kind what the operator requests
  * @param target the target server, counted from 1, or {@link #LEADER}
  * @param trigger the event that it waits for once it is due
- * @param maxFaultDelayNanos the longest delay from the request to the fault, if the moment includes one
- * @param seed the seed of its remaining choices
+ * @param maxFaultDelayNanos the longest delay from the request to the fault, for triggers that inject one
+ * @param seed the seed for the random choices made when it runs
  */
 public record AdminAction(
         int number, long atNanos, ActionKind kind, int target, Trigger trigger, long maxFaultDelayNanos, long seed) {

@@ -2,7 +2,10 @@ package io.balsa.raft.testkit.plan;
 
 import java.util.List;
 
-/** The external decisions of a run. Every method is deterministic: the same arguments give the same result. */
+/**
+ * The inputs of a run that the nodes do not control: faults, requests and network behaviour.
+ * Every method is deterministic: the same arguments give the same result.
+ */
 public interface Decisions extends Fates {
 
     /** The number of a client's first step in the liveness phase. These steps show that the cluster makes progress. */
@@ -14,6 +17,6 @@ public interface Decisions extends Fates {
     /** The admin actions, in time order. */
     List<AdminAction> adminActions();
 
-    /** The {@code number}th step of a client, both counted from 1. A step with a negative server is left out. */
+    /** The {@code number}th step of a client, both counted from 1. The client skips a step whose server is negative. */
     ClientStep step(int client, long number);
 }

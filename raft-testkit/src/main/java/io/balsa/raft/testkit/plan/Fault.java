@@ -8,7 +8,7 @@ public enum Fault {
     RESTART,
     /** The power fails during a disk operation, in the middle of a duty cycle. */
     POWER_CUT,
-    /** A sync fails; what it should have made durable is lost with the next crash of the machine. */
+    /** A sync fails. Its data stays readable, but is lost at the next machine crash. */
     SYNC_FAILURE,
     /** A read or a write fails. */
     IO_ERROR,
@@ -20,13 +20,13 @@ public enum Fault {
      * A disk is wiped while the machine is down. Never hits a quorum, or a store whose id the cluster has not recorded.
      */
     WIPE,
-    /** The disk takes very long for one sync. */
+    /** One sync takes a very long time. */
     STALL,
     /** A process pauses, as in a long garbage collection, while its sockets keep accepting data. */
     PAUSE,
     /**
-     * A leader that only clients can reach pauses while several others lead in turn. It receives all their messages at
-     * once when it resumes.
+     * A leader is partitioned from its peers and pauses, while several other servers lead in turn. When it resumes, it
+     * receives all their messages at once.
      */
     OVERSLEEP,
     /** The servers are split into two halves, or into a minority and a majority. */
@@ -59,7 +59,7 @@ public enum Fault {
      */
     FALSE_DEATH;
 
-    /** Whether it stops messages. */
+    /** Whether it cuts links between servers. */
     public boolean isPartition() {
         return switch (this) {
             case SPLIT, ISOLATION, DEAFNESS, MUTENESS, BRIDGE, RING, HOLES, FLAPPING -> true;

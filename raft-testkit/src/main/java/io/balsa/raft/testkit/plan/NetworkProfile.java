@@ -11,7 +11,7 @@ import io.balsa.raft.testkit.Draws;
  * @param loss the probability that a message is dropped
  * @param duplication the probability that it arrives twice
  * @param lateness the probability of a much longer delay, which may span elections
- * @param staleness the probability that it arrives again up to a minute later
+ * @param staleness the probability that a stale duplicate arrives up to a minute later
  */
 public record NetworkProfile(
         long minDelayNanos,

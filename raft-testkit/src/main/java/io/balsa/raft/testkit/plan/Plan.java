@@ -47,16 +47,17 @@ public record Plan(
     /**
      * The sizes of stored files.
      *
-     * @param segmentBytes of a log segment
-     * @param paddingBytes added to each snapshot of registers, so that it takes many chunks
+     * @param segmentBytes the size of a log segment
+     * @param paddingBytes the bytes added to each snapshot of the register workload, so that it spans many chunks
      */
     public record Sizes(int segmentBytes, int paddingBytes) {}
 
-    /** What a node may use on a large heap, whatever heap this process has. */
+    /** The memory budget of every simulated node. It is fixed at the value for a large heap, whatever this JVM's heap size. */
     public static final long MEMORY_BUDGET = 336L << 20;
 
     private static final long SECOND = 1_000_000_000L;
-    private static final Set<Fault> GENTLE_FAULTS = EnumSet.of(Fault.CRASH, Fault.RESTART, Fault.FALSE_ALARM, Fault.FALSE_DEATH);
+    private static final Set<Fault> GENTLE_FAULTS =
+            EnumSet.of(Fault.CRASH, Fault.RESTART, Fault.FALSE_ALARM, Fault.FALSE_DEATH);
     private static final int MAX_DRIFT_PPM_WITH_LEASES = 40_000;
 
     /** Puts the faults in enum order, because the schedule is drawn from this set. */
@@ -83,7 +84,7 @@ public record Plan(
                 : profile.chance(0.06) ? plan.gentle() : plan.withTraits(traits).forDatabases();
     }
 
-    /** Makes sessions and log repairs common where there is a database, because recovery is hardest with them. */
+    /** Makes sessions and log repairs more likely in runs with a database, because they complicate its recovery the most. */
     private Plan forDatabases() {
         if (!has(Trait.DURABLE)) {
             return this;
@@ -107,7 +108,7 @@ public record Plan(
         return traits;
     }
 
-    /** Returns a copy with faults that must not interrupt progress: few lost messages and few servers down. */
+    /** Returns a copy whose faults are so mild that the cluster must keep making progress; see {@link #isGentle}. */
     private Plan gentle() {
         NetworkProfile mild = new NetworkProfile(
                 20_000, 5_000_000, networkProfile.inOrder(), Math.min(networkProfile.loss(), 0.05), 0, 0, 0);
@@ -329,7 +330,7 @@ public record Plan(
         return new Membership(members, voting, new TreeSet<>(), learning);
     }
 
-    /** The seeds given to a joining node: the other voters, without the details that it cannot know. */
+    /** The seed members given to a joining node: the other voters, with only their ids and addresses. */
     public static Membership joinSeeds(Membership membership, NodeId joining) {
         List<Member> seedMembers = membership.voters().stream()
                 .filter(id -> !id.equals(joining))
@@ -372,7 +373,8 @@ public record Plan(
 
     private static Set<Fault> faults(Draws options) {
         EnumSet<Fault> faults = EnumSet.noneOf(Fault.class);
-        double probability = options.logUniform(5, 70) / 100.0; // either a few frequent kinds, or many
+        double probability =
+                options.logUniform(5, 70) / 100.0; // the fewer kinds a run enables, the more often each occurs
         List<Fault> all = new ArrayList<>(List.of(Fault.values()));
         all.remove(Fault.FALSE_DEATH); // drawn separately
         for (Fault fault : all) {

@@ -7,7 +7,7 @@ package io.balsa.raft.testkit.plan;
  * @param atNanos the virtual time of injection
  * @param victim the target server, counted from 1, or {@link #LEADER}
  * @param durationNanos its duration
- * @param seed the seed of its remaining choices
+ * @param seed the seed for the random choices made when it runs
  */
 public record ScheduledFault(int number, long atNanos, Fault fault, int victim, long durationNanos, long seed) {
 

@@ -44,11 +44,13 @@ public final class SeededDecisions implements Decisions {
         return scheduledFaults;
     }
 
-    /** False reports are harmless, so there can be many. Adding them does not change the other faults. */
+    /** Adds false reports of a peer's death. They should be harmless, so there are many, drawn from their own random stream. */
     private void addFalseDeaths(List<ScheduledFault> scheduledFaults) {
         Draws draws = Draws.stream(plan.seed(), "false deaths at work");
         long maxGap = draws.logUniform(SECOND / 10, 2 * SECOND);
-        for (long at = draws.between(0, maxGap); at < plan.timing().chaosNanos(); at += draws.between(maxGap / 10, maxGap)) {
+        for (long at = draws.between(0, maxGap);
+                at < plan.timing().chaosNanos();
+                at += draws.between(maxGap / 10, maxGap)) {
             int notified = 1 + draws.nextInt(plan.size());
             scheduledFaults.add(new ScheduledFault(
                     scheduledFaults.size() + 1, at, Fault.FALSE_DEATH, notified, 0, draws.nextLong()));

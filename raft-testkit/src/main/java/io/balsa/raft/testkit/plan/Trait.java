@@ -10,6 +10,6 @@ public enum Trait {
     BATCH_APPLY,
     /** The leader validates commands, and clients propose some invalid ones. */
     VALIDATOR,
-    /** Followers restart, and then receive a snapshot that ends inside the tail they acknowledged. */
+    /** Followers restart, and then receive a snapshot that ends before the last entry they acknowledged. */
     LATE_SNAPSHOTS
 }

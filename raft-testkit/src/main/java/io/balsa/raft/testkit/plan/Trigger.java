@@ -1,6 +1,6 @@
 package io.balsa.raft.testkit.plan;
 
-/** The trigger of an admin action, often the least convenient moment. */
+/** When an admin action runs once it is due. Most triggers make it coincide with an election, a snapshot transfer or a fault. */
 public enum Trigger {
     /** As soon as it is due. */
     ANY,

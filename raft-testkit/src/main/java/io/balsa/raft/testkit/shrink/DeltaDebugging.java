@@ -10,7 +10,8 @@ final class DeltaDebugging {
     private DeltaDebugging() {}
 
     /**
-     * Returns a sublist from which no element can be removed. To stop early, the predicate returns false from then on.
+     * Returns a sublist that satisfies the predicate and from which no single element can be removed. A caller can end
+     * the search early by making the predicate always return false.
      */
     static <T> List<T> minimize(List<T> all, Predicate<List<T>> predicate) {
         if (all.isEmpty() || predicate.test(List.of())) {

@@ -20,7 +20,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** A plan's options as keys and values. A missing option takes its most benign value. */
+/**
+ * A plan's options as the keys and values of a scenario file. A missing option takes a value that injects no faults.
+ *
+ * <p>Stored scenarios fix the keys: {@code weather} is the network profile, {@code strikeEach} the mean time between faults,
+ * {@code acts} the kinds of admin actions and {@code errandEach} the mean time between them.
+ */
 final class Options {
 
     private static final String NONE = "none";
@@ -78,7 +83,7 @@ final class Options {
         values.put("errandEach", Seconds.text(operatorProfile.actionIntervalNanos()));
     }
 
-    /** The defaults on a large heap. */
+    /** The default node configuration, with the simulation's fixed memory budget. */
     static RaftConfig defaultConfig() {
         return RaftConfig.builder().memoryBudget(Plan.MEMORY_BUDGET).build();
     }

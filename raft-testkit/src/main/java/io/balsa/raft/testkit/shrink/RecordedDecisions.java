@@ -47,7 +47,7 @@ public final class RecordedDecisions implements Decisions {
         return step;
     }
 
-    /** The decisions so far, as the scenario of a run that ended at this time. */
+    /** Returns the recorded decisions as a scenario, without the faults and actions scheduled after {@code endNanos}. */
     public Scenario scenario(Plan plan, String invariant, long endNanos) {
         List<ScheduledFault> scheduledFaults = decisions.scheduledFaults().stream()
                 .filter(scheduled -> scheduled.atNanos() <= endNanos)

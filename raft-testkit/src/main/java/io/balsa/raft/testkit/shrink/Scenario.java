@@ -22,7 +22,7 @@ import java.util.function.Function;
  * A run with its external decisions listed explicitly. The seed still draws the client steps of the liveness phase, and
  * the fate (loss, delay or duplication) of each unlisted message.
  *
- * @param invariant the invariant that it violates, or once did; empty if none
+ * @param invariant the invariant that the run violates, or violated before the bug was fixed; empty if none
  * @param plan the options
  * @param scheduledFaults the scheduled faults, in time order
  * @param adminActions the admin actions, in time order

@@ -26,8 +26,9 @@ import java.util.TreeMap;
  * </pre>
  *
  * A {@code strike} is a scheduled fault, an {@code errand} an admin action, a {@code step} a client request, and a
- * {@code fate} the loss, delay or duplication of one message. An omitted option defaults to a value that injects no
- * faults. {@code expects} names the invariant that the scenario violates or once did.
+ * {@code fate} the loss, delay or duplication of one message. {@code chance} gives the seed for the line's random details. An omitted
+ * option defaults to a value that injects no faults. {@code expects} names the invariant that the scenario violates, or violated
+ * before the bug was fixed.
  */
 public final class ScenarioText {
 
@@ -111,8 +112,8 @@ public final class ScenarioText {
     }
 
     private static String line(MessageKey name, Fate fate) {
-        String which = "fate " + name.link() / LINK_RADIX + "->" + name.link() % LINK_RADIX + " " + kind(name.kind()) + " "
-                + name.number();
+        String which = "fate " + name.link() / LINK_RADIX + "->" + name.link() % LINK_RADIX + " " + kind(name.kind())
+                + " " + name.number();
         if (fate.lost()) {
             return which + " lost";
         }
@@ -170,7 +171,8 @@ public final class ScenarioText {
     private void readOption(String line) {
         int equals = line.indexOf('=');
         if (equals < 0) {
-            throw new IllegalArgumentException("is neither an option nor a strike, an errand, a step or a fate");
+            throw new IllegalArgumentException(
+                    "expected KEY = VALUE, or a line that starts with strike, errand, step or fate");
         }
         String key = line.substring(0, equals).strip();
         String value = line.substring(equals + 1).strip();

@@ -118,12 +118,14 @@ public final class Shrinker {
         }
 
         Shrunk run() {
-            reportProgress("fails");
-            for (int round = 1, before = -1; round <= MAX_ROUNDS && best.size() != before && !isLimitReached(); round++) {
+            reportProgress("original run");
+            for (int round = 1, before = -1;
+                    round <= MAX_ROUNDS && best.size() != before && !isLimitReached();
+                    round++) {
                 before = best.size();
                 reduceNetworkFaults();
-                minimize("strikes", best.scheduledFaults(), scheduledFaults -> best.with(scheduledFaults));
-                minimize("errands", best.adminActions(), adminActions -> best.withAdminActions(adminActions));
+                minimize("scheduled faults", best.scheduledFaults(), scheduledFaults -> best.with(scheduledFaults));
+                minimize("admin requests", best.adminActions(), adminActions -> best.withAdminActions(adminActions));
                 minimize("client steps", List.copyOf(best.steps().keySet()), this::withSteps);
                 minimize("message faults", faultyMessages(), keys -> withFates(ordinaryMessages(), keys));
                 minimize("message delays", ordinaryMessages(), keys -> withFates(faultyMessages(), keys));
@@ -159,7 +161,8 @@ public final class Shrinker {
             RunResult candidateResult = new ClusterRun(
                             candidate.plan(), recorder, workloads.apply(candidate.plan()), Optional.empty())
                     .run();
-            boolean same = candidateResult.violation()
+            boolean same = candidateResult
+                    .violation()
                     .map(found -> found.invariant().equals(best.invariant()))
                     .orElse(false);
             if (same) {
@@ -189,7 +192,8 @@ public final class Shrinker {
             if (best.fates().isEmpty()) {
                 return;
             }
-            Plan reliable = Options.of(best.plan()).with(NetworkProfile.RELIABLE).plan();
+            Plan reliable =
+                    Options.of(best.plan()).with(NetworkProfile.RELIABLE).plan();
             NetworkProfile delayProfile = new NetworkProfile(
                     networkProfile.minDelayNanos(),
                     networkProfile.maxDelayNanos(),
@@ -244,7 +248,8 @@ public final class Shrinker {
         }
 
         /**
-         * Shortens the chaos phase if the failure comes in the liveness phase. An earlier failure already ends the run.
+         * Ends the chaos phase just after a failure that occurs within it. For a failure in the liveness phase, bisects to
+         * find a shorter chaos phase that still fails.
          */
         private void shortenChaos() {
             long shortest = 0;

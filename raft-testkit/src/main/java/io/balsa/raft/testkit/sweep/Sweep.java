@@ -118,8 +118,7 @@ public final class Sweep {
         try {
             long before = threads.getCurrentThreadCpuTime();
             while (!shouldStop()) {
-                // A thread that takes a position must report its outcome, or later runs are never
-                // summed.
+                // Every position taken must be reported, because the totals are summed in seed order.
                 long next = nextPosition.getAndIncrement();
                 if (next >= request.count()) {
                     return;
@@ -129,7 +128,7 @@ public final class Sweep {
                 totals.addCpu(now - before);
                 before = now;
             }
-        } catch (RuntimeException | Error e) { // a failure of the JVM or the sweep; those of runs are caught below
+        } catch (RuntimeException | Error e) { // the JVM or the sweep failed; outcome() handles a run's failures
             abortCause.compareAndSet(null, e);
         } finally {
             done.countDown();
@@ -137,7 +136,9 @@ public final class Sweep {
     }
 
     private boolean shouldStop() {
-        return totals.shouldStop() || abortCause.get() != null || System.nanoTime() - startNanos >= request.timeLimitNanos();
+        return totals.shouldStop()
+                || abortCause.get() != null
+                || System.nanoTime() - startNanos >= request.timeLimitNanos();
     }
 
     private SweepTotals.Outcome outcome(long seed) {
@@ -168,7 +169,7 @@ public final class Sweep {
                 one.hash(), one.events(), other.hash(), other.events());
     }
 
-    /** The first seed, and one in a hundred of the others. */
+    /** Whether the seed is run twice to check determinism: the first seed, and one in a hundred of the others. */
     private boolean isRunTwice(long seed) {
         return seed == request.from() || Math.floorMod(seed, DETERMINISM_CHECK_INTERVAL) == 0;
     }

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * The result of a sweep. All components but the last two depend only on the seeds.
+ * The result of a sweep. Apart from the wall and CPU times, it depends only on the seeds.
  *
  * @param seeds the number of seeds run
  * @param volume the totals over all runs
@@ -38,10 +38,10 @@ public record SweepResult(
         }
     }
 
-    /** The minimum sweep size at which a mark that was never seen counts as a shortfall. */
+    /** The minimum sweep size at which a {@link Mark} that never occurred counts as missing coverage. */
     public static final long MIN_SEEDS_FOR_MARKS = 500;
 
-    /** The minimum number of operations per simulated second. */
+    /** The minimum rate of client operations per simulated second; below it, a large sweep has too little coverage. */
     public static final double MIN_OPERATIONS_PER_SECOND = 20;
 
     private static double perSecond(long amount, long nanos) {

@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Adds up runs in the order of their seeds, in whatever order they end. Safe for use by several threads. */
+/** Sums the outcomes of runs in seed order, regardless of the order in which they finish. Thread-safe. */
 final class SweepTotals {
 
     /**

@@ -65,7 +65,7 @@ class CommandLineTest {
     }
 
     @Test
-    @DisplayName("begins a sweep at a random seed, and prints it")
+    @DisplayName("starts a sweep at a random seed, and prints it")
     void picksARandomFirstSeed() {
         run("sweep", "--count", "1");
 

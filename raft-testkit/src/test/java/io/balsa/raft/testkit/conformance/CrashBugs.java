@@ -149,7 +149,7 @@ final class CrashBugs {
             inMemory("installing-is-all-or-nothing", (correct, bugState) -> new Wrapped(correct) {
                 @Override
                 public SnapshotSink receiveSnapshot(SnapshotInfo announced) {
-                    super.append(Values.run(2, 2, "to make room"));
+                    super.append(Values.run(2, 2, "truncates too early"));
                     super.sync();
                     return super.receiveSnapshot(announced);
                 }
@@ -215,7 +215,8 @@ final class CrashBugs {
                 @Override
                 public List<EntryRun> read(long from, long to, int maxBytes) {
                     try {
-                        disk.list(); // FileStorage repeats a failed read of a file, so one failure would not show
+                        disk.list(); // FileStorage retries a failed file read, so the bug needs another operation
+                        // to fail
                         return super.read(from, to, maxBytes);
                     } catch (IOException | StorageException e) {
                         return List.of();

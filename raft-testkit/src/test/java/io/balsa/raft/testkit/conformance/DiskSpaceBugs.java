@@ -43,7 +43,7 @@ final class DiskSpaceBugs {
                 public void append(EntryRun run) {
                     if (run.firstIndex() == 1 && run.lastPosition().term() > 1) {
                         // truncates before it knows that there is space
-                        super.append(Values.run(1, run.term(), "no room yet"));
+                        super.append(Values.run(1, run.term(), "premature"));
                     }
                     super.append(run);
                 }

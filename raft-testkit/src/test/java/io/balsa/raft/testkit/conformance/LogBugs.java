@@ -184,7 +184,7 @@ final class LogBugs {
         bugState.dropped.addAll(storage.runsFrom(run.lastIndex() + 1));
     }
 
-    /** Appends those entries to the log again, and syncs. */
+    /** Appends the recorded entries that lie past the log's end, and syncs. Returns whether there were any. */
     static boolean appendDropped(Wrapped storage, StorageBug.BugState bugState, StoredState state) {
         boolean any = false;
         for (EntryRun run : bugState.dropped) {

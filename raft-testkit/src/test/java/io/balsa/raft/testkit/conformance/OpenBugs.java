@@ -68,7 +68,7 @@ final class OpenBugs {
                 @Override
                 public void close() {
                     if (isClosed) {
-                        throw new StorageException("it is closed already");
+                        throw new StorageException("already closed");
                     }
                     isClosed = true;
                     super.close();

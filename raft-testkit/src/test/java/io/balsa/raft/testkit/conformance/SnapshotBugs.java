@@ -140,7 +140,7 @@ final class SnapshotBugs {
                         @Override
                         public int read(long position, ByteBuffer into) {
                             return correct.openSnapshot(info().last())
-                                    .orElseThrow(() -> new StorageException("it is gone"))
+                                    .orElseThrow(() -> new StorageException("the snapshot was deleted"))
                                     .read(position, into);
                         }
                     })),
@@ -177,7 +177,8 @@ final class SnapshotBugs {
                 @Override
                 public SnapshotSink receiveSnapshot(SnapshotInfo announced) {
                     @Nullable SnapshotInfo earlier = bugState.snapshot;
-                    SnapshotInfo taken = earlier != null && earlier.last().equals(announced.last()) ? earlier : announced;
+                    SnapshotInfo taken =
+                            earlier != null && earlier.last().equals(announced.last()) ? earlier : announced;
                     bugState.snapshot = taken;
                     return super.receiveSnapshot(taken);
                 }

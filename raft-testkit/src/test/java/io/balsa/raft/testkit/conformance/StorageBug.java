@@ -50,7 +50,7 @@ record StorageBug(String promise, StorageUnderTest storage) {
         Storage around(Storage correct, BugState bugState);
     }
 
-    /** Wraps a correct storage on this disk in a faulty one. */
+    /** Creates a faulty storage on this disk. */
     @FunctionalInterface
     interface OnDisk {
         Storage on(Disk disk);

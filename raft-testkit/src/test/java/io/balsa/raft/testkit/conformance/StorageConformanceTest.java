@@ -34,13 +34,13 @@ class StorageConformanceTest {
     }
 
     @TestFactory
-    @DisplayName("on a storage in memory")
+    @DisplayName("passes on MemoryStorage")
     Stream<DynamicTest> inMemory() {
         return promisesOf(MemoryUnderTest.CORRECT);
     }
 
     @TestFactory
-    @DisplayName("on a storage in files")
+    @DisplayName("passes on FileStorage in a directory")
     Stream<DynamicTest> inFiles() {
         return promisesOf(() -> {
             Path directory = Files.createTempDirectory(parent, "store");
@@ -49,7 +49,7 @@ class StorageConformanceTest {
     }
 
     @TestFactory
-    @DisplayName("on a storage in files whose disk is simulated")
+    @DisplayName("passes on FileStorage on a simulated disk")
     Stream<DynamicTest> onASimulatedDisk() {
         return promisesOf(SIMULATED);
     }
@@ -96,7 +96,7 @@ class StorageConformanceTest {
     }
 
     @Test
-    @DisplayName("checks every promise on a storage in files, in a directory or on a simulated disk")
+    @DisplayName("checks each promise on FileStorage, either in a directory or on a simulated disk")
     void nothingIsLeftUnchecked() {
         List<StoragePromise> checked = new ArrayList<>(StorageConformance.promises(SIMULATED));
         checked.addAll(StorageConformance.promises(() -> () -> FileStorage.open(parent)));
@@ -117,7 +117,7 @@ class StorageConformanceTest {
     }
 
     @Test
-    @DisplayName("can run as a whole, and reports the first broken promise with the others suppressed")
+    @DisplayName("runs all promises in one call, and reports the first broken promise with the others suppressed")
     void runsAllPromises() {
         StorageConformance.assertKept(MemoryUnderTest.CORRECT);
 

@@ -36,14 +36,14 @@ class StorageExampleTest {
             disk -> FileStorage.builder(disk).segmentBytes(8192).build());
 
     @TestFactory
-    @DisplayName("has an example that runs, on a storage in files")
+    @DisplayName("has an example that passes in a directory")
     Stream<DynamicTest> keepsItsPromises() {
         return StorageConformance.promises(mine).stream()
                 .map(promise -> DynamicTest.dynamicTest(promise.toString(), () -> promise.check(mine)));
     }
 
     @TestFactory
-    @DisplayName("has an example that runs, on a simulated disk")
+    @DisplayName("has an example that passes on a simulated disk")
     Stream<DynamicTest> keepsItsPromisesOnASimulatedDisk() {
         return StorageConformance.promises(SIMULATED).stream()
                 .map(promise -> DynamicTest.dynamicTest(promise.toString(), () -> promise.check(SIMULATED)));

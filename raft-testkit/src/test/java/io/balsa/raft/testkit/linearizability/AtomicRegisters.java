@@ -53,7 +53,7 @@ final class AtomicRegisters {
         }
     }
 
-    /** Runs until this many operations have returned or are lost. Those still pending get unknown outcomes. */
+    /** Runs until this many operations have ended, with or without a response. Those still pending get unknown outcomes. */
     List<Operation<Input, Output>> run(int operations) {
         while (history.size() < operations) {
             now++;

@@ -25,7 +25,8 @@ final class Histories {
     private Histories() {}
 
     /**
-     * A line for each client, a column for each instant: {@code |-put 1-|}, {@code |-get none-|}, {@code |-del-|},
+     * Parses a diagram with a line for each client and a column for each instant. The operations are
+     * {@code |-put 1-|}, {@code |-get none-|}, {@code |-del-|},
      * {@code |-cas 1 2 ok-|}, {@code |-cas 1 2 no-|}. An operation that ends in {@code ?} has an unknown outcome. Where
      * one begins and another ends in the same column, they overlap. The register is {@code x}, unless {@code @y} names
      * another.
@@ -82,7 +83,7 @@ final class Histories {
         return word.equals("none") ? Optional.empty() : Optional.of(word);
     }
 
-    /** Records the operations in the order of their places in the history. */
+    /** Records the operations' invocations and responses in event order. */
     static <I, O> History<I, O> record(List<Operation<I, O>> operations) {
         Map<Long, List<Runnable>> events = new TreeMap<>();
         History<I, O> history = new History<>();

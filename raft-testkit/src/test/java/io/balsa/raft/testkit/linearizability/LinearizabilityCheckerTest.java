@@ -19,9 +19,9 @@ class LinearizabilityCheckerTest {
 
     static List<Arguments> linearizable() {
         return List.of(
-                history("nothing", ""),
+                history("an empty history", ""),
                 history("a read of what was never written", "|-get none-|"),
-                history("one after the other", """
+                history("sequential operations", """
                         |-put 1-|           |-get 2-|
                                   |-put 2-|"""),
                 history("a read that may or may not see a concurrent write", """
@@ -104,14 +104,14 @@ class LinearizabilityCheckerTest {
                 history("a lost update", """
                         |-put 1-|
                                   |-get none-|"""),
-                history("an update of one client lost after the other's", """
+                history("a read that misses another client's later write", """
                         |-put 1-|           |-get 1-|
                                   |-put 2-|"""),
                 history("a read that returns an older value than another client's earlier read", """
                         |---------put 1---------|
                          |-get 1-|
                                    |-get none-|"""),
-                history("a value that flips and flops", """
+                history("reads that alternate between two completed writes", """
                         |-put 1-|
                         |-put 2-|
                                   |-get 1-| |-get 2-| |-get 1-|"""),
@@ -120,7 +120,7 @@ class LinearizabilityCheckerTest {
                         |-------put 2-------|
                           |-get 1-| |-get 2-|
                                               |-get 1-|"""),
-                history("a long write seen, unseen and seen again", """
+                history("a long write that is read, overwritten and read again", """
                         |--------------------put 1---------------------|
                          |-get 1-| |-put 2-| |-get 2-| |-get 1-|"""),
                 history("two cas that both succeed", """
@@ -134,10 +134,10 @@ class LinearizabilityCheckerTest {
                         |-cas none 1 ok-|
                         |-cas none 2 ok-|"""),
                 history("a value that survives its delete", "|-put 1-| |-del-| |-get 1-|"),
-                history("a value that is gone, and deleted only later", """
+                history("a value that disappears before its delete begins", """
                         |-put 1-| |-get none-|
                                                |-del-|"""),
-                history("an unknown write that is seen and then gone", """
+                history("an unknown write that is read and then disappears", """
                         |-put 1-?
                                   |-get 1-| |-get none-|"""),
                 history("an unknown write seen before it begins", """
@@ -254,7 +254,7 @@ class LinearizabilityCheckerTest {
 
     @ParameterizedTest(name = "{0}")
     @ValueSource(ints = {-1, 41})
-    @DisplayName("lets no more of them take effect than there are")
+    @DisplayName("applies each unknown operation at most once")
     void appliesEachUnknownOperationAtMostOnce(int sum) {
         assertThat(LinearizabilityChecker.check(afterFortyUnknown(sum), new Counter(), LIMIT))
                 .isInstanceOf(Verdict.NotLinearizable.class);

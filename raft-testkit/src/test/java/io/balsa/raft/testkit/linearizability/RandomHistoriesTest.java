@@ -53,9 +53,12 @@ class RandomHistoriesTest {
     void agreesWithoutPartitions() {
         eachSmallHistory(3, (seed, operations) -> {
             Verdict partitioned = LinearizabilityChecker.check(Histories.record(operations), MODEL, LIMIT);
-            Verdict unpartitioned = LinearizabilityChecker.check(Histories.record(operations), new Store.Whole(), LIMIT);
+            Verdict unpartitioned =
+                    LinearizabilityChecker.check(Histories.record(operations), new Store.Whole(), LIMIT);
 
-            assertThat(unpartitioned.getClass()).as("-Dseed=%d %s", seed, operations).isEqualTo(partitioned.getClass());
+            assertThat(unpartitioned.getClass())
+                    .as("-Dseed=%d %s", seed, operations)
+                    .isEqualTo(partitioned.getClass());
         });
     }
 
@@ -85,11 +88,12 @@ class RandomHistoriesTest {
         "3, 1, 0, 0", "6, 1, 0, 0", "10, 1, 0, 0", "10, 1, 5, 0", "10, 4, 0, 0",
         "3, 1, 0, 0.01", "6, 1, 0, 0.01", "10, 1, 0, 0.01", "10, 4, 0, 0.05", "6, 1, 5, 0.01"
     })
-    @DisplayName("accepts large linearizable ones in few steps, for any seed")
+    @DisplayName("accepts large linearizable histories in few steps, for any seed")
     void acceptsLargeHistories(int clients, int keys, int values, double lost) {
         Shape shape = new Shape(clients, keys, values, lost);
         for (long seed = FIRST_SEED; seed < FIRST_SEED + LARGE_HISTORIES; seed++) {
-            List<Operation<Input, Output>> operations = new AtomicRegisters(new Draws(seed), shape).run(LARGE_HISTORY_SIZE);
+            List<Operation<Input, Output>> operations =
+                    new AtomicRegisters(new Draws(seed), shape).run(LARGE_HISTORY_SIZE);
 
             Verdict verdict = LinearizabilityChecker.check(Histories.record(operations), MODEL, LIMIT);
 
@@ -101,7 +105,7 @@ class RandomHistoriesTest {
     @ParameterizedTest(name = "{0} clients, {1} keys, {2} of the outcomes unknown")
     @CsvSource({"3, 1, 0", "6, 1, 0", "10, 1, 0", "10, 4, 0", "3, 1, 0.01", "6, 1, 0.01", "10, 1, 0.005", "10, 4, 0.05"
     })
-    @DisplayName("rejects large ones in which one read is stale")
+    @DisplayName("rejects large histories in which one read is stale")
     void rejectsAStaleRead(int clients, int keys, double lost) {
         Shape shape = new Shape(clients, keys, 0, lost);
         for (long seed = FIRST_SEED; seed < FIRST_SEED + LARGE_HISTORIES; seed++) {
@@ -139,7 +143,7 @@ class RandomHistoriesTest {
                 .orElseThrow();
     }
 
-    /** About half of them linearizable. */
+    /** Passes small random histories to the check. About half of them are linearizable. */
     private static void eachSmallHistory(int keys, BiConsumer<Long, List<Operation<Input, Output>>> check) {
         for (long seed = FIRST_SEED; seed < FIRST_SEED + SMALL_HISTORIES; seed++) {
             Draws draws = new Draws(seed);

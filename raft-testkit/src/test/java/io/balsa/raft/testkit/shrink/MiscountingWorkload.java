@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** A deliberate bug: a server miscounts after its third start. */
+/** A deliberate bug: a server miscounts from its third start on. */
 final class MiscountingWorkload implements Workload {
 
     private static final int MAX_INCARNATIONS = 2;

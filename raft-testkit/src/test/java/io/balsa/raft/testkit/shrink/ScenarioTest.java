@@ -37,9 +37,9 @@ class ScenarioTest {
     }
 
     @Test
-    @DisplayName("decides the listed fates, and leaves the others to the network profile")
+    @DisplayName("replays its listed message fates under a different network profile")
     void replaysWithoutRandomFaults() {
-        // Late snapshots depend on whether the network duplicates at all, so both profiles must.
+        // Snapshot chunks are redelivered only on a network that duplicates messages, so both profiles must duplicate.
         Plan plan = IntStream.iterate(4, seed -> seed + 1)
                 .mapToObj(seed -> Plan.of(seed))
                 .filter(candidate -> candidate.networkProfile().duplication() > 0)

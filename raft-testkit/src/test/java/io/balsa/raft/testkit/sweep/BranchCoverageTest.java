@@ -42,12 +42,12 @@ class BranchCoverageTest {
 
     private static final long SEEDS = Long.getLong("branches.seeds", 600);
 
-    /** For a whole sweep; fewer seeds see less. */
+    /** The required share of branches. It is lower for a partial sweep, which reaches fewer. */
     private static final double FLOOR = SEEDS >= Counter.SEEDS ? 0.95 : 0.93;
 
     private static final long FROM = Long.getLong("branches.from", 1);
 
-    /** The runtime's probes are log records of a logger that is private to it. */
+    /** JaCoCo's runtime, which instrumented classes reach through a private logger instead of an agent. */
     private final IRuntime runtime = new LoggerRuntime();
 
     private final RuntimeData data = new RuntimeData();
@@ -78,7 +78,7 @@ class BranchCoverageTest {
 
     private void run() {
         try (FolderFirstLoader loader = new FolderFirstLoader(folder)) {
-            // The other branch of an assertion is a bug, so assertions are neither run nor counted.
+            // Only a bug takes an assertion's failing branch, so assertions are neither run nor counted.
             loader.setDefaultAssertionStatus(false);
             LongFunction<String> trial = loader.trial(ClusterTrial.class);
             for (long seed = FROM; seed < FROM + SEEDS; seed++) {

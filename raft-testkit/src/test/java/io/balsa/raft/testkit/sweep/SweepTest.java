@@ -63,7 +63,8 @@ class SweepTest {
         List<String> threeThreads = new ArrayList<>();
 
         SweepResult one = new Sweep(new Sweep.Request(100, 12, 1), everyFifthFails(), recordingInto(oneThread)).run();
-        SweepResult three = new Sweep(new Sweep.Request(100, 12, 3), everyFifthFails(), recordingInto(threeThreads)).run();
+        SweepResult three =
+                new Sweep(new Sweep.Request(100, 12, 3), everyFifthFails(), recordingInto(threeThreads)).run();
 
         assertThat(three.volume()).isEqualTo(one.volume());
         assertThat(three.coverage().line()).isEqualTo(one.coverage().line());
@@ -112,17 +113,17 @@ class SweepTest {
         SweepResult result = new Sweep(
                         new Sweep.Request(1, 2, 1),
                         seed -> {
-                            throw new IllegalStateException("not thought of");
+                            throw new IllegalStateException("unexpected");
                         },
                         NO_LISTENER)
                 .run();
 
         assertThat(result.failures()).extracting(Failure::seed).containsExactly(1L, 2L);
-        assertThat(result.failures().get(0).violation()).hasMessageContaining("not thought of");
+        assertThat(result.failures().get(0).violation()).hasMessageContaining("unexpected");
     }
 
     @Test
-    @DisplayName("without violations but with too little coverage falls short")
+    @DisplayName("without violations does not pass if its coverage is too low")
     void reportsLowCoverage() {
         RunResult idle = new ClusterRun(1).run();
 
@@ -172,7 +173,7 @@ class SweepTest {
                 result.crashes(),
                 result.answers(),
                 result.coverage(),
-                Optional.of(new Violation("S1", "planted")));
+                Optional.of(new Violation("S1", "injected")));
     }
 
     private static Sweep.Listener recordingInto(List<String> reported) {
