@@ -1,0 +1,16 @@
+package io.balsa.raft;
+
+import io.balsa.raft.cluster.Membership;
+import io.balsa.raft.runtime.NodeRuntime;
+import io.balsa.raft.runtime.agent.Seams;
+
+/** Gives the benchmarks the package-private step by which a host builds its replicas. */
+public final class HostedReplicas {
+
+    private HostedReplicas() {}
+
+    /** Builds a replica that runs on a host's shared parts. */
+    public static NodeRuntime build(RaftNode.Builder replica, Membership initial, Seams seams) {
+        return replica.buildHosted(initial, seams);
+    }
+}
