@@ -1,5 +1,6 @@
 package io.balsa.raft.storage.file.shared;
 
+import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.StorageException;
 import java.util.ArrayList;
@@ -23,7 +24,8 @@ public final class GroupIndex {
     private final Catalog catalog;
     private final WalSegments segments;
     private final Set<Integer> possiblyCorruptGroups;
-    private final ArrayList<WalRun> runs = new ArrayList<>();
+    private final WalRuns runs = new WalRuns();
+    private int epoch;
     private LogPosition base;
     private long liveBytes;
     private long lastOffset = -1;
@@ -35,6 +37,7 @@ public final class GroupIndex {
         this.catalog = catalog;
         this.segments = segments;
         this.possiblyCorruptGroups = possiblyCorruptGroups;
+        epoch = catalog.entry(id).epoch();
         base = log.base();
         log.runs().forEach(this::append);
     }
@@ -45,6 +48,18 @@ public final class GroupIndex {
 
     synchronized ReplayedLog log() {
         return new ReplayedLog(base, List.copyOf(runs));
+    }
+
+    /** The label with which to append this run, which must continue the log or replace its end. */
+    synchronized WalLabel labelOf(EntryRun run) {
+        if (run.firstIndex() > lastIndex() + 1) {
+            throw new IllegalArgumentException("the log ends at " + lastIndex() + ", so " + run + " would leave a gap");
+        }
+        if (run.firstIndex() <= base.index()) {
+            throw new IllegalArgumentException(
+                    "the log begins after " + base.index() + ", so " + run + " is in the compacted prefix");
+        }
+        return WalLabel.of(id, epoch, run);
     }
 
     synchronized long baseIndex() {
@@ -72,9 +87,10 @@ public final class GroupIndex {
 
     /** Changes the catalog entry and returns the version to commit. A new epoch drops all runs. */
     synchronized long update(UnaryOperator<CatalogEntry> change) {
-        int epoch = catalog.entry(id).epoch();
+
         catalogVersion = catalog.update(id, change);
         if (catalog.entry(id).epoch() != epoch) {
+            epoch = catalog.entry(id).epoch();
             drop(0, runs.size());
             runs.trimToSize();
             base = catalog.entry(id).base();
@@ -164,8 +180,7 @@ public final class GroupIndex {
         for (int slot = slotOf(index); slot < runs.size(); slot++) {
             WalRun run = runs.get(slot);
             if (run.segment() == segment) {
-                return Optional.of(
-                        new Movable(run, run.movedLabel(id, catalog.entry(id).epoch())));
+                return Optional.of(new Movable(run, run.movedLabel(id, epoch)));
             }
         }
         return Optional.empty();

@@ -117,15 +117,7 @@ public final class GroupStorage implements Storage, Snapshots.Owner {
     @Override
     public void append(EntryRun run) {
         GroupIndex index = requireOpen().index;
-        if (run.firstIndex() > index.lastIndex() + 1) {
-            throw new IllegalArgumentException(
-                    "the log ends at " + index.lastIndex() + ", so " + run + " would leave a gap");
-        }
-        if (run.firstIndex() <= index.baseIndex()) {
-            throw new IllegalArgumentException(
-                    "the log begins after " + index.baseIndex() + ", so " + run + " is in the compacted prefix");
-        }
-        index.append(store.writer.append(WalLabel.of(store.catalog.entry(id), run), Optional.of(run)));
+        index.append(store.writer.append(index.labelOf(run), Optional.of(run)));
     }
 
     @Override

@@ -28,15 +28,9 @@ record WalLabel(int kind, int group, int epoch, long first, int count, long term
         return new WalLabel(kind, 0, 0, 0, 0, 0, false);
     }
 
-    static WalLabel of(CatalogEntry group, EntryRun run) {
+    static WalLabel of(int group, int epoch, EntryRun run) {
         return new WalLabel(
-                RUN,
-                group.id(),
-                group.epoch(),
-                run.firstIndex(),
-                run.count(),
-                run.term(),
-                run.kind() == EntryKind.MEMBERSHIP);
+                RUN, group, epoch, run.firstIndex(), run.count(), run.term(), run.kind() == EntryKind.MEMBERSHIP);
     }
 
     boolean hasEntries() {
