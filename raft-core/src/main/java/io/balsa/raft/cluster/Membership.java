@@ -109,13 +109,13 @@ public record Membership(
     private static SortedMap<NodeId, Member> sortedById(SortedMap<NodeId, Member> members) {
         SortedMap<NodeId, Member> sorted = new TreeMap<>();
         sorted.putAll(members);
-        return Collections.unmodifiableSortedMap(sorted);
+        return SharedCollections.share(Collections.unmodifiableSortedMap(sorted));
     }
 
     private static SortedSet<NodeId> sortedById(SortedSet<NodeId> ids) {
         SortedSet<NodeId> sorted = new TreeSet<>();
         sorted.addAll(ids);
-        return Collections.unmodifiableSortedSet(sorted);
+        return SharedCollections.share(Collections.unmodifiableSortedSet(sorted));
     }
 
     private static SortedSet<NodeId> none() {
@@ -153,13 +153,14 @@ public record Membership(
     public int prioritiesAbove(NodeId id, int most) {
         Member self = members.get(id);
         int highest = self == null ? Member.MAX_PRIORITY : self.priority();
-        BitSet above = new BitSet();
+        BitSet above = null;
         for (Member member : members.values()) {
             if (member.priority() > highest && voters.contains(member.id())) {
+                above = above == null ? new BitSet() : above;
                 above.set(member.priority());
             }
         }
-        return Math.min(most, above.cardinality());
+        return above == null ? 0 : Math.min(most, above.cardinality());
     }
 
     /** Whether this server is a member at all. */

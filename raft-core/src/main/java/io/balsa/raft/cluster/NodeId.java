@@ -7,6 +7,15 @@ package io.balsa.raft.cluster;
  */
 public record NodeId(long value) implements Comparable<NodeId> {
 
+    /** Shared instances, because every message and every replica of a host refers to the same few ids. */
+    private static final NodeId[] SMALL = new NodeId[256];
+
+    static {
+        for (int value = 1; value < SMALL.length; value++) {
+            SMALL[value] = new NodeId(value);
+        }
+    }
+
     public NodeId {
         if (value <= 0) {
             throw new IllegalArgumentException("a node id is a positive number, not " + value);
@@ -15,7 +24,7 @@ public record NodeId(long value) implements Comparable<NodeId> {
 
     /** The id with this number. */
     public static NodeId of(long value) {
-        return new NodeId(value);
+        return value > 0 && value < SMALL.length ? SMALL[(int) value] : new NodeId(value);
     }
 
     @Override
