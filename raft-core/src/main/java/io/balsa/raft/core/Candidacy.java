@@ -3,6 +3,7 @@ package io.balsa.raft.core;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides whether and when this server may campaign, and when a lease forbids it to vote.
@@ -32,7 +33,7 @@ final class Candidacy {
     private int defeats; // elections lost since it last heard from a leader
     private boolean expedited;
     private long regularDeadlineNanos;
-    private Optional<NodeId> deadLeader = Optional.empty(); // reported dead, and not heard from since
+    private @Nullable NodeId deadLeader; // reported dead, and not heard from since
 
     Candidacy(RaftCore core) {
         this.core = core;
@@ -49,18 +50,18 @@ final class Candidacy {
         defeats = 0;
         expedited = false;
         awaitsTurn = false;
-        deadLeader = Optional.empty();
+        deadLeader = null;
     }
 
     /** Records that the transport has reported the leader's process as dead. */
     void onLeaderDead(NodeId leader) {
-        deadLeader = Optional.of(leader);
+        deadLeader = leader;
     }
 
     /** Returns and clears the dead leader. Only the next election discounts it, because it may restart. */
     Optional<NodeId> takeDeadLeader() {
-        Optional<NodeId> dead = deadLeader;
-        deadLeader = Optional.empty();
+        Optional<NodeId> dead = Optional.ofNullable(deadLeader);
+        deadLeader = null;
         return dead;
     }
 

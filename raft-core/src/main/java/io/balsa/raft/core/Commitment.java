@@ -21,13 +21,18 @@ final class Commitment {
         if (log.commitIndex() == log.lastIndex()) {
             return false;
         }
-        long stored = Quorum.highestReached(
-                log.membership(), id -> id.equals(core.self()) ? log.durableIndex() : replicator.matchIndex(id));
+        long stored = storedOnQuorum(replicator, log.durableIndex());
         if (stored <= log.commitIndex() || log.termAt(stored) != core.currentTerm()) {
             return false;
         }
         log.commitTo(stored);
         return true;
+    }
+
+    /** The highest index that a quorum has stored, if the leader's own log is durable up to {@code ownIndex}. */
+    long storedOnQuorum(Replicator replicator, long ownIndex) {
+        return Quorum.highestReached(
+                log.membership(), id -> id.equals(core.self()) ? ownIndex : replicator.matchIndex(id));
     }
 
     /** Whether an entry of this term is committed. Until then the leader's commit index may be stale (section 6.4). */

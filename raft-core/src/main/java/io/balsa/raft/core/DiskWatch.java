@@ -1,14 +1,9 @@
 package io.balsa.raft.core;
 
-import java.util.ArrayDeque;
-import java.util.Deque;
-
 /** Tracks how long writes have been waiting for the disk, and whether the disk is full. */
 final class DiskWatch {
 
-    private record Write(long number, long nanos) {}
-
-    private final Deque<Write> pending = new ArrayDeque<>();
+    private final PendingValues pending = new PendingValues(); // when each write began, by the number of its Ready
     private final long maxSyncNanos;
     private boolean full;
 
@@ -19,7 +14,7 @@ final class DiskWatch {
     /** Starts timing the Ready's writes, if it has any. */
     void onReadyTaken(Ready ready, long nowNanos) {
         if (ready.mustSync()) {
-            pending.add(new Write(ready.number(), nowNanos));
+            pending.add(ready.number(), nowNanos);
         }
     }
 
@@ -38,14 +33,19 @@ final class DiskWatch {
 
     /** Everything up to the Ready of this number is durable. */
     void persisted(long number) {
-        while (!pending.isEmpty() && pending.peek().number <= number) {
+        while (pending.hasUpTo(number)) {
             pending.remove();
         }
     }
 
+    /** How long the oldest pending write has waited; 0 if there is none. */
+    long waitNanos(long nowNanos) {
+        return pending.isEmpty() ? 0 : nowNanos - pending.firstValue();
+    }
+
     /** Whether the oldest pending write has exceeded the time limit. */
     boolean isSlow(long nowNanos) {
-        return !pending.isEmpty() && nowNanos - pending.peek().nanos >= maxSyncNanos;
+        return !pending.isEmpty() && nowNanos - pending.firstValue() >= maxSyncNanos;
     }
 
     /** The earlier of {@code deadlineNanos} and the future time at which the disk will count as slow. */
@@ -53,7 +53,7 @@ final class DiskWatch {
         if (pending.isEmpty() || isSlow(nowNanos)) {
             return deadlineNanos;
         }
-        long slow = pending.peek().nanos + maxSyncNanos;
+        long slow = pending.firstValue() + maxSyncNanos;
         return slow - deadlineNanos < 0 ? slow : deadlineNanos;
     }
 }

@@ -164,7 +164,9 @@ final class Follower extends Role {
         if (leader != null && !leader.equals(sender)) {
             throw new SafetyViolation(leader + " and " + sender + " both lead term " + core.currentTerm());
         }
-        leader = sender;
+        if (leader == null) {
+            leader = sender;
+        }
         leaderDead = false;
         core.candidacy().onLeaderContact();
         lastHeardNanos = core.nowNanos();

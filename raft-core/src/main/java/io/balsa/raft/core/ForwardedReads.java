@@ -54,6 +54,9 @@ final class ForwardedReads {
     }
 
     void onTimePassed(@Nullable NodeId leader) {
+        if (waiting.isEmpty()) {
+            return;
+        }
         long now = core.nowNanos();
         waiting.values().removeIf(read -> {
             boolean expired = now - read.expiryNanos >= 0;
@@ -81,6 +84,9 @@ final class ForwardedReads {
 
     /** The earlier of {@code deadlineNanos} and the next retry or expiry of a read. */
     long earlierDeadline(long deadlineNanos) {
+        if (waiting.isEmpty()) {
+            return deadlineNanos;
+        }
         long earliest = deadlineNanos;
         for (PendingRead read : waiting.values()) {
             earliest = read.expiryNanos - earliest < 0 ? read.expiryNanos : earliest;

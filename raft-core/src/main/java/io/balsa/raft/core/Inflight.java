@@ -1,14 +1,9 @@
 package io.balsa.raft.core;
 
-import java.util.ArrayDeque;
-import java.util.Deque;
-
 /** Counts the unacknowledged messages and bytes sent to one follower (section 10.2.2). */
 final class Inflight {
 
-    private record Sent(long lastIndex, long bytes) {}
-
-    private final Deque<Sent> sent = new ArrayDeque<>();
+    private final PendingValues sent = new PendingValues(); // each message's size, by its last index
     private long bytes;
 
     boolean fills(SendWindow window) {
@@ -24,14 +19,14 @@ final class Inflight {
     }
 
     void add(long lastIndex, long size) {
-        sent.add(new Sent(lastIndex, size));
+        sent.add(lastIndex, size);
         bytes += size;
     }
 
     /** Releases the messages that the follower has acknowledged up to this index. */
     void freeUpTo(long index) {
-        while (!sent.isEmpty() && sent.peek().lastIndex <= index) {
-            bytes -= sent.remove().bytes;
+        while (sent.hasUpTo(index)) {
+            bytes -= sent.remove();
         }
     }
 

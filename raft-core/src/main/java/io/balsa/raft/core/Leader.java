@@ -247,6 +247,21 @@ final class Leader extends Role {
         advanceCommit();
     }
 
+    @Override
+    boolean awaitsSync() {
+        return log.durableIndex() < log.lastIndex()
+                && commitment.storedOnQuorum(replicator, log.lastIndex())
+                        > Math.min(log.commitIndex(), log.durableIndex());
+    }
+
+    @Override
+    boolean awaitsAcknowledgements() {
+        return log.commitIndex() < log.lastIndex()
+                || !replicator.hasSentEverything()
+                || !changer.isIdle()
+                || transfer.isInProgress();
+    }
+
     private void advanceCommit() {
         while (core.currentRole() == this && commitment.advance(replicator)) {
             quota.freeUpTo(log.commitIndex());

@@ -23,6 +23,9 @@ final class MembershipHistory {
     private final List<Row> rows = new ArrayList<>(); // the first is committed, and is never dropped
     private final List<NodeId> formerMembers = new ArrayList<>(); // members seen only in dropped rows, oldest first
 
+    private Membership latest; // the last row, copied because every step asks for it
+    private long latestIndex;
+
     MembershipHistory(StoredState stored) {
         rows.add(stored.snapshot().map(MembershipHistory::rowOf).orElse(new Row(0, stored.initialMembership())));
         for (LogEntry entry : stored.memberships()) {
@@ -31,6 +34,7 @@ final class MembershipHistory {
             }
         }
         rememberFormer(stored.initialMembership(), rows.get(0).membership);
+        copyLatest();
     }
 
     private static Row rowOf(SnapshotInfo snapshot) {
@@ -38,15 +42,16 @@ final class MembershipHistory {
     }
 
     Membership latest() {
-        return latestRow().membership;
+        return latest;
     }
 
     long latestIndex() {
-        return latestRow().index;
+        return latestIndex;
     }
 
-    private Row latestRow() {
-        return rows.get(rows.size() - 1);
+    private void copyLatest() {
+        latest = rows.get(rows.size() - 1).membership;
+        latestIndex = rows.get(rows.size() - 1).index;
     }
 
     /** The latest membership at or below this index. */
@@ -71,6 +76,7 @@ final class MembershipHistory {
         if (run.kind() == EntryKind.MEMBERSHIP) {
             for (long index = run.firstIndex(); index <= run.lastIndex(); index++) {
                 rows.add(new Row(index, Membership.decode(run.copyOfPayload(index))));
+                copyLatest();
             }
         }
     }
@@ -78,6 +84,7 @@ final class MembershipHistory {
     void truncateFrom(long index) {
         while (rows.size() > 1 && latestIndex() >= index) {
             rows.remove(rows.size() - 1);
+            copyLatest();
         }
     }
 
@@ -93,6 +100,7 @@ final class MembershipHistory {
         rows.forEach(row -> rememberFormer(row.membership, snapshot.membership()));
         rows.clear();
         rows.add(rowOf(snapshot));
+        copyLatest();
     }
 
     boolean wasMember(NodeId id) {

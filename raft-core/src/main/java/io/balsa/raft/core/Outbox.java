@@ -3,16 +3,15 @@ package io.balsa.raft.core;
 import io.balsa.raft.message.AfterSync;
 import io.balsa.raft.message.AppendEntriesAccepted;
 import io.balsa.raft.message.Message;
-import java.util.ArrayList;
 import java.util.List;
 
 /** Collects the output for the next {@link Ready}. {@link AfterSync} messages are kept apart, to wait for the disk. */
 final class Outbox {
 
-    private final List<Message> messages = new ArrayList<>();
-    private final List<AfterSync> messagesAfterSync = new ArrayList<>();
-    private final List<Load> loads = new ArrayList<>();
-    private final List<Notice> notices = new ArrayList<>();
+    private List<Message> messages = List.of();
+    private List<AfterSync> messagesAfterSync = List.of();
+    private List<Load> loads = List.of();
+    private List<Notice> notices = List.of();
 
     boolean isEmpty() {
         return messages.isEmpty() && messagesAfterSync.isEmpty() && loads.isEmpty() && notices.isEmpty();
@@ -20,41 +19,50 @@ final class Outbox {
 
     void send(Message message) {
         if (message instanceof AfterSync afterSync) {
-            messagesAfterSync.add(afterSync);
+            messagesAfterSync = Lists.with(messagesAfterSync, afterSync);
         } else {
-            messages.add(message);
+            messages = Lists.with(messages, message);
         }
     }
 
     void load(Load load) {
-        loads.add(load);
+        loads = Lists.with(loads, load);
     }
 
     void emit(Notice notice) {
-        notices.add(notice);
+        notices = Lists.with(notices, notice);
     }
 
     /** Drops unsent acknowledgements of entries from {@code index} on, which were truncated. */
     void dropAcknowledgementsFrom(long index) {
-        messagesAfterSync.removeIf(
+        messagesAfterSync = Lists.without(
+                messagesAfterSync,
                 message -> message instanceof AppendEntriesAccepted accepted && accepted.matchIndex() >= index);
     }
 
     List<Message> takeMessages() {
-        return Lists.drain(messages);
+        List<Message> taken = messages;
+        messages = List.of();
+        return taken;
     }
 
     /** Takes the messages that wait for the disk, except obsolete ones from earlier terms. */
     List<AfterSync> takeMessagesAfterSync(long currentTerm) {
-        messagesAfterSync.removeIf(message -> message.term() < currentTerm);
-        return Lists.drain(messagesAfterSync);
+        messagesAfterSync = Lists.without(messagesAfterSync, message -> message.term() < currentTerm);
+        List<AfterSync> taken = messagesAfterSync;
+        messagesAfterSync = List.of();
+        return taken;
     }
 
     List<Load> takeLoads() {
-        return Lists.drain(loads);
+        List<Load> taken = loads;
+        loads = List.of();
+        return taken;
     }
 
     List<Notice> takeNotices() {
-        return Lists.drain(notices);
+        List<Notice> taken = notices;
+        notices = List.of();
+        return taken;
     }
 }

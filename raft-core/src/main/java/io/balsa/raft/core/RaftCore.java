@@ -236,6 +236,24 @@ public final class RaftCore implements Input.Handler {
         return !disk.isFull() && !disk.isSlow(nowNanos);
     }
 
+    /** How long the oldest write has waited for {@link Input.Persisted}; 0 if there is none. */
+    public long syncWaitNanos() {
+        return disk.waitNanos(nowNanos);
+    }
+
+    /**
+     * Whether a leader or a follower needs {@link Input.Persisted} at once, to commit entries or to let committed ones be read from
+     * the storage. Otherwise the report can wait for the next input, which it must precede.
+     */
+    public boolean awaitsSync() {
+        return role.awaitsSync();
+    }
+
+    /** Whether a follower's acknowledgement could make a leader commit or send anything. Otherwise it can wait for the next input. */
+    public boolean awaitsAcknowledgements() {
+        return role.awaitsAcknowledgements();
+    }
+
     /** Whether the timers are stopped: see {@link Input.Quiesced}. */
     public boolean isQuiescent() {
         return quiescent;
@@ -247,7 +265,7 @@ public final class RaftCore implements Input.Handler {
     }
 
     /** Even a crowded host sends two heartbeats within an election timeout, with time to spare. */
-    long heartbeatIntervalNanos() {
+    public long heartbeatIntervalNanos() {
         return Math.max(settings.heartbeatIntervalNanos(), crowded ? settings.electionTimeoutNanos() * 2 / 5 : 0);
     }
 

@@ -7,9 +7,6 @@ import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.SnapshotInfo;
 import io.balsa.raft.storage.StoredState;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 
@@ -19,14 +16,12 @@ import java.util.Optional;
  */
 final class RaftLog {
 
-    /** A pending write: the Ready of this number makes the log durable up to {@code lastIndex}. */
-    private record Write(long number, long lastIndex) {}
-
     private final TermTable terms;
     private final RecentEntries recent;
     private final MembershipHistory memberships;
-    private final Deque<Write> writes = new ArrayDeque<>();
-    private final List<EntryRun> unwritten = new ArrayList<>();
+    private final PendingValues writes =
+            new PendingValues(); // how far each Ready, by its number, makes the log durable
+    private List<EntryRun> unwritten = List.of();
     private Optional<SnapshotInfo> snapshot;
     private long restorableIndex; // of the latest snapshot taken or installed here
     private Optional<SnapshotInfo> pendingInstall = Optional.empty(); // to be installed with the next Ready
@@ -55,7 +50,7 @@ final class RaftLog {
     // --- queries ---
 
     long baseIndex() {
-        return terms.base().index();
+        return terms.baseIndex();
     }
 
     long lastIndex() {
@@ -189,7 +184,7 @@ final class RaftLog {
         terms.append(run.firstIndex(), run.lastPosition());
         recent.append(run);
         memberships.append(run);
-        unwritten.add(run);
+        unwritten = Lists.with(unwritten, run);
         endRepairIfCaughtUp();
     }
 
@@ -236,24 +231,13 @@ final class RaftLog {
         terms.truncateFrom(index);
         recent.truncateFrom(index);
         memberships.truncateFrom(index);
-        while (!unwritten.isEmpty() && unwritten.get(unwritten.size() - 1).lastIndex() >= index) {
-            EntryRun run = unwritten.remove(unwritten.size() - 1);
-            if (run.firstIndex() < index) {
-                unwritten.add(run.slice(run.firstIndex(), index - 1));
-            }
-        }
+        unwritten = unwritten.stream()
+                .filter(run -> run.firstIndex() < index)
+                .map(run -> run.slice(run.firstIndex(), Math.min(run.lastIndex(), index - 1)))
+                .toList();
         // Pending writes hold the truncated entries. Their completion must not mark the replacements as durable.
         durableIndex = Math.min(durableIndex, index - 1);
-        capWrites(index - 1);
-    }
-
-    private void capWrites(long lastIndex) {
-        List<Write> capped = new ArrayList<>();
-        for (Write write : writes) {
-            capped.add(new Write(write.number, Math.min(write.lastIndex, lastIndex)));
-        }
-        writes.clear();
-        writes.addAll(capped);
+        writes.capValues(index - 1);
     }
 
     /** Raises the commit index to {@code index}; never lowers it. */
@@ -329,8 +313,8 @@ final class RaftLog {
         terms.resetTo(received.last());
         recent.clear();
         memberships.resetTo(received);
-        unwritten.clear();
-        capWrites(received.index());
+        unwritten = List.of();
+        writes.capValues(received.index());
         durableIndex = received.index();
         commitIndex = received.index();
         deliveredIndex = commitIndex;
@@ -347,7 +331,7 @@ final class RaftLog {
         Optional<SnapshotInfo> taken = pendingInstall;
         pendingInstall = Optional.empty();
         if (taken.isPresent()) {
-            writes.add(new Write(number, taken.get().index()));
+            writes.add(number, taken.get().index());
             installReadyNumber = number;
         }
         return taken;
@@ -369,17 +353,18 @@ final class RaftLog {
 
     /** The entries to be written with the Ready of this number. */
     List<EntryRun> takeUnwritten(long number) {
-        List<EntryRun> taken = Lists.drain(unwritten);
+        List<EntryRun> taken = unwritten;
+        unwritten = List.of();
         if (!taken.isEmpty()) {
-            writes.add(new Write(number, lastIndex()));
+            writes.add(number, lastIndex());
         }
         return taken;
     }
 
     /** Records that the writes of all Readies up to this number are durable. */
     void persisted(long number) {
-        while (!writes.isEmpty() && writes.peek().number <= number) {
-            durableIndex = Math.max(durableIndex, writes.remove().lastIndex);
+        while (writes.hasUpTo(number)) {
+            durableIndex = Math.max(durableIndex, writes.remove());
         }
         installReadyNumber = number >= installReadyNumber ? 0 : installReadyNumber;
         recent.trim(durableIndex);

@@ -25,7 +25,7 @@ final class ReadQueue {
 
     private final RaftCore core;
     private final List<Read> newReads = new ArrayList<>();
-    private final Deque<Read> inRound = new ArrayDeque<>();
+    private final Deque<Read> inRound = new ArrayDeque<>(0);
 
     ReadQueue(RaftCore core) {
         this.core = core;

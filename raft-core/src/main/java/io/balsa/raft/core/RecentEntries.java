@@ -64,7 +64,9 @@ final class RecentEntries {
             bytes -= runs.set(head++, VACANT).sizeBytes();
         }
         // Shifting is linear in the number of runs, so wait until half of the slots are vacant.
-        if (head > 0 && head >= runs.size() - head) {
+        if (head == runs.size()) {
+            clear();
+        } else if (head >= runs.size() - head) {
             runs.subList(0, head).clear();
             head = 0;
         }

@@ -127,6 +127,16 @@ final class Replicator {
         }
     }
 
+    /** Whether no follower waits for anything but the entries that are on their way to it. */
+    boolean hasSentEverything() {
+        for (Progress follower : followers.values()) {
+            if (follower.mode() != Progress.Mode.REPLICATE || hasMessageFor(follower)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     private boolean hasMessageFor(Progress follower) {
         return follower.nextIndex() <= log.lastIndex() || follower.mode() == Progress.Mode.PROBE;
     }

@@ -76,6 +76,16 @@ abstract sealed class Role implements Message.Handler permits Follower, Campaign
 
     void onStarted() {}
 
+    /** See {@link RaftCore#awaitsSync}. */
+    boolean awaitsSync() {
+        return log.commitIndex() > log.durableIndex();
+    }
+
+    /** See {@link RaftCore#awaitsAcknowledgements}. */
+    boolean awaitsAcknowledgements() {
+        return false;
+    }
+
     boolean canQuiesce(Set<NodeId> followers) {
         return false;
     }

@@ -49,7 +49,8 @@ final class SuccessorWatch {
 
     long earlierDeadline(long deadlineNanos) {
         long earliest = deadlineNanos;
-        for (Waiting waiter : waiting) {
+        for (int i = 0; i < waiting.size(); i++) {
+            Waiting waiter = waiting.get(i);
             if (waiter.deadlineNanos - earliest < 0) {
                 earliest = waiter.deadlineNanos;
             }

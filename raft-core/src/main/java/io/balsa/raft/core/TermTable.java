@@ -14,11 +14,17 @@ final class TermTable {
     private final List<LogPosition> starts;
     private long lastIndex;
 
+    // Copies from the base and the last row, which answer most queries without reaching either object.
+    private long baseIndex;
+    private long lastTerm;
+    private long lastTermFrom;
+
     TermTable(LogPosition base, LogPosition last, List<LogPosition> starts) {
         this.base = base;
         this.lastIndex = last.index();
         this.starts = new ArrayList<>(starts);
-        assert last.equals(lastPosition()) : "rows " + starts + " do not lead to " + last;
+        copyEnds();
+        assert last.equals(starts.isEmpty() ? base : lastPosition()) : "rows " + starts + " do not lead to " + last;
     }
 
     /** The position just before the first entry. */
@@ -26,24 +32,36 @@ final class TermTable {
         return base;
     }
 
+    long baseIndex() {
+        return baseIndex;
+    }
+
+    private void copyEnds() {
+        LogPosition lastStart = starts.isEmpty() ? base : starts.get(starts.size() - 1);
+        baseIndex = base.index();
+        lastTerm = lastStart.term();
+        lastTermFrom = lastStart.index();
+    }
+
     LogPosition lastPosition() {
-        return starts.isEmpty()
-                ? base
-                : new LogPosition(lastIndex, starts.get(starts.size() - 1).term());
+        return new LogPosition(lastIndex, lastTerm);
     }
 
     long lastIndex() {
-        return starts.isEmpty() ? base.index() : lastIndex;
+        return lastIndex;
     }
 
     /** Whether the table knows the term at this index. */
     boolean covers(long index) {
-        return index >= base.index() && index <= lastIndex;
+        return index >= baseIndex && index <= lastIndex;
     }
 
     /** The term of the entry at an index that is {@linkplain #covers covered}. */
     long termAt(long index) {
         assert covers(index) : index + " is not within " + base + " to " + lastIndex;
+        if (index >= lastTermFrom) {
+            return lastTerm;
+        }
         return index == base.index() ? base.term() : starts.get(rowOf(index)).term();
     }
 
@@ -69,12 +87,13 @@ final class TermTable {
     /** Adds entries of one term, up to {@code last}. */
     void append(long first, LogPosition last) {
         assert first == lastIndex + 1 : "a gap between " + lastIndex + " and " + first;
-        long lastTerm = lastPosition().term();
+
         if (last.term() < lastTerm) {
             throw new SafetyViolation("an entry of term " + last.term() + " after one of term " + lastTerm);
         }
-        if (starts.isEmpty() || last.term() > lastTerm) {
+        if (lastIndex == baseIndex || last.term() > lastTerm) {
             starts.add(new LogPosition(first, last.term()));
+            copyEnds();
         }
         lastIndex = last.index();
     }
@@ -86,6 +105,7 @@ final class TermTable {
             starts.remove(starts.size() - 1);
         }
         lastIndex = index - 1;
+        copyEnds();
     }
 
     /** Drops the rows up to this index, which becomes the base. */
@@ -94,12 +114,13 @@ final class TermTable {
         base = new LogPosition(index, termAt(index));
         if (index == lastIndex) {
             starts.clear();
-            return;
+        } else {
+            int row = rowOf(index + 1);
+            starts.subList(0, row).clear();
+            LogPosition first = starts.get(0);
+            starts.set(0, new LogPosition(Math.max(first.index(), index + 1), first.term()));
         }
-        int row = rowOf(index + 1);
-        starts.subList(0, row).clear();
-        LogPosition first = starts.get(0);
-        starts.set(0, new LogPosition(Math.max(first.index(), index + 1), first.term()));
+        copyEnds();
     }
 
     /** Empties the table, and makes the snapshot's last position its base. */
@@ -107,6 +128,7 @@ final class TermTable {
         base = snapshot;
         starts.clear();
         lastIndex = snapshot.index();
+        copyEnds();
     }
 
     private int rowOf(long index) {

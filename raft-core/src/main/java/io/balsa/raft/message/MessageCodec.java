@@ -40,6 +40,7 @@ public final class MessageCodec {
     /** Far above any real term. A server that adopted a much higher one could overflow it. */
     private static final long MAX_TERM = 1L << 62;
 
+    private static final byte[] NO_STAMP = {};
     private static final int HEADER_BYTES = 26;
     private static final int POSITION_BYTES = 16;
 
@@ -64,7 +65,12 @@ public final class MessageCodec {
 
     /** Encodes a message as a list of buffers. Entries are not copied, so the messages to all followers share them. */
     public static List<ByteBuffer> encode(Message message) {
-        Encoder encoder = new Encoder();
+        return encode(NO_STAMP, message);
+    }
+
+    /** The same, with a stamp ahead of the message in the first buffer. */
+    public static List<ByteBuffer> encode(byte[] stamp, Message message) {
+        Encoder encoder = new Encoder(stamp);
         message.dispatch(encoder);
         return encoder.parts;
     }
@@ -146,7 +152,7 @@ public final class MessageCodec {
     private static AppendEntries appendEntries(long term, NodeId from, NodeId to, ByteBuffer in) {
         LogPosition previous = position(in);
         long leaderCommit = notNegative(in.getLong());
-        List<EntryRun> runs = new ArrayList<>();
+        List<EntryRun> runs = new ArrayList<>(1);
         while (in.hasRemaining()) {
             int length = in.remaining() < EntryRun.HEADER_BYTES ? 0 : in.getInt(in.position() + EntryRun.LENGTH_AT);
             if (length < EntryRun.HEADER_BYTES || length > in.remaining()) {
@@ -155,7 +161,8 @@ public final class MessageCodec {
             runs.add(checked(EntryRun.decode(in.slice(in.position(), length))));
             in.position(in.position() + length);
         }
-        return new AppendEntries(term, from, to, previous, runs, leaderCommit);
+        return new AppendEntries(
+                term, from, to, previous, runs.size() == 1 ? List.of(runs.get(0)) : runs, leaderCommit);
     }
 
     private static InstallSnapshot installSnapshot(long term, NodeId from, NodeId to, ByteBuffer in) {
@@ -209,7 +216,12 @@ public final class MessageCodec {
     }
 
     static ByteBuffer header(byte kind, Message message, int moreBytes) {
-        return ByteBuffer.allocate(HEADER_BYTES + moreBytes)
+        return header(NO_STAMP, kind, message, moreBytes);
+    }
+
+    private static ByteBuffer header(byte[] stamp, byte kind, Message message, int moreBytes) {
+        return ByteBuffer.allocate(stamp.length + HEADER_BYTES + moreBytes)
+                .put(stamp)
                 .put((byte) VERSION)
                 .put(kind)
                 .putLong(message.term())
@@ -220,7 +232,16 @@ public final class MessageCodec {
     /** Writes the one message that is dispatched to it. */
     private static final class Encoder implements Message.Handler {
 
+        private final byte[] stamp;
         private List<ByteBuffer> parts = List.of();
+
+        Encoder(byte[] stamp) {
+            this.stamp = stamp;
+        }
+
+        private ByteBuffer header(byte kind, Message message, int moreBytes) {
+            return MessageCodec.header(stamp, kind, message, moreBytes);
+        }
 
         private static ByteBuffer put(ByteBuffer out, LogPosition position) {
             return out.putLong(position.index()).putLong(position.term());
@@ -352,7 +373,10 @@ public final class MessageCodec {
 
         @Override
         public void onNodeMessage(NodeMessage message) {
-            parts = NodeMessageCodec.encode(message);
+            parts = new ArrayList<>(NodeMessageCodec.encode(message));
+            if (stamp.length > 0) {
+                parts.add(0, ByteBuffer.wrap(stamp));
+            }
         }
     }
 }

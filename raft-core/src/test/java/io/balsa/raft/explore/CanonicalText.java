@@ -55,6 +55,7 @@ final class CanonicalText {
     private final Frame frame;
     private final StringBuilder text = new StringBuilder();
     private final Map<Object, Integer> seen;
+    private boolean keysAreReadyNumbers; // within the log's queue of writes
 
     private CanonicalText(Renaming renaming, Frame frame, Map<Object, Integer> seen) {
         this.renaming = renaming;
@@ -154,7 +155,11 @@ final class CanonicalText {
         try {
             if (field.getType() == long.class && name.endsWith("Nanos")) {
                 text.append(Math.max(-frame.longAgo, field.getLong(owner) - frame.now));
-            } else if (READY_NUMBERS.contains(name)) {
+            } else if (name.equals("writes") && owner.getClass().getSimpleName().equals("RaftLog")) {
+                keysAreReadyNumbers = true;
+                write(field.get(owner));
+                keysAreReadyNumbers = false;
+            } else if (READY_NUMBERS.contains(name) || (keysAreReadyNumbers && name.equals("key"))) {
                 text.append(Math.max(-1, field.getLong(owner) - frame.oldestNumber));
             } else {
                 write(field.get(owner));

@@ -1,0 +1,72 @@
+package io.balsa.raft.core;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A queue of values that wait for an ascending key, such as a log index or a Ready's number. It usually holds one at most, which
+ * takes no allocation.
+ */
+final class PendingValues {
+
+    private record Entry(long key, long value) {}
+
+    private int size;
+    private long key; // of the first entry, like the value; both are 0 if there is none
+    private long value;
+    private @Nullable Deque<Entry> rest;
+
+    int size() {
+        return size;
+    }
+
+    boolean isEmpty() {
+        return size == 0;
+    }
+
+    long firstValue() {
+        return value;
+    }
+
+    /** Whether the first entry's key is at most this. */
+    boolean hasUpTo(long highestKey) {
+        return size > 0 && key <= highestKey;
+    }
+
+    void add(long newKey, long newValue) {
+        if (size++ == 0) {
+            key = newKey;
+            value = newValue;
+        } else {
+            rest = rest == null ? new ArrayDeque<>(2) : rest;
+            rest.add(new Entry(newKey, newValue));
+        }
+    }
+
+    /** Removes the first entry and returns its value. */
+    long remove() {
+        long removed = value;
+        Entry next = rest == null ? null : rest.remove();
+        key = next == null ? 0 : next.key;
+        value = next == null ? 0 : next.value;
+        if (--size == 1) {
+            rest = null;
+        }
+        return removed;
+    }
+
+    /** Lowers the values that exceed this. */
+    void capValues(long highestValue) {
+        for (int left = size; left > 0; left--) {
+            long firstKey = key;
+            add(firstKey, Math.min(remove(), highestValue));
+        }
+    }
+
+    void clear() {
+        while (size > 0) {
+            remove();
+        }
+    }
+}
