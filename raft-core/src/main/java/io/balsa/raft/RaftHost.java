@@ -177,12 +177,16 @@ public interface RaftHost extends AutoCloseable {
         private RaftConfig config = RaftConfig.defaults();
         private IntConsumer deleteData = group -> {};
         private IntPredicate dedicatedApplyThread = group -> false;
-        private int consensusThreads = 1;
-        private int applyThreads = 4;
+        private int consensusThreads = halfTheProcessors(1, 8);
+        private int applyThreads = halfTheProcessors(4, 32);
         private int maxSnapshots = 2;
         private int maxElections = 256;
 
         private Builder() {}
+
+        private static int halfTheProcessors(int min, int max) {
+            return Math.max(min, Math.min(max, Runtime.getRuntime().availableProcessors() / 2));
+        }
 
         /** The name that all hosts share, up to 53 characters. Group 7 of "shop" is named "shop.7". Required. */
         public Builder cluster(String cluster) {
@@ -241,13 +245,13 @@ public interface RaftHost extends AutoCloseable {
             return this;
         }
 
-        /** The threads that run consensus. Default 1, range 1 to 256. */
+        /** The threads that run consensus. Range 1 to 256. The default is half the processors, but 1 to 8. */
         public Builder consensusThreads(int count) {
             consensusThreads = count;
             return this;
         }
 
-        /** The threads that run state machines. A blocked group occupies one. Default 4, range 1 to 256. */
+        /** The threads that run state machines. A blocked group occupies one. Range 1 to 256. The default is half the processors, but 4 to 32. */
         public Builder applyThreads(int count) {
             applyThreads = count;
             return this;

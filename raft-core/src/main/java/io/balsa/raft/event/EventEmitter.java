@@ -19,9 +19,10 @@ public final class EventEmitter implements AutoCloseable {
 
     private static final int CAPACITY = 1 << 16;
     private static final Duration PATIENCE = Duration.ofSeconds(1);
+    private static final EventQueue[] NO_QUEUES = {};
 
     private final NodeId node;
-    private volatile EventQueue[] queues = {}; // replaced as a whole, under the lock
+    private volatile EventQueue[] queues = NO_QUEUES; // replaced as a whole, under the lock
     private volatile boolean tellsSource; // once somebody has asked for it
     private int number;
     private boolean closed;

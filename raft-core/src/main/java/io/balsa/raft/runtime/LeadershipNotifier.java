@@ -48,7 +48,7 @@ final class LeadershipNotifier implements Probe {
     @Override
     public void onDispatched(Ready ready) {
         long term = ready.role() == RaftRole.LEADER ? ready.term() : NO_TERM;
-        if (term != leadingTerm) {
+        if (!ready.notices().isEmpty() && term != leadingTerm) { // a change of role has a notice
             leadingTerm = term;
             subscribers.forEach(Subscriber::schedule);
         }

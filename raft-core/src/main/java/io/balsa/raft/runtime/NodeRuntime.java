@@ -35,6 +35,7 @@ import io.balsa.raft.runtime.agent.AbstractAgent;
 import io.balsa.raft.runtime.agent.Agent;
 import io.balsa.raft.runtime.agent.Hosting;
 import io.balsa.raft.runtime.agent.NodeParts;
+import io.balsa.raft.runtime.agent.Probe;
 import io.balsa.raft.runtime.agent.Seams;
 import io.balsa.raft.runtime.consensus.FeatureCoordinator;
 import io.balsa.raft.runtime.health.AddressReport;
@@ -108,9 +109,6 @@ public final class NodeRuntime implements RaftNode {
         this.parts = parts;
         this.events = new LifecycleEvents(parts.events(), seams.clock());
         this.meter = new Meter(seams.clock());
-        Seams counted = parts.options().counts()
-                ? seams.withProbe(meter).withProbe(new FlightRecorderProbe(parts.self()))
-                : seams;
         this.eventProbe = new EventProbe(parts.events(), seams.clock());
         this.commandCheck = new CommandCheck(parts);
         this.clients = new ClientDirectory(
@@ -120,7 +118,14 @@ public final class NodeRuntime implements RaftNode {
                         ? status().membership().members().keySet()
                         : List.of());
         this.leadership = new LeadershipNotifier(parts.self());
-        this.seams = counted.withProbe(eventProbe).withProbe(leadership);
+        boolean counts = parts.options().counts();
+        this.seams = seams.withProbe(new NodeProbe(
+                seams.probe(),
+                counts ? meter : Probe.NONE,
+                counts ? new FlightRecorderProbe(parts.self()) : Probe.NONE,
+                eventProbe,
+                leadership,
+                seams.hosting().map(Hosting::appliedEntries).orElse(null)));
     }
 
     // --- lifecycle ---

@@ -34,9 +34,11 @@ import io.balsa.raft.runtime.apply.AppliedPosition;
 import io.balsa.raft.runtime.apply.ApplyAgent;
 import io.balsa.raft.runtime.apply.CommittedEntries;
 import io.balsa.raft.runtime.apply.Database;
+import io.balsa.raft.runtime.apply.DatabaseHome;
 import io.balsa.raft.runtime.apply.LocalSnapshots;
 import io.balsa.raft.runtime.apply.Restorer;
 import io.balsa.raft.runtime.apply.SnapshotTrigger;
+import io.balsa.raft.runtime.apply.StateHome;
 import io.balsa.raft.runtime.consensus.AdminRequest;
 import io.balsa.raft.runtime.consensus.ConsensusAgent;
 import io.balsa.raft.runtime.consensus.ConsensusMonitor;
@@ -44,6 +46,8 @@ import io.balsa.raft.runtime.consensus.FeatureCoordinator;
 import io.balsa.raft.runtime.consensus.FollowerLoader;
 import io.balsa.raft.runtime.consensus.ForwardedIntake;
 import io.balsa.raft.runtime.consensus.Forwarder;
+import io.balsa.raft.runtime.consensus.HostLink;
+import io.balsa.raft.runtime.consensus.HostUpkeep;
 import io.balsa.raft.runtime.consensus.LeaderWatch;
 import io.balsa.raft.runtime.consensus.MemberPublisher;
 import io.balsa.raft.runtime.consensus.NodeMessageRouter;
@@ -53,6 +57,7 @@ import io.balsa.raft.runtime.consensus.ReadyDispatcher;
 import io.balsa.raft.runtime.consensus.RemovalWatch;
 import io.balsa.raft.runtime.consensus.Requests;
 import io.balsa.raft.runtime.consensus.StatusPublisher;
+import io.balsa.raft.runtime.consensus.Upkeep;
 import io.balsa.raft.runtime.divergence.Checkpoint;
 import io.balsa.raft.runtime.divergence.DivergenceLog;
 import io.balsa.raft.runtime.divergence.DivergenceWatch;
@@ -63,7 +68,6 @@ import io.balsa.raft.runtime.health.StoreChecks;
 import io.balsa.raft.runtime.health.Watchdog;
 import io.balsa.raft.runtime.history.GroupLog;
 import io.balsa.raft.runtime.history.HistoryGate;
-import io.balsa.raft.runtime.history.Stamp;
 import io.balsa.raft.runtime.log.CorruptEntries;
 import io.balsa.raft.runtime.log.LoadAgent;
 import io.balsa.raft.runtime.log.LogAgent;
@@ -113,8 +117,8 @@ public final class RunningNode implements Transport.Receiver {
     private final Seams seams;
     private final NodeIdentity identity;
     private final ReadSlots readSlots;
-    private final Hosting.Budgets budgets;
     private final ByteBudget pendingBytes;
+    private final ByteBudget unsyncedBytes;
     private final Completer completer;
     private final StatusPublisher status;
     private final MemberPublisher members;
@@ -187,8 +191,9 @@ public final class RunningNode implements Transport.Receiver {
         Sender sender = new Sender(parts.transport(), seams.probe(), gate::stampFor);
         droppedFrames = new DroppedFrameLog(parts.self(), seams.clock());
         completer = new Completer(parts.callbackExecutor(), seams.probe());
-        budgets = seams.hosting().map(Hosting::budgets).orElseGet(() -> Hosting.Budgets.of(config));
+        Hosting.Budgets budgets = seams.hosting().map(Hosting::budgets).orElseGet(() -> Hosting.Budgets.of(config));
         pendingBytes = budgets.pending();
+        unsyncedBytes = budgets.unsynced();
         publisher = new SnapshotPublisher(identity, state.snapshot());
         log = logAgent(sender);
         load = loadAgent();
@@ -197,15 +202,13 @@ public final class RunningNode implements Transport.Receiver {
         replicated = replicatedState(levels);
         restorer = restorer(state);
         localSnapshots = localSnapshots();
-        apply = applyAgent(state);
+        apply = applyAgent(state, new CommittedEntries(budgets.committed()));
         readSlots = new ReadSlots(config.maxPendingReads(), apply::onReadCancelled);
         publisher.whenPublished(this::wakeRestorer);
-        snapshotService = new SnapshotService(
-                parts.storage(), publisher, quarantine, snapshots, localSnapshots, apply, completer);
+        snapshotService = snapshotService();
         peers = new Peers(parts.self(), parts.transport(), parts.founding(), state, parts::withOverride);
         status = new StatusPublisher(identity, core, peers, apply::appliedIndex);
-        members = new MemberPublisher(
-                parts.self(), seams.clock(), config.heartbeatInterval().toNanos(), core);
+        members = new MemberPublisher(seams.clock(), config.heartbeatInterval().toNanos(), core);
         leaders = new LeaderWatch(status::read, apply, completer);
         divergence = divergenceWatch(core, sender);
         watchdog = new Watchdog(parts, seams.clock(), apply, load, snapshots, log, restorer::isPending);
@@ -213,8 +216,9 @@ public final class RunningNode implements Transport.Receiver {
         features = new FeatureCoordinator(core, group, gate, peers, apply, completer, config, seams.clock());
         Leadership leadership = new Leadership(seams.clock(), this::retryRead);
         loader = new FollowerLoader(load, leadership, quarantine, this::step, seams.hosting());
-        removal = new RemovalWatch(core, sender, parts.config());
-        consensus = consensusAgent(core, sender, leadership);
+        removal = new RemovalWatch(core, sender, config);
+        Requests requests = new Requests(peers, apply, completer, pendingBytes, leadership);
+        consensus = consensusAgent(core, sender, dispatcher(core, sender, leadership, requests), requests);
         agents = new AgentGroup(seams.clock(), List.of(consensus, log, load, snapshots, apply));
     }
 
@@ -240,21 +244,30 @@ public final class RunningNode implements Transport.Receiver {
         return core;
     }
 
+    private SnapshotService snapshotService() {
+        return new SnapshotService(parts.storage(), publisher, quarantine, snapshots, localSnapshots, apply, completer);
+    }
+
     private Restorer restorer(StoredState state) {
         Optional<SnapshotInfo> first = database.map(Database::snapshotToRestore).orElse(state.snapshot());
         return new Restorer(parts.storage(), parts.stateMachine(), replicated, publisher, first);
     }
 
-    private ConsensusAgent consensusAgent(RaftCore core, Sender sender, Leadership leadership) {
-        RaftConfig config = parts.config();
-        Requests requests = new Requests(peers, apply, completer, pendingBytes, leadership);
-        StallLog stallLog = new StallLog(identity, config.maxSyncDelay().toNanos());
+    private ReadyDispatcher dispatcher(RaftCore core, Sender sender, Leadership leadership, Requests requests) {
+        StallLog stallLog = new StallLog(identity, parts.config().maxSyncDelay().toNanos());
         ConsensusMonitor monitor = new ConsensusMonitor(
                 core, peers, status, members, leaders, new RoleLog(identity, seams.hosting()), stallLog, watchdog);
-        ReadyDispatcher dispatcher =
-                new ReadyDispatcher(sender, log, loader, snapshots, apply, leadership, requests, monitor);
-        return new ConsensusAgent(
-                core, seams, config, dispatcher, requests, router(core, sender, requests), monitor, features);
+        ReadyDispatcher.Targets targets = new ReadyDispatcher.Targets(sender, log, loader, snapshots, apply);
+        return new ReadyDispatcher(core, seams.probe(), features.gate(), targets, leadership, requests, monitor);
+    }
+
+    private ConsensusAgent consensusAgent(RaftCore core, Sender sender, ReadyDispatcher dispatcher, Requests requests) {
+        NodeMessageRouter router = router(core, sender, requests);
+        HostLink host = seams.hosting()
+                .<HostLink>map(hosting -> new HostUpkeep(core, hosting, parts.config(), dispatcher, router))
+                .orElse(HostLink.NONE);
+        Upkeep upkeep = new Upkeep(core, dispatcher, requests, router, features, host, droppedFrames);
+        return new ConsensusAgent(core, seams, parts.config(), dispatcher, requests, upkeep);
     }
 
     private SnapshotAgent snapshotAgent(GroupLog group) {
@@ -282,7 +295,7 @@ public final class RunningNode implements Transport.Receiver {
 
     private LogAgent logAgent(Sender sender) {
         LogAgent agent =
-                new LogAgent(parts.storage(), sender, this::written, seams.clock(), seams.probe(), budgets.unsynced());
+                new LogAgent(parts.storage(), sender, this::written, seams.clock(), seams.probe(), unsyncedBytes);
         if (seams.hosting().isEmpty()) { // a host chooses the groups to compact
             agent.whileFull(() -> {
                 var unused = compact(); // a failure is logged, and the agent asks again
@@ -312,18 +325,15 @@ public final class RunningNode implements Transport.Receiver {
         return new LocalSnapshots(parts.stateMachine(), replicated, trigger, snapshots, publisher, completer);
     }
 
-    private ApplyAgent applyAgent(StoredState state) {
+    private ApplyAgent applyAgent(StoredState state, CommittedEntries committed) {
         AppliedPosition position = new AppliedPosition(
                 state.initialMembership(), state.initialMembership().contains(parts.self()));
-        return new ApplyAgent(
-                new ApplyAgent.State(replicated, position, restorer, localSnapshots, quarantine),
-                new CommittedEntries(budgets.committed()),
-                this::loadForApply,
-                completer,
-                pendingBytes,
-                seams.probe(),
-                database.orElse(null),
-                () -> status().term());
+        ApplyAgent.State applied = new ApplyAgent.State(replicated, position, restorer, localSnapshots, quarantine);
+
+        StateHome home = database.<StateHome>map(
+                        durable -> new DatabaseHome(durable, applied, committed, () -> status().term()))
+                .orElse(StateHome.MEMORY);
+        return new ApplyAgent(applied, committed, this::loadForApply, completer, pendingBytes, seams.probe(), home);
     }
 
     private DivergenceWatch divergenceWatch(RaftCore core, Sender sender) {
@@ -333,7 +343,7 @@ public final class RunningNode implements Transport.Receiver {
                 quarantine,
                 sender::sendNodeMessage,
                 new DivergenceLog(identity, publisher, parts.stateMachine()),
-                apply::wake,
+                apply::requestFullCycle,
                 successor -> {
                     var unused = transfer(successor);
                 });
@@ -341,13 +351,13 @@ public final class RunningNode implements Transport.Receiver {
 
     private void onCheckpoint(Checkpoint checkpoint) {
         divergence.put(checkpoint);
-        consensus.wake();
+        consensus.requestUpkeep();
     }
 
     private NodeMessageRouter router(RaftCore core, Sender sender, Requests requests) {
         RaftConfig config = parts.config();
         ForwardedIntake intake =
-                new ForwardedIntake(parts.self(), new CommandCheck(parts), pendingBytes, sender, this::wakeConsensus);
+                new ForwardedIntake(parts.self(), new CommandCheck(parts), pendingBytes, sender, this::requestUpkeep);
         Optional<Forwarder> forwarder = Optional.empty();
         if (config.forwardProposals()) {
             forwarder = Optional.of(new Forwarder(
@@ -365,12 +375,12 @@ public final class RunningNode implements Transport.Receiver {
 
     private void wakeRestorer() {
         if (restorer.isPending()) {
-            apply.wake(); // it may wait for just this snapshot
+            apply.requestFullCycle(); // it may wait for just this snapshot
         }
     }
 
-    private void wakeConsensus() {
-        consensus.wake();
+    private void requestUpkeep() {
+        consensus.requestUpkeep();
     }
 
     /** Queues an input for the core. */
@@ -380,7 +390,7 @@ public final class RunningNode implements Transport.Receiver {
 
     /** Queues the log agent's result, and may run the consensus agent on the log thread. */
     private void written(Input input) {
-        consensus.putAndRun(input);
+        consensus.report(input);
     }
 
     private void loadForApply(long from, long to, int maxBytes) {
@@ -478,7 +488,7 @@ public final class RunningNode implements Transport.Receiver {
 
     /** Queues the proposal; returns false if the byte budget is exhausted. */
     boolean propose(Proposal proposal) {
-        if (budgets.unsynced().isCrowdedOut() || !pendingBytes.tryReserve(proposal.sizeBytes())) {
+        if (unsyncedBytes.isCrowdedOut() || !pendingBytes.tryReserve(proposal.sizeBytes())) {
             return false;
         }
         consensus.propose(proposal);
@@ -520,7 +530,7 @@ public final class RunningNode implements Transport.Receiver {
 
     CompletableFuture<Boolean> retire() {
         CompletableFuture<Boolean> future = removal.retire();
-        consensus.wake();
+        consensus.requestUpkeep();
         return future;
     }
 
@@ -536,7 +546,7 @@ public final class RunningNode implements Transport.Receiver {
 
     <T> CompletableFuture<T> askFeatures(Function<FeatureCoordinator, CompletableFuture<T>> request) {
         CompletableFuture<T> future = request.apply(features);
-        consensus.wake();
+        consensus.requestUpkeep();
         return future;
     }
 
@@ -588,11 +598,11 @@ public final class RunningNode implements Transport.Receiver {
         int size = payload.remaining();
         try {
             Message message = MessageCodec.decode(payload);
-            if (budgets.unsynced().isCrowdedOut() && message instanceof AppendEntries) {
+            if (message instanceof AppendEntries && unsyncedBytes.isCrowdedOut()) {
                 return; // the host's disk is far behind; the leader retransmits
             }
             if (group == Sender.GROUP && message.from().equals(from)) {
-                consensus.receive(Stamp.of(payload), message, size);
+                consensus.receive(message, payload);
             } else {
                 LOG.debug("node={} dropped a message of group {} from {}", identity.node(), group, from);
             }

@@ -118,8 +118,8 @@ final class BootstrapGuardTest {
                 5,
                 0,
                 Readiness.READY);
-        Frame frame =
-                new Frame(Sender.GROUP, Lane.URGENT, Sender.prepend(stamp.encode(), MessageCodec.encode(message)));
+        Frame frame = new Frame(
+                Sender.GROUP, Lane.URGENT, MessageCodec.encode(stamp.encode().array(), message));
         node.transport.receive(THREE, Sender.GROUP, frame.joined());
         node.agents.runAll();
     }

@@ -85,8 +85,8 @@ final class HistoryGateTest {
 
     private void receive(History history, Message message) {
         Stamp stamp = new Stamp(history, true, new Levels(2, 1), SupportedLevels.DEFAULT, 5, 0, Readiness.READY);
-        Frame frame =
-                new Frame(Sender.GROUP, Lane.URGENT, Sender.prepend(stamp.encode(), MessageCodec.encode(message)));
+        Frame frame = new Frame(
+                Sender.GROUP, Lane.URGENT, MessageCodec.encode(stamp.encode().array(), message));
         node.transport.receive(message.from(), Sender.GROUP, frame.joined());
         node.agents.runAll();
     }

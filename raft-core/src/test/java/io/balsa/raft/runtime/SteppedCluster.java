@@ -186,7 +186,9 @@ final class SteppedCluster implements AutoCloseable {
         List<ByteBuffer> parts = MessageCodec.encode(message);
         Frame latest = frames.get(message.from());
         if (latest != null && MessageCodec.stampBytes(latest.joined()) > 0) {
-            parts = Sender.prepend(latest.parts().get(0), parts);
+            byte[] stamp = new byte[MessageCodec.stampBytes(latest.joined())];
+            latest.joined().get(stamp);
+            parts = MessageCodec.encode(stamp, message);
         }
         return new Frame(Sender.GROUP, Lane.ENTRIES, parts);
     }

@@ -1,5 +1,7 @@
 package io.balsa.raft.runtime.agent;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -7,11 +9,13 @@ import org.jspecify.annotations.Nullable;
 /** Base class of the node's agents: wake-ups, progress tracking and the stop callback. */
 public abstract class AbstractAgent implements Agent {
 
-    public final Activity activity = new Activity();
+    private static final VarHandle PROGRESS = AtomicFields.of(MethodHandles.lookup(), "progress", long.class);
+
     private final String name;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private volatile AgentScheduler.@Nullable Handle handle;
     private volatile Runnable whenEnded = () -> {};
+    private long progress; // odd within a duty cycle; only the agent's thread writes it
 
     public AbstractAgent(String name) {
         this.name = name;
@@ -20,6 +24,38 @@ public abstract class AbstractAgent implements Agent {
     @Override
     public final String name() {
         return name;
+    }
+
+    @Override
+    public final int doWork() {
+        advance(1);
+        try {
+            return runCycle();
+        } finally {
+            advance(1);
+        }
+    }
+
+    /** Runs one duty cycle and returns the amount of work done; 0 if idle. */
+    protected abstract int runCycle();
+
+    /** Shows the watchdog that a step of the duty cycle has finished. It needs no clock and no fence, so it suits every command. */
+    protected final void onProgress() {
+        advance(2);
+    }
+
+    private void advance(int amount) {
+        PROGRESS.setOpaque(this, progress + amount);
+    }
+
+    /** A counter that moves while the agent makes progress. Called by any thread. */
+    public final long progress() {
+        return (long) PROGRESS.getOpaque(this);
+    }
+
+    /** Whether the agent was busy at this earlier {@link #progress} and has not moved since. */
+    public final boolean isBusyAt(long earlier) {
+        return (earlier & 1) == 1 && progress() == earlier;
     }
 
     /** Attaches the scheduler's handle and picks up work queued earlier. */

@@ -22,8 +22,7 @@ public final class AgentGroup {
     public void run(AgentScheduler scheduler, AgentScheduler.FailureHandler onFailure, Consumer<Agent> onEnd) {
         for (AbstractAgent agent : agents) {
             agent.whenEnded(() -> onEnd.accept(agent));
-            AgentScheduler.Handle handle =
-                    scheduler.start(new Tracked(agent), (tracked, failure) -> onFailure.onFailure(agent, failure));
+            AgentScheduler.Handle handle = scheduler.start(agent, onFailure);
             handles.add(handle);
             agent.runBy(handle);
         }
@@ -52,44 +51,6 @@ public final class AgentGroup {
         long deadline = clock.nanoTime() + nanos;
         for (AgentScheduler.Handle handle : handles) {
             var unused = handle.awaitStopped(deadline - clock.nanoTime());
-        }
-    }
-
-    /** Records each duty cycle in the agent's {@link Activity}, under any scheduler. */
-    private record Tracked(AbstractAgent agent) implements Agent {
-        @Override
-        public String name() {
-            return agent.name();
-        }
-
-        @Override
-        public int doWork() {
-            return agent.activity.track(agent);
-        }
-
-        @Override
-        public void prepare() {
-            agent.prepare();
-        }
-
-        @Override
-        public long nextSnapshotBytes() {
-            return agent.nextSnapshotBytes();
-        }
-
-        @Override
-        public boolean hasWork() {
-            return agent.hasWork();
-        }
-
-        @Override
-        public long nanosToDeadline() {
-            return agent.nanosToDeadline();
-        }
-
-        @Override
-        public void onStop() {
-            agent.onStop();
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.balsa.raft.runtime.agent;
 
-import java.util.concurrent.atomic.AtomicLong;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import org.jspecify.annotations.Nullable;
 
 /** A limit on queued bytes, optionally a share of a larger one. Thread-safe. */
@@ -11,9 +12,11 @@ public final class ByteBudget {
 
     private static final long DETACHED = Long.MIN_VALUE / 2;
 
+    private static final VarHandle USED = AtomicFields.of(MethodHandles.lookup(), "used", long.class);
+
     private final long limit;
     private final @Nullable ByteBudget parent;
-    private final AtomicLong used = new AtomicLong();
+    private volatile long used;
 
     public ByteBudget(long limit) {
         this(limit, null);
@@ -37,9 +40,9 @@ public final class ByteBudget {
         long before;
         boolean fits;
         do {
-            before = used.get();
+            before = used;
             fits = before == 0 || before + bytes <= limit;
-        } while (fits && !used.compareAndSet(before, before + bytes));
+        } while (fits && !USED.compareAndSet(this, before, before + bytes));
         if (parent != null && (!fits || isDetached(before))) {
             parent.release(bytes);
         }
@@ -47,12 +50,12 @@ public final class ByteBudget {
     }
 
     private boolean yieldsToOthers() {
-        return parent != null && used.get() >= LIGHT_USE_BYTES && parent.isNearlyUsedUp();
+        return parent != null && used >= LIGHT_USE_BYTES && parent.isNearlyUsedUp();
     }
 
     /** Counts bytes that cannot be refused any more. */
     public void add(long bytes) {
-        if (!isDetached(used.getAndAdd(bytes)) && parent != null) {
+        if (!isDetached((long) USED.getAndAdd(this, bytes)) && parent != null) {
             parent.add(bytes);
         }
     }
@@ -63,7 +66,7 @@ public final class ByteBudget {
 
     /** Returns this share's bytes to the shared budget, and stops counting there. */
     void detach() {
-        long held = used.getAndSet(DETACHED);
+        long held = (long) USED.getAndSet(this, DETACHED);
         if (parent != null && !isDetached(held)) {
             parent.release(held);
         }
@@ -80,11 +83,11 @@ public final class ByteBudget {
 
     /** Whether three quarters of it are taken. */
     public boolean isNearlyUsedUp() {
-        return used.get() > limit - limit / 4;
+        return used > limit - limit / 4;
     }
 
     public long used() {
-        long count = used.get();
+        long count = used;
         return isDetached(count) ? 0 : count;
     }
 }

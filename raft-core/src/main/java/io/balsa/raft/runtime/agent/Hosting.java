@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.LongAdder;
 
 /** What a replica gets from a multi-group host. A standalone node has none. Thread-safe. */
 public interface Hosting {
@@ -66,6 +67,12 @@ public interface Hosting {
     /** One directory serves all groups of the host. */
     ClientAddresses clientAddresses();
 
+    /** Counts the entries that all groups have applied. */
+    LongAdder appliedEntries();
+
+    /** Sets the action that wakes the replica when a signal is queued or its turn to campaign changes. */
+    void whenChanged(Runnable wake);
+
     /** Whether a signal is queued. */
     boolean hasSignals();
 
@@ -99,7 +106,7 @@ public interface Hosting {
     /** For a peer that is quiescent with this replica, the time since its host was heard. */
     Optional<Duration> quiescentContact(NodeId peer);
 
-    /** Whether it is this replica's turn to start elections. A change wakes its consensus agent. */
+    /** Whether it is this replica's turn to start elections.  */
     boolean mayCampaign();
 
     /** Queues the replica for a turn, or ends its wait or turn. */

@@ -1,35 +1,38 @@
 package io.balsa.raft.runtime.agent;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Queue;
-import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /** A lock-free multi-producer FIFO queue that is drained as a whole. Its producers enforce the bound. */
-public final class Inbox<T> {
+public class Inbox<T> {
 
     private record Node<T>(T item, @Nullable Node<T> earlier, int count) {}
 
-    private final AtomicReference<@Nullable Node<T>> latest = new AtomicReference<>();
+    private static final VarHandle LATEST = AtomicFields.of(MethodHandles.lookup(), "latest", Node.class);
+
+    private volatile @Nullable Node<T> latest;
 
     public void put(T item) {
         Node<T> earlier;
         Node<T> node;
         do {
-            earlier = latest.get();
+            earlier = latest;
             node = new Node<>(item, earlier, earlier == null ? 1 : earlier.count + 1);
-        } while (!latest.compareAndSet(earlier, node));
+        } while (!LATEST.compareAndSet(this, earlier, node));
     }
 
     public int size() {
-        Node<T> node = latest.get();
+        Node<T> node = latest;
         return node == null ? 0 : node.count;
     }
 
     public boolean isEmpty() {
-        return latest.get() == null;
+        return latest == null;
     }
 
     /** Moves all items to the end of a queue. A single item needs no list. */
@@ -53,8 +56,9 @@ public final class Inbox<T> {
         return node.count == 1 ? List.of(node.item) : inOrder(node);
     }
 
+    @SuppressWarnings("unchecked") // the field's type
     private @Nullable Node<T> detach() {
-        return latest.get() == null ? null : latest.getAndSet(null);
+        return latest == null ? null : (Node<T>) LATEST.getAndSet(this, (Node<T>) null);
     }
 
     private static <T> List<T> inOrder(Node<T> last) {

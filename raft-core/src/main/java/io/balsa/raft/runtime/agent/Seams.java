@@ -25,10 +25,9 @@ public record Seams(
         this(clock, random, scheduler, Probe.NONE);
     }
 
-    /** A copy with an additional probe. */
-    public Seams withProbe(Probe another) {
-        return new Seams(
-                clock, random, scheduler, probe == Probe.NONE ? another : new CompositeProbe(probe, another), hosting);
+    /** A copy with this probe in place of the present one. */
+    public Seams withProbe(Probe replacement) {
+        return new Seams(clock, random, scheduler, replacement, hosting);
     }
 
     /** The seams of production: the system's clock, a random seed, a thread for each agent. */

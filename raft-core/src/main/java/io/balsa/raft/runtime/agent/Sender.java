@@ -17,9 +17,7 @@ import io.balsa.raft.transport.Frame;
 import io.balsa.raft.transport.Lane;
 import io.balsa.raft.transport.Transport;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Function;
 
 /** Encodes messages as frames and sends each in its lane. Thread-safe. */
@@ -30,9 +28,9 @@ public final class Sender {
 
     private final Transport transport;
     private final Probe probe;
-    private final Function<NodeId, Optional<ByteBuffer>> stamps;
+    private final Function<NodeId, byte[]> stamps;
 
-    public Sender(Transport transport, Probe probe, Function<NodeId, Optional<ByteBuffer>> stamps) {
+    public Sender(Transport transport, Probe probe, Function<NodeId, byte[]> stamps) {
         this.stamps = stamps;
         this.transport = transport;
         this.probe = probe;
@@ -40,26 +38,9 @@ public final class Sender {
 
     public void send(Message message) {
         probe.onSend(message);
-        List<ByteBuffer> encoded = MessageCodec.encode(message);
-        Optional<ByteBuffer> stamp = stamps.apply(message.to());
-        transport.send(
-                message.to(),
-                new Frame(GROUP, laneOf(message), stamp.isPresent() ? prepend(stamp.get(), encoded) : encoded));
+        List<ByteBuffer> parts = MessageCodec.encode(stamps.apply(message.to()), message);
+        transport.send(message.to(), new Frame(GROUP, laneOf(message), parts));
         probe.onSent(message);
-    }
-
-    public static List<ByteBuffer> prepend(ByteBuffer stamp, List<ByteBuffer> message) {
-        // Frame copies any list that is not immutable.
-        if (message.size() == 1) {
-            return List.of(stamp, message.get(0));
-        }
-        if (message.size() == 2) {
-            return List.of(stamp, message.get(0), message.get(1));
-        }
-        List<ByteBuffer> parts = new ArrayList<>(1 + message.size());
-        parts.add(stamp);
-        parts.addAll(message);
-        return parts;
     }
 
     /** Sends and flushes. Hash reports are frequent and not urgent, so they wait for the next flush. */

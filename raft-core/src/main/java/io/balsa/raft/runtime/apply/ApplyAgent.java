@@ -2,7 +2,6 @@ package io.balsa.raft.runtime.apply;
 
 import io.balsa.raft.Applied;
 import io.balsa.raft.Divergence;
-import io.balsa.raft.NodeStoppedException;
 import io.balsa.raft.OutcomeUnknownException;
 import io.balsa.raft.StateDivergedException;
 import io.balsa.raft.runtime.agent.AbstractAgent;
@@ -29,10 +28,6 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.PriorityBlockingQueue;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Applies committed entries to the state machine (figure 3.1), restores snapshots, serves reads and completes futures.
@@ -40,18 +35,16 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A durable state machine gets several runs per transaction. Nothing of a transaction is visible before it commits, and
  * none stays open between duty cycles.
+ *
+ * <p>While nothing but committed entries arrives, a cycle only applies them. Anything else asks for a full cycle (ADR 107).
  */
 public final class ApplyAgent extends AbstractAgent {
-
-    private static final int MAX_LOAD_BYTES = 1 << 20;
 
     // A transaction takes no further queued run once it has reached either bound.
     private static final int TRANSACTION_ENTRIES = 4096;
     private static final int TRANSACTION_BYTES = 1 << 20;
 
-    private final State state;
-    private final @Nullable Database database; // null unless the state machine is durable
-    private final LongSupplier currentTerm;
+    private final StateHome home;
     private final List<AppliedRun> uncommitted = new ArrayList<>();
     private final ReplicatedState replicated;
     private final AppliedPosition position;
@@ -59,21 +52,19 @@ public final class ApplyAgent extends AbstractAgent {
     private final LocalSnapshots snapshots;
     private final Quarantine quarantine;
     private final CommittedEntries committed;
-    private final Loader loader;
+    private final EntryLoads loads;
+    private final PendingReads reads;
     private final Completer completer;
     private final ByteBudget pendingBytes;
     private final Probe probe;
     private final Inbox<PendingBatch> committedBatches = new Inbox<>();
-    private final Inbox<DueReads> arrivedReads = new Inbox<>();
-    private final Inbox<List<EntryRun>> loaded = new Inbox<>();
     private final Completions completions = new Completions();
-    private final AtomicInteger cancelledReads = new AtomicInteger(); // since the last purge
-    private final CallbackRequests callbackRequests = new CallbackRequests(arrivedReads);
+    private final CallbackRequests callbackRequests;
+
     // Used by this agent only, unless it hangs: see abandon.
     private final Deque<PendingBatch> batches = new ConcurrentLinkedDeque<>();
-    private final Queue<DueReads> reads = new PriorityBlockingQueue<>();
-    private final ExactReads exactReads = new ExactReads();
-    private boolean awaitsLoad;
+    private boolean steady; // the last full cycle left nothing in progress
+    private volatile boolean fullCycleRequested;
     private volatile long publishedIndex; // trails the position during a transaction
     private volatile boolean stopped;
 
@@ -101,10 +92,9 @@ public final class ApplyAgent extends AbstractAgent {
             Completer completer,
             ByteBudget pendingBytes,
             Probe probe) {
-        this(state, committed, loader, completer, pendingBytes, probe, null, () -> 0);
+        this(state, committed, loader, completer, pendingBytes, probe, StateHome.MEMORY);
     }
 
-    /** @param currentTerm the node's term, published no later than the commit index */
     public ApplyAgent(
             State state,
             CommittedEntries committed,
@@ -112,19 +102,18 @@ public final class ApplyAgent extends AbstractAgent {
             Completer completer,
             ByteBudget pendingBytes,
             Probe probe,
-            @Nullable Database database,
-            LongSupplier currentTerm) {
+            StateHome home) {
         super("apply");
-        this.state = state;
-        this.database = database;
-        this.currentTerm = currentTerm;
+        this.home = home;
         this.replicated = state.replicated;
         this.position = state.position;
         this.restorer = state.restorer;
         this.snapshots = state.snapshots;
         this.quarantine = state.quarantine;
         this.committed = committed;
-        this.loader = loader;
+        this.loads = new EntryLoads(loader);
+        this.reads = new PendingReads(completer, probe);
+        this.callbackRequests = reads.callbacks();
         this.completer = completer;
         this.pendingBytes = pendingBytes;
         this.probe = probe;
@@ -144,8 +133,7 @@ public final class ApplyAgent extends AbstractAgent {
 
     /** Adopts a durable state machine's position if the log has confirmed it. First called before the agents start. */
     public void resume() {
-        if (database != null && database.phase() == Database.Phase.RESUME) {
-            database.resume(state);
+        if (home.resume()) {
             publishedIndex = position.index();
             probe.onResumed(position.last());
             callbackRequests.end(position.index());
@@ -167,40 +155,30 @@ public final class ApplyAgent extends AbstractAgent {
 
     /** The same for a batch. A lease, if given, must still hold after each query. */
     public void readAt(long index, List<PendingRead<?>> batch, Optional<Leadership.Lease> lease) {
-        List<PendingRead<?>> together = new ArrayList<>(batch.size());
-        for (PendingRead<?> read : batch) {
-            if (read.minIndex() <= index) {
-                together.add(read);
-            } else {
-                arrivedReads.put(new DueReads(read.minIndex(), List.of(read), lease));
-            }
-        }
-        if (!together.isEmpty()) {
-            arrivedReads.put(new DueReads(index, together, lease));
-        }
+        reads.put(index, batch, lease);
         afterRequest();
     }
 
     /** Serves a read right after its minimum index is applied, unless this node is past it or a snapshot skips it. */
     public void readExactly(PendingRead<?> read) {
-        arrivedReads.put(DueReads.exact(read));
+        reads.putExact(read);
         afterRequest();
     }
 
     /** A caller has cancelled a read, whose index may never be applied. */
     public void onReadCancelled() {
-        cancelledReads.incrementAndGet();
-        wake();
+        reads.onCancelled();
+        requestFullCycle();
     }
 
     /** Queues an installed snapshot for restore. Called before the commit index is published. */
     public void install(SnapshotInfo snapshot) {
         restorer.install(snapshot);
-        wake();
+        requestFullCycle();
     }
 
     public boolean hasDatabase() {
-        return database != null;
+        return home.hasTransactions();
     }
 
     /** Requests a snapshot. */
@@ -223,32 +201,53 @@ public final class ApplyAgent extends AbstractAgent {
         if (stopped) {
             failQueued();
         } else {
-            wake();
+            requestFullCycle();
         }
+    }
+
+    /** Wakes the agent for anything other than committed entries. */
+    public void requestFullCycle() {
+        fullCycleRequested = true;
+        wake();
     }
 
     /** The entries that {@link Loader} was asked for. */
     public void onLoaded(List<EntryRun> runs) {
-        loaded.put(runs);
-        wake();
+        loads.onLoaded(runs);
+        requestFullCycle();
     }
 
     @Override
-    public int doWork() {
+    protected int runCycle() {
         if (stopped) {
             return 0; // abandoned: the state machine must not be used
         }
-        int work = completions.isEmpty() ? 0 : completions.runAll(activity::step);
-        // Read the commit index first: the futures of all entries up to it are then queued.
+        // Read the commit index first: the futures of all entries up to it are then queued, and so is an installed
+        // snapshot.
+        long commitIndex = committed.commitIndex();
+        if (steady && !fullCycleRequested) {
+            committedBatches.drainTo(batches);
+            int work = applyUpTo(commitIndex);
+            endCycle(commitIndex);
+            return work;
+        }
+        fullCycleRequested = false;
+        steady = false;
+        return fullCycle();
+    }
+
+    private int fullCycle() {
+        int work = completions.isEmpty() ? 0 : completions.runAll(this::onProgress);
         long commitIndex = committed.commitIndex();
         committedBatches.drainTo(batches);
-        queueReads();
+        reads.collect(position.index());
         if (stopped) {
             return work; // abandoned during a callback
         }
         work += restore(commitIndex);
-        if (database != null && !restorer.isPending() && !stopped) {
-            work += prepare(database, commitIndex);
+        if (!restorer.isPending() && !stopped) {
+            work += home.prepare(loads);
+            resume();
         }
         if (!hasState()) {
             return work;
@@ -257,92 +256,29 @@ public final class ApplyAgent extends AbstractAgent {
         if (divergence.isPresent()) {
             return work + rejectPending(divergence.get());
         }
-        long limit = exactReads.limit(position.index());
-        long lastIndex = Math.min(commitIndex, limit);
+        long limit = reads.limit(position.index());
         work += applyLoaded(limit);
-        work += database == null ? applyQueued(lastIndex) : applyTransaction(database, lastIndex);
-        work += serveReads();
-        committed.releaseBefore(position.index() + 1);
-        snapshots.poll(position, commitIndex - position.index(), pendingBytes.isNearlyUsedUp(), this::execute);
+        work += applyUpTo(Math.min(commitIndex, limit));
+        work += reads.serve(position.index(), this::onProgress);
+        steady = reads.isEmpty() && !loads.isAwaited();
+        endCycle(commitIndex);
         return work;
+    }
+
+    private void endCycle(long commitIndex) {
+        committed.releaseBefore(position.index() + 1);
+        if (snapshots.mayBeDue(position)) {
+            snapshots.poll(position, commitIndex - position.index(), pendingBytes.isNearlyUsedUp(), this::execute);
+        }
     }
 
     /** Whether there is a state to apply entries to and to read. */
     private boolean hasState() {
-        return !restorer.isPending() && (database == null || database.phase() == Database.Phase.READY);
-    }
-
-    /** Does the database's work other than applying entries. */
-    private int prepare(Database durable, long commitIndex) {
-        if (durable.phase() == Database.Phase.VERIFY) {
-            return verify(durable, commitIndex);
-        }
-        if (durable.phase() == Database.Phase.REBUILD) {
-            durable.clear();
-            durable.commitRebuilt(state, currentTerm.getAsLong());
-            return 1;
-        }
-        if (mustPrepare(durable)) {
-            durable.commit(state, currentTerm.getAsLong()); // records the quarantine
-            return 1;
-        }
-        return 0;
-    }
-
-    private boolean mustPrepare(Database durable) {
-        return switch (durable.phase()) {
-            case REBUILD -> true;
-            case VERIFY -> !awaitsLoad && committed.loadableIndex() >= durable.unverifiedIndex();
-            case RESUME, READY -> quarantine.isImposed() && !durable.isSavedAsQuarantined();
-        };
-    }
-
-    /** Compares the database's position with the repaired log, once that index is committed and durable. */
-    private int verify(Database durable, long commitIndex) {
-        long index = durable.unverifiedIndex();
-        for (List<EntryRun> runs : loaded.takeAll()) {
-            awaitsLoad = false;
-            if (!runs.isEmpty()) {
-                durable.verify(runs.get(0).term());
-                resume();
-                return 1;
-            }
-        }
-        if (!awaitsLoad && applicableIndex(commitIndex) >= index) {
-            awaitsLoad = true;
-            loader.load(index, index, MAX_LOAD_BYTES);
-        }
-        return 0;
-    }
-
-    /** A database must not overtake the local log: after a crash, the log could not confirm its position. */
-    private long applicableIndex(long commitIndex) {
-        return database == null ? commitIndex : Math.min(commitIndex, committed.loadableIndex());
-    }
-
-    private void queueReads() {
-        for (DueReads due : arrivedReads.takeAll()) {
-            if (due.index() <= position.index() || !due.releaseIfCancelled()) {
-                reads.add(due);
-                if (due.isExact()) {
-                    exactReads.add(due);
-                }
-            }
-        }
-        if (isPurgeDue()) {
-            cancelledReads.set(0);
-            reads.removeIf(DueReads::releaseIfCancelled);
-        }
-    }
-
-    /** A purge scans the queue, so it waits until half of the queue may be cancelled. */
-    private boolean isPurgeDue() {
-        int cancelled = cancelledReads.get();
-        return cancelled > 0 && cancelled >= reads.size() / 2;
+        return !restorer.isPending() && home.isReady();
     }
 
     private int restore(long commitIndex) {
-        Optional<SnapshotInfo> restored = restorer.restore(commitIndex, probe::onRestoring, activity::step);
+        Optional<SnapshotInfo> restored = restorer.restore(commitIndex, probe::onRestoring, this::onProgress);
         restored.ifPresent(this::jump);
         return restored.isPresent() ? 1 : 0;
     }
@@ -350,9 +286,7 @@ public final class ApplyAgent extends AbstractAgent {
     /** Skips to the snapshot. The results of the commands it covers are unknown on this node. */
     private void jump(SnapshotInfo snapshot) {
         position.jump(snapshot);
-        if (database != null) {
-            database.commitRebuilt(state, currentTerm.getAsLong());
-        }
+        home.onRestored();
         publishedIndex = position.index();
         probe.onRestored(snapshot);
         for (PendingBatch batch = batches.peek();
@@ -369,36 +303,34 @@ public final class ApplyAgent extends AbstractAgent {
 
     /** A diverged state is neither updated nor read. */
     private int rejectPending(Divergence divergence) {
-        loaded.takeAll();
-        awaitsLoad = false;
-        int work = batches.size() + reads.size();
+        var unused = loads.take();
+        int work = batches.size();
         batches.forEach(
                 batch -> fail(batch, "committed, but not applied by this node, which is in quarantine: " + divergence));
         batches.clear();
-        reads.forEach(due -> due.fail(new StateDivergedException(divergence), completer));
-        reads.clear();
-        return work;
+        return work + reads.reject(divergence);
     }
 
     /** Entries beyond the limit are dropped, and loaded again. */
     private int applyLoaded(long limit) {
         int work = 0;
-        for (List<EntryRun> runs : loaded.takeAll()) {
-            awaitsLoad = false;
-            for (EntryRun run : runs) {
-                if (stopped) {
-                    return work; // abandoned during the previous run
-                }
-                apply(run, Math.min(run.lastIndex(), limit));
-                work++;
+        for (EntryRun run : loads.take()) {
+            if (stopped) {
+                return work; // abandoned during the previous run
             }
+            apply(run, Math.min(run.lastIndex(), limit));
+            work++;
         }
         return work;
     }
 
+    private int applyUpTo(long commitIndex) {
+        return home.hasTransactions() ? applyTransaction(commitIndex) : applyQueued(commitIndex);
+    }
+
     /** Adds queued runs to any loaded ones, commits them together, then completes their futures. */
-    private int applyTransaction(Database durable, long commitIndex) {
-        long lastIndex = applicableIndex(commitIndex);
+    private int applyTransaction(long commitIndex) {
+        long lastIndex = home.applicableIndex(commitIndex);
         long maxEntries = position.entries() + TRANSACTION_ENTRIES;
         long maxBytes = position.bytes() + TRANSACTION_BYTES;
         boolean more = true;
@@ -408,8 +340,8 @@ public final class ApplyAgent extends AbstractAgent {
         if (uncommitted.isEmpty() || stopped) {
             return 0;
         }
-        durable.commit(state, currentTerm.getAsLong());
-        activity.step();
+        home.commit();
+        onProgress();
         complete(uncommitted);
         uncommitted.clear();
         return 1;
@@ -418,7 +350,7 @@ public final class ApplyAgent extends AbstractAgent {
     /** Applies one run at a time, so that reads can interleave. */
     private int applyQueued(long commitIndex) {
         long appliedIndex = position.index();
-        if (appliedIndex >= commitIndex || awaitsLoad) {
+        if (appliedIndex >= commitIndex || isLoading()) {
             return 0;
         }
         CommittedEntries.Part part = committed.at(appliedIndex + 1);
@@ -429,8 +361,8 @@ public final class ApplyAgent extends AbstractAgent {
         }
         long loadable = committed.loadableIndex();
         if (loadable > appliedIndex) {
-            awaitsLoad = true;
-            loader.load(appliedIndex + 1, loadable, MAX_LOAD_BYTES);
+            steady = false;
+            loads.request(appliedIndex + 1, loadable);
         }
         return 0;
     }
@@ -450,10 +382,10 @@ public final class ApplyAgent extends AbstractAgent {
         }
         position.advance(run, lastIndex);
         AppliedRun applied = new AppliedRun(run, first, lastIndex, results);
-        if (database == null) {
-            complete(List.of(applied));
-        } else {
+        if (home.hasTransactions()) {
             uncommitted.add(applied);
+        } else {
+            complete(List.of(applied));
         }
     }
 
@@ -467,7 +399,7 @@ public final class ApplyAgent extends AbstractAgent {
             }
             throw e;
         }
-        activity.step();
+        onProgress();
         for (int i = 0; i < results.size(); i++) {
             probe.onApplied(run, first + i, results.get(i));
         }
@@ -475,7 +407,7 @@ public final class ApplyAgent extends AbstractAgent {
     }
 
     private void afterCommand() {
-        activity.step();
+        onProgress();
         if (stopped) {
             throw new CancellationException("the node was closed during this batch");
         }
@@ -485,7 +417,7 @@ public final class ApplyAgent extends AbstractAgent {
         List<byte[]> results = new ArrayList<>((int) (last - first + 1));
         for (long index = first; index <= last && !stopped; index++) {
             byte[] result = replicated.apply(run, index);
-            activity.step();
+            onProgress();
             if (ReplicatedState.hasResult(run.kind())) {
                 probe.onApplied(run, index, result);
                 results.add(result);
@@ -497,9 +429,10 @@ public final class ApplyAgent extends AbstractAgent {
     private void complete(List<AppliedRun> runs) {
         long lastIndex = position.index();
         publishedIndex = lastIndex;
-        for (AppliedRun applied : runs) {
+        for (int i = 0; i < runs.size(); i++) {
+            AppliedRun applied = runs.get(i);
             probe.onAllApplied(applied.run, applied.first, applied.last);
-            if (!applied.results.isEmpty()) {
+            if (!applied.results.isEmpty() && !batches.isEmpty()) {
                 callbackRequests.begin();
                 completeProposals(applied.run, applied.first, applied.results);
             }
@@ -515,7 +448,7 @@ public final class ApplyAgent extends AbstractAgent {
             pendingBytes.release(batch.sizeBytes(Math.max(first, batch.firstIndex()), until));
             for (long index = Math.max(first, batch.firstIndex()); index <= until; index++) {
                 Proposal proposal = batch.proposals().get((int) (index - batch.firstIndex()));
-                activity.step();
+                onProgress();
                 callbackRequests.next();
                 if (index == position.index()) {
                     callbackRequests.reach(index);
@@ -530,69 +463,42 @@ public final class ApplyAgent extends AbstractAgent {
         }
     }
 
-    private int serveReads() {
-        int served = 0;
-        for (DueReads due = reads.peek(); isDue(due) && !stopped; due = reads.peek()) {
-            callbackRequests.begin();
-            for (PendingRead<?> read = due.next(); read != null && !stopped; read = due.next()) {
-                callbackRequests.next();
-                serve(read, due);
-                due.served();
-                served++;
-                activity.step();
-            }
-            callbackRequests.end(position.index());
-            reads.remove(); // last, so that abandon can still fail it
-        }
-        return served;
-    }
-
-    private boolean isDue(@Nullable DueReads due) {
-        return due != null && due.index() <= position.index();
-    }
-
-    private void serve(PendingRead<?> read, DueReads due) {
-        if (read.future().isDone()) {
-            read.onDone().run();
-        } else if (due.lease().isEmpty()) {
-            read.serve(due.index(), completer);
-        } else if (read.serveIf(due.lease().get()::holds, due.index(), completer)) {
-            probe.onLeaseRead(due.index());
-        } else {
-            due.lease().get().lost(read);
-        }
-    }
-
     @Override
     public boolean hasWork() {
+        if (steady && !fullCycleRequested) {
+            return canApply();
+        }
         return !completions.isEmpty()
-                || !arrivedReads.isEmpty()
-                || isPurgeDue()
-                || !loaded.isEmpty()
+                || reads.hasWork()
+                || loads.hasArrived()
                 || restorer.hasWork(committed.commitIndex())
-                || (database != null && !restorer.isPending() && mustPrepare(database))
+                || (!restorer.isPending() && home.mustPrepare(loads))
                 || (hasState() && (quarantine.isImposed() ? isAwaited() : canApply()));
     }
 
     @Override
     public long nanosToDeadline() {
-        boolean polls = !quarantine.isImposed() && hasState();
+        boolean polls = snapshots.mayBeDue(position) && !quarantine.isImposed() && hasState();
         return polls ? snapshots.nanosToDeadline(position) : Long.MAX_VALUE;
     }
 
     @Override
     public long nextSnapshotBytes() {
-        return restorer.pendingBytes();
+        return steady && !fullCycleRequested ? 0 : restorer.pendingBytes();
     }
 
     private boolean isAwaited() {
         return !committedBatches.isEmpty() || !batches.isEmpty() || !reads.isEmpty();
     }
 
+    private boolean isLoading() {
+        return !steady && loads.isAwaited();
+    }
+
     private boolean canApply() {
         long appliedIndex = position.index();
-        return !awaitsLoad
-                && appliedIndex < applicableIndex(committed.commitIndex())
+        return appliedIndex < home.applicableIndex(committed.commitIndex())
+                && !isLoading()
                 && (committed.at(appliedIndex + 1) != null || committed.loadableIndex() > appliedIndex);
     }
 
@@ -600,28 +506,30 @@ public final class ApplyAgent extends AbstractAgent {
     @Override
     protected void end() {
         snapshots.stop();
+        reads.stop();
         stopped = true;
         batches.forEach(this::fail);
         batches.clear();
         failQueued();
-        reads.forEach(this::fail);
+        reads.failWaiting();
         reads.clear();
     }
 
     /** Fails all pending futures from the closing thread, because this agent or another did not stop in time. */
     public void abandon() {
         snapshots.stop();
+        reads.stop();
         stopped = true;
         failQueued();
         batches.forEach(this::fail);
-        reads.forEach(this::fail);
+        reads.failWaiting();
         snapshots.abandon();
     }
 
     private void failQueued() {
         completions.runAll(() -> {}); // on any thread, so not counted as progress
         committedBatches.takeAll().forEach(this::fail);
-        arrivedReads.takeAll().forEach(this::fail);
+        reads.failArrived();
     }
 
     private void fail(PendingBatch batch) {
@@ -633,10 +541,6 @@ public final class ApplyAgent extends AbstractAgent {
             pendingBytes.release(proposal.sizeBytes());
             proposal.fail(new OutcomeUnknownException(message), completer);
         }
-    }
-
-    private void fail(DueReads due) {
-        due.fail(new NodeStoppedException("the node stopped before it could serve the read"), completer);
     }
 
     /** Queued completions. Each stays visible until it runs, so another thread can run the rest if a callback hangs. */

@@ -19,7 +19,7 @@ public final class CommittedEntries {
 
     private final ByteBudget budget;
     private final Inbox<Part> queued = new Inbox<>();
-    private final Deque<Part> waiting = new ArrayDeque<>(); // the apply agent's
+    private final Deque<Part> waiting = new ArrayDeque<>(1); // the apply agent's
     private volatile long commitIndex;
     private volatile long loadableIndex;
 

@@ -63,6 +63,11 @@ public final class LocalSnapshots {
         }
     }
 
+    /** A cheap test that comes before {@link #poll} and {@link #nanosToDeadline}. */
+    boolean mayBeDue(AppliedPosition position) {
+        return trigger.isReached(position, 1);
+    }
+
     public void thresholds(SnapshotConfig config) {
         trigger.change(config);
     }

@@ -59,7 +59,7 @@ public final class SnapshotTrigger {
         return due;
     }
 
-    private boolean isReached(AppliedPosition position, int times) {
+    boolean isReached(AppliedPosition position, int times) {
         long grownBytes = position.bytes() - bytesBefore;
         boolean over = isOver(position.entries() - entriesBefore, config.everyEntries(), times)
                 || isOver(grownBytes, config.everyBytes(), times);

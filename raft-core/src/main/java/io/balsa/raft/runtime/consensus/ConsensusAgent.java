@@ -2,61 +2,66 @@ package io.balsa.raft.runtime.consensus;
 
 import io.balsa.raft.BatchConfig;
 import io.balsa.raft.RaftConfig;
-import io.balsa.raft.cluster.ChangeRefusal;
 import io.balsa.raft.cluster.RaftRole;
 import io.balsa.raft.core.Input;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.core.Ready;
+import io.balsa.raft.message.AppendEntries;
+import io.balsa.raft.message.AppendEntriesAccepted;
 import io.balsa.raft.message.Message;
 import io.balsa.raft.message.NodeMessage;
 import io.balsa.raft.runtime.agent.AbstractAgent;
 import io.balsa.raft.runtime.agent.ByteBudget;
 import io.balsa.raft.runtime.agent.Clock;
 import io.balsa.raft.runtime.agent.Inbox;
-import io.balsa.raft.runtime.agent.Probe;
 import io.balsa.raft.runtime.agent.Seams;
 import io.balsa.raft.runtime.health.CatchUpWatch;
-import io.balsa.raft.runtime.history.Stamp;
+import io.balsa.raft.runtime.history.HistoryGate;
+import io.balsa.raft.runtime.request.CallbackRequests;
 import io.balsa.raft.runtime.request.PendingRead;
 import io.balsa.raft.runtime.request.Proposal;
 import io.balsa.raft.storage.EntryKind;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Drives the consensus core, which no other agent touches. Each duty cycle steps all queued inputs and passes the
- * resulting {@link Ready} to the {@link ReadyDispatcher}.
+ * Drives the consensus core, which no other agent touches. Each duty cycle steps what is queued, and passes the resulting
+ * {@link Ready} to the {@link ReadyDispatcher}.
+ *
+ * <p>A <em>routine</em> cycle only replicates commands: it steps proposals, entries, acknowledgements and syncs. A <em>full</em>
+ * cycle also runs the {@link Upkeep}. A cycle is full when anything else has happened or is in progress, and about once per
+ * heartbeat interval (ADR 107).
  */
 public final class ConsensusAgent extends AbstractAgent {
 
-    private record Arrived(Stamp stamp, Message message, int sizeBytes) {}
+    /** A peer's message, and the frame that carried it and its stamp. */
+    record Arrived(Message message, ByteBuffer frame) {}
 
     private final RaftCore core;
     private final Clock clock;
-    private final Probe probe;
     private final ReadyDispatcher dispatcher;
     private final Requests requests;
-    private final NodeMessageRouter router;
-    private final ConsensusMonitor monitor;
-    private final FeatureCoordinator features;
-    private final CatchUpWatch catchUp = new CatchUpWatch();
-    private final RemovalWatch removal;
+    private final Upkeep upkeep;
+    private final HistoryGate gate;
     private final ByteBudget inboxBytes;
-    private final @Nullable Quiescence quiescence; // only on a multi-group host, like the next
-    private final @Nullable ElectionGate elections;
-    private final Inbox<Input> inputs = new Inbox<>();
-    private final ProposalBatcher batching;
     private final Inbox<Arrived> frames = new Inbox<>();
     private final ProposalInbox proposals = new ProposalInbox();
-    private final ReadBatcher reads;
-    private final Inbox<PendingRead<?>> leaseReads = new Inbox<>();
-    private final Inbox<AdminRequest> adminRequests = new Inbox<>();
-    // Dequeued but not yet stepped; kept here so that abandon can fail them.
-    private volatile List<Proposal> takenProposals = List.of();
-    private volatile List<PendingRead<?>> takenReads = List.of();
-    private volatile List<AdminRequest> takenAdminRequests = List.of();
+    private final ProposalBatcher batching;
+    private final CallbackRequests callbacks;
+
+    private boolean steady; // the last upkeep left nothing in progress
+    private boolean leads; // as of the last upkeep
+    private long nextUpkeepNanos;
+    private long reportedDeadlineNanos;
+    private long steppedSync;
+    private volatile long lastSync; // the number of the last durable Ready
+    private volatile long lastSyncNanos;
+    private volatile boolean upkeepRequested;
+    private volatile boolean syncsCanWait; // for the next cycle, which saves one that would only take note of them
+    private volatile boolean acknowledgementsCanWait;
+    private volatile List<Proposal> takenProposals = List.of(); // not yet stepped; kept so that abandon can fail them
     private volatile boolean stopped;
 
     public ConsensusAgent(
@@ -65,67 +70,67 @@ public final class ConsensusAgent extends AbstractAgent {
             RaftConfig config,
             ReadyDispatcher dispatcher,
             Requests requests,
-            NodeMessageRouter router,
-            ConsensusMonitor monitor,
-            FeatureCoordinator features) {
+            Upkeep upkeep) {
         super("consensus");
         this.core = core;
-        this.clock = seams.clock();
-        this.probe = seams.probe();
         this.dispatcher = dispatcher;
         this.requests = requests;
-        this.router = router;
-        this.monitor = monitor;
-        this.features = features;
-        this.removal = router.removal();
-        this.inboxBytes = seams.hosting()
+        this.upkeep = upkeep;
+        clock = seams.clock();
+        gate = upkeep.gate();
+        inboxBytes = seams.hosting()
                 .map(host -> host.budgets().inbox())
                 .orElseGet(() -> new ByteBudget(config.maxInboxBytes()));
-        this.quiescence = seams.hosting()
-                .map(host -> new Quiescence(core, host, config, removal, this::stepCore))
-                .orElse(null);
-        this.elections = seams.hosting()
-                .map(host -> new ElectionGate(core, host, removal, this::stepCore))
-                .orElse(null);
-        this.batching = new ProposalBatcher(config.batching(), requests.callbacks());
-        this.reads = new ReadBatcher(requests.callbacks());
-        inputs.put(new Input.Started());
-        requests.callbacks().whenDue(this::afterCallbacks);
+        callbacks = requests.callbacks();
+        batching = new ProposalBatcher(config.batching(), callbacks);
+
+        callbacks.whenDue(this::afterCallbacks);
+        seams.hosting().ifPresent(host -> host.whenChanged(this::requestUpkeep));
     }
 
     public CatchUpWatch catchUp() {
-        return catchUp;
+        return upkeep.catchUp();
     }
 
     // --- inputs; called by any thread ---
 
+    /** Makes the next cycle a full one, and wakes the agent. Call it after queueing work for any part of the upkeep. */
+    public void requestUpkeep() {
+        upkeepRequested = true;
+        afterRequest();
+    }
+
     /** Queues an input that is never dropped while the agent runs. */
     public void put(Input input) {
         if (!stopped) {
-            inputs.put(input);
-            wake();
+            upkeep.put(input);
+            requestUpkeep();
         }
     }
 
-    /** The same, but may run the agent on the calling thread. */
-    public void putAndRun(Input input) {
-        if (!stopped) {
-            inputs.put(input);
-            if (quiescence == null || !quiescence.defers(input)) {
-                runNow();
-            }
+    /** Queues a report of the log agent, and may run this agent on the calling thread. */
+    public void report(Input input) {
+        if (!(input instanceof Input.Persisted sync)) {
+            put(input);
+            return;
+        }
+        lastSyncNanos = clock.nanoTime();
+        lastSync = sync.number();
+        if (!syncsCanWait && !stopped) {
+            runNow();
         }
     }
 
     /** Queues a peer's message, or drops it if the inbox is full: Raft retransmits. */
-    public void receive(Stamp stamp, Message message, int sizeBytes) {
-        if (!stopped && inboxBytes.tryReserve(sizeBytes)) {
-            frames.put(new Arrived(stamp, message, sizeBytes));
-            if (message instanceof NodeMessage) {
-                wake(); // forwarded commands arrive in bursts and should be batched
-            } else {
-                runNow();
-            }
+    public void receive(Message message, ByteBuffer frame) {
+        if (stopped || !inboxBytes.tryReserve(frame.remaining())) {
+            return;
+        }
+        frames.put(new Arrived(message, frame));
+        if (message instanceof NodeMessage) {
+            wake(); // forwarded commands arrive in bursts and should be batched
+        } else if (!(message instanceof AppendEntriesAccepted && acknowledgementsCanWait)) {
+            runNow();
         }
     }
 
@@ -137,16 +142,23 @@ public final class ConsensusAgent extends AbstractAgent {
     }
 
     public void read(PendingRead<?> read) {
-        if (read.lease()) {
-            leaseReads.put(read);
-        } else {
-            reads.put(read);
-        }
+        upkeep.put(read);
+        upkeepRequested = true;
         afterRequestUnlessHeld();
     }
 
+    public void ask(AdminRequest request) {
+        upkeep.put(request);
+        requestUpkeep();
+    }
+
+    public void batching(BatchConfig config) {
+        batching.set(config);
+        wake();
+    }
+
     private void afterRequestUnlessHeld() {
-        if (stopped || !requests.callbacks().holds()) { // a hung callback would never wake the agent
+        if (stopped || !callbacks.holds()) { // a hung callback would never wake the agent
             afterRequest();
         }
     }
@@ -158,16 +170,6 @@ public final class ConsensusAgent extends AbstractAgent {
         } else {
             runNow();
         }
-    }
-
-    public void ask(AdminRequest request) {
-        adminRequests.put(request);
-        afterRequest();
-    }
-
-    public void batching(BatchConfig config) {
-        batching.set(config);
-        wake();
     }
 
     /** Either the stopping agent sees the queued request, or this thread sees that it has stopped. */
@@ -182,156 +184,134 @@ public final class ConsensusAgent extends AbstractAgent {
     // --- the duty cycle ---
 
     @Override
-    public int doWork() {
+    protected int runCycle() {
         if (stopped) {
             return 0; // abandoned: all requests have failed
         }
-        if (quiescence != null) {
-            quiescence.takeSignals();
+        if (upkeepRequested) {
+            upkeepRequested = false;
+            steady = false;
         }
-        List<Input> done = inputs.takeAll();
+        if (!steady) {
+            upkeep.takeInputs();
+        }
         List<Arrived> arrived = frames.takeAll();
+        long sync = lastSync;
         // Read the clock after the inboxes. Otherwise a pause in between would backdate messages, and a promise timed
         // from their arrival, such as a leader's lease, would end too soon.
         long nowNanos = clock.nanoTime();
-        if (!adminRequests.isEmpty()) {
-            takenAdminRequests = adminRequests.takeAll();
+        boolean routine = steady && nowNanos - nextUpkeepNanos < 0 && (leads || proposals.isEmpty());
+        for (int i = 0; i < arrived.size(); i++) {
+            inboxBytes.release(arrived.get(i).frame.remaining());
+            routine = routine && isRoutine(arrived.get(i));
         }
-        step(new Input.TimePassed(nowNanos));
-        int work = stepInputs(done, nowNanos)
-                + stepFrames(arrived, nowNanos)
-                + stepProposals(nowNanos)
-                + stepReads(reads.due(nowNanos), false)
-                + stepReads(leaseReads.takeAll(), true)
-                + stepAdminRequests();
-        proposals.wakeAt(batching.missingCommands(), batching.missingBytes());
-        work += dispatchReady(nowNanos);
-        work += stepFeatures(nowNanos);
-        router.poll(nowNanos);
-        removal.poll();
-        pollHost(nowNanos);
-        if (monitor.poll(nowNanos)) {
-            dispatcher.releaseSnapshots(core);
-            monitor.checkAgents(nowNanos).ifPresent(this::put);
-        }
+        int work = arrived.size() + stepSync(sync);
+        work += routine ? routineCycle(arrived, nowNanos) : fullCycle(arrived, nowNanos);
+        syncsCanWait = steady && !core.awaitsSync();
+        acknowledgementsCanWait = steady && leads && !core.awaitsAcknowledgements();
         return work;
     }
 
-    private int dispatchReady(long nowNanos) {
-        // Before the commit index, so that the apply agent cannot load an entry that is being overwritten.
-        dispatcher.publishDurableIndex(core);
-        if (!core.hasReady()) {
+    private boolean isRoutine(Arrived arrived) {
+        Message message = arrived.message;
+        return (leads ? message instanceof AppendEntriesAccepted : message instanceof AppendEntries)
+                && message.term() == core.currentTerm()
+                && message.to().equals(core.self())
+                && gate.sharesHistory(arrived.frame);
+    }
+
+    /** Comes before the time, so that a report's wait for this cycle does not count as a stalled disk. */
+    private int stepSync(long number) {
+        if (number == steppedSync) {
             return 0;
         }
-        Ready ready = core.takeReady();
-        probe.onReady(core, ready);
-        features.gate().onReady(ready);
-        if (ready.mustSync()) {
-            batching.onWrite(ready.number(), nowNanos);
+        steppedSync = number;
+        dispatcher.step(new Input.Persisted(number));
+        if (leads) {
+            batching.persisted(number, lastSyncNanos);
         }
-        dispatcher.dispatch(core, ready, nowNanos);
-        probe.onDispatched(ready);
         return 1;
     }
 
-    private int stepFeatures(long nowNanos) {
-        Optional<Proposal> entry = features.poll(nowNanos);
-        if (entry.isEmpty()) {
-            return 0;
+    private int routineCycle(List<Arrived> arrived, long nowNanos) {
+        dispatcher.step(new Input.TimePassed(nowNanos));
+        for (int i = 0; i < arrived.size(); i++) {
+            dispatcher.step(new Input.Received(arrived.get(i).message));
         }
-        long lastIndex = core.lastIndex();
-        long number = requests.propose(List.of(entry.get()));
-        step(new Input.Proposed(number, entry.get().kind(), List.of(entry.get().command())));
-        if (core.lastIndex() == lastIndex) {
-            features.onRefused(nowNanos);
+        int work = leads ? append(takeProposals(), nowNanos) : 0;
+        Ready ready = takeReady(nowNanos);
+        if (ready == null) {
+            return work;
         }
-        return dispatchReady(nowNanos);
+        if (ReadyDispatcher.isRoutine(ready)) {
+            dispatcher.dispatchRoutine(ready);
+            return work + 1;
+        }
+        return work + finishFullCycle(ready, nowNanos);
     }
 
-    private void pollHost(long nowNanos) {
-        if (quiescence != null && elections != null) {
-            removal.pollHosted(nowNanos);
-            elections.poll();
-            dispatcher.releaseSlots(core);
-            quiescence.poll(router.isSettled());
-            if (core.isQuiescent()) {
-                router.poll(nowNanos); // lets it release memory
+    private int fullCycle(List<Arrived> arrived, long nowNanos) {
+        int work = upkeep.stepInputs(arrived, nowNanos);
+        List<Proposal> routed = upkeep.route(takeProposals(), nowNanos);
+        takenProposals = routed;
+        if ((!routed.isEmpty() || !batching.isEmpty()) && upkeep.holds(routed)) {
+            batching.hold(routed);
+            takenProposals = List.of();
+            proposals.wakeAt(batching.missingCommands(), batching.missingBytes());
+        } else {
+            // Only a leader with no admin request pending lets a batch wait: a non-leader rejects it anyway, and a
+            // transfer
+            // would reject it later. No election fits in one cycle, so none waits into a later term.
+            boolean mayWait = core.role() == RaftRole.LEADER && !upkeep.hasAdminRequests();
+            if (!mayWait && !(routed.isEmpty() && batching.isEmpty())) {
+                batching.release();
             }
+            append(routed, nowNanos);
         }
+        work += routed.size() + upkeep.stepRequests(nowNanos);
+        return work + finishFullCycle(takeReady(nowNanos), nowNanos);
     }
 
-    private void step(Input input) {
-        if (quiescence != null) {
-            quiescence.beforeStep(input);
+    private int finishFullCycle(@Nullable Ready ready, long nowNanos) {
+        int work = 0;
+        if (ready != null) {
+            dispatcher.dispatch(ready);
+            work++;
         }
-        stepCore(input);
+        work += upkeep.poll(nowNanos);
+        leads = core.role() == RaftRole.LEADER;
+        steady = upkeep.isSteady() && (leads || batching.isEmpty());
+        reportedDeadlineNanos = nowNanos;
+        // A little more than an interval, so that a follower's next heartbeat usually comes first.
+        long pauseNanos = core.heartbeatIntervalNanos() + core.heartbeatIntervalNanos() / 4;
+        nextUpkeepNanos = nowNanos + Math.min(pauseNanos, core.nextDeadlineNanos() - nowNanos);
+        return work;
     }
 
-    private void stepCore(Input input) {
-        probe.onStep(core, input);
-        core.step(input);
+    private @Nullable Ready takeReady(long nowNanos) {
+        Ready ready = dispatcher.takeReady();
+        if (ready != null && ready.role() == RaftRole.LEADER && ready.mustSync()) {
+            batching.onWrite(ready.number(), nowNanos);
+        }
+        return ready;
     }
 
-    private int stepInputs(List<Input> batch, long nowNanos) {
-        for (int i = 0; i < batch.size(); i++) {
-            Input input = batch.get(i);
-            step(input);
-            if (input instanceof Input.Persisted persisted) {
-                monitor.onPersisted(persisted.number(), nowNanos);
-                batching.persisted(persisted.number(), nowNanos);
-            } else if (input instanceof Input.DiskSpaceChanged change) {
-                monitor.onDiskSpace(change);
-            } else if (input instanceof Input.Unreachable unreachable) {
-                features.gate().onUnreachable(unreachable.peer());
-            }
+    private List<Proposal> takeProposals() {
+        if (proposals.isEmpty()) {
+            return List.of();
         }
-        return batch.size();
-    }
-
-    private int stepFrames(List<Arrived> batch, long nowNanos) {
-        for (int i = 0; i < batch.size(); i++) {
-            Arrived arrived = batch.get(i);
-            inboxBytes.release(arrived.sizeBytes);
-            if (features.gate().mayConflict(arrived.stamp)) {
-                dispatchReady(nowNanos); // the gate must see what earlier messages appended
-            }
-            if (!arrived.message.to().equals(core.self())
-                    || !features.admits(arrived.stamp, arrived.message)
-                    || !removal.admits(arrived.message)) {
-                continue;
-            }
-            if (arrived.message instanceof NodeMessage message) {
-                router.receive(message);
-            } else if (features.gate().bootstrap().admits(arrived.message)) {
-                catchUp.onMessage(arrived.message);
-                step(new Input.Received(arrived.message, arrived.stamp.readiness()));
-            }
-        }
-        List<Message> votes = features.gate().bootstrap().takeVotes();
-        for (int i = 0; i < votes.size(); i++) {
-            step(new Input.Received(votes.get(i)));
-        }
-        return batch.size();
+        List<Proposal> taken = requests.fence(proposals.takeAll(), core.currentTerm());
+        takenProposals = taken;
+        return taken;
     }
 
     /** Consecutive proposals of one kind become one input: one run, one write and one message per follower. */
-    private int stepProposals(long nowNanos) {
+    private int append(List<Proposal> arrived, long nowNanos) {
         batching.onCommitIndex(core.commitIndex(), nowNanos);
-        if (proposals.isEmpty() && batching.isEmpty() && !router.hasProposals()) {
+        if (arrived.isEmpty() && batching.isEmpty()) {
             return 0;
         }
-        takenProposals = requests.fence(proposals.takeAll(), core.currentTerm());
-        List<Proposal> routed = router.route(takenProposals, nowNanos);
-        takenProposals = routed;
-        if (features.holds(routed)) {
-            batching.hold(routed);
-            takenProposals = List.of();
-            return routed.size();
-        }
-        // Hold proposals only on a leader with no admin request pending: a non-leader rejects them anyway, and a
-        // transfer would reject held ones. No election fits in one cycle, so none is held into a later term.
-        boolean mayWait = core.role() == RaftRole.LEADER && takenAdminRequests.isEmpty();
-        List<Proposal> batch = mayWait ? batching.due(routed, nowNanos, core.lastIndex()) : batching.all(routed);
+        List<Proposal> batch = batching.due(arrived, nowNanos, core.lastIndex());
         takenProposals = batch;
         for (int from = 0; from < batch.size(); ) {
             EntryKind kind = batch.get(from).kind();
@@ -342,15 +322,19 @@ public final class ConsensusAgent extends AbstractAgent {
             List<Proposal> alike = to - from == batch.size() ? batch : batch.subList(from, to);
             long number = requests.propose(alike);
             takenProposals = to == batch.size() ? List.of() : batch.subList(to, batch.size());
-            step(new Input.Proposed(number, kind, commandsOf(alike)));
+            upkeep.beforeProposals(nowNanos);
+            dispatcher.step(new Input.Proposed(number, kind, commandsOf(alike)));
             batching.onAppended(batch.size(), core.lastIndex());
             from = to;
         }
-        takenProposals = List.of();
+        proposals.wakeAt(batching.missingCommands(), batching.missingBytes());
         return batch.size();
     }
 
     private static List<byte[]> commandsOf(List<Proposal> batch) {
+        if (batch.size() == 1) {
+            return List.of(batch.get(0).command());
+        }
         List<byte[]> commands = new ArrayList<>(batch.size());
         for (int i = 0; i < batch.size(); i++) {
             commands.add(batch.get(i).command());
@@ -358,51 +342,29 @@ public final class ConsensusAgent extends AbstractAgent {
         return commands;
     }
 
-    private int stepReads(List<PendingRead<?>> batch, boolean lease) {
-        if (!batch.isEmpty()) {
-            takenReads = batch;
-            long number = requests.read(batch);
-            takenReads = List.of();
-            step(new Input.ReadRequested(number, lease));
-        }
-        return batch.size();
-    }
-
-    private int stepAdminRequests() {
-        List<AdminRequest> batch = takenAdminRequests;
-        for (int i = 0; i < batch.size(); i++) {
-            takenAdminRequests = batch.subList(i + 1, batch.size());
-            if (batch.get(i) instanceof AdminRequest.Change && features.blocksMembershipChanges()) {
-                requests.admin().refuse(batch.get(i), ChangeRefusal.CHANGE_IN_PROGRESS);
-            } else {
-                step(requests.admin().ask(batch.get(i), core.membership()));
-            }
-        }
-        return batch.size();
-    }
-
     @Override
     public boolean hasWork() {
-        return !inputs.isEmpty()
-                || !frames.isEmpty()
+        return !frames.isEmpty()
                 || proposals.needsAgent()
-                || reads.hasWork()
-                || !leaseReads.isEmpty()
-                || !adminRequests.isEmpty()
-                || batching.hasWork()
-                || features.hasWork()
-                || removal.hasWork()
-                || (quiescence != null && quiescence.hasWork())
-                || router.hasWork();
+                || (lastSync != steppedSync && !syncsCanWait)
+                || (mayHoldBatch() && batching.hasWork())
+                || ((upkeepRequested || !steady) && upkeep.hasWork());
     }
 
     @Override
     public long nanosToDeadline() {
-        long deadline = router.earlierDeadline(features.earlierDeadline(core.nextDeadlineNanos()));
-        deadline = reads.earlierDeadline(batching.earlierDeadline(deadline));
-        deadline = quiescence == null ? deadline : quiescence.earlierDeadline(removal.earlierDeadline(deadline));
-        monitor.expectCycleBy(deadline);
+        long deadline = core.nextDeadlineNanos();
+        deadline = mayHoldBatch() ? batching.earlierDeadline(deadline) : deadline;
+        deadline = steady ? deadline : upkeep.earlierDeadline(deadline);
+        if (deadline - reportedDeadlineNanos > 0) {
+            reportedDeadlineNanos = deadline;
+            upkeep.expectCycleBy(deadline);
+        }
         return Math.max(0, deadline - clock.nanoTime());
+    }
+
+    private boolean mayHoldBatch() {
+        return leads || !steady;
     }
 
     @Override
@@ -414,22 +376,15 @@ public final class ConsensusAgent extends AbstractAgent {
     public void abandon() {
         stopped = true;
         dispatcher.stop();
-        router.stop();
-        features.stop();
-        removal.stop();
         requests.failAll();
         requests.failUnknown(takenProposals); // some may have been forwarded
-        requests.failQueued(List.of(), takenReads);
-        requests.admin().failAll();
-        requests.admin().failQueued(takenAdminRequests);
-        monitor.stop();
+        upkeep.stop();
         failQueued();
     }
 
     private void failQueued() {
         requests.failQueued(batching.abandon(), List.of());
-        requests.failQueued(proposals.takeAll(), reads.takeAll());
-        requests.failQueued(List.of(), leaseReads.takeAll());
-        requests.admin().failQueued(adminRequests.takeAll());
+        requests.failQueued(proposals.takeAll(), List.of());
+        upkeep.failQueued();
     }
 }

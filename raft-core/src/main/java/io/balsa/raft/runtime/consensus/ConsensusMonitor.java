@@ -40,12 +40,12 @@ public final class ConsensusMonitor {
         this.watchdog = watchdog;
     }
 
-    void onWrite(long number, long nowNanos) {
-        stallLog.onWrite(number, nowNanos);
+    StatusPublisher status() {
+        return status;
     }
 
-    void onPersisted(long number, long nowNanos) {
-        stallLog.persisted(number, nowNanos);
+    boolean isSteady() {
+        return !stallLog.isStalled();
     }
 
     void onDiskSpace(Input.DiskSpaceChanged change) {
@@ -71,10 +71,10 @@ public final class ConsensusMonitor {
 
     /** Returns whether periodic work is due: once per heartbeat interval, and when roles or members change. */
     boolean poll(long nowNanos) {
-        stallLog.poll(nowNanos);
+        stallLog.poll(core.syncWaitNanos(), nowNanos);
         boolean due = members.publish(core);
         if (due) {
-            peers.refresh(core);
+            peers.refresh(core, members.followers());
         }
         return due;
     }

@@ -29,9 +29,9 @@ import io.balsa.raft.session.SessionRequest;
 import io.balsa.raft.storage.EntryKind;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.BlockingQueue;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -74,7 +74,7 @@ public final class FeatureCoordinator {
     private final ApplyAgent apply;
     private final Completer completer;
     private final long timeoutNanos;
-    private final BlockingQueue<Request<?>> requests = new ArrayBlockingQueue<>(MAX_REQUESTS);
+    private final Queue<Request<?>> requests = new ConcurrentLinkedQueue<>();
     private @Nullable LevelSurvey automatic;
     private long bootstrapTerm; // in which this node appended the first entry; 0 once it has surveyed the members
     private long surveyedTerm; // in which the first round of the automatic survey has ended
@@ -112,8 +112,12 @@ public final class FeatureCoordinator {
         return submit(new Activation(levels));
     }
 
+    private synchronized boolean offer(Request<?> request) {
+        return requests.size() < MAX_REQUESTS && requests.add(request);
+    }
+
     private <T> CompletableFuture<T> submit(Request<T> request) {
-        if (!requests.offer(request)) {
+        if (!offer(request)) {
             return CompletableFuture.failedFuture(new ProposalRefusedException(
                     ProposalRefusedException.Reason.OVERLOADED,
                     MAX_REQUESTS + " feature requests are already pending"));
@@ -335,6 +339,13 @@ public final class FeatureCoordinator {
 
     private LevelSurvey newSurvey() {
         return new LevelSurvey(core, gate, LevelProbe.nonce(++lastNonce), timeoutNanos);
+    }
+
+    /** Whether the levels and the history are final until another activation arrives. */
+    boolean isSteady() {
+        GroupState current = log.committed();
+        boolean automaticIsDue = core.role() == RaftRole.LEADER && (!current.confirmed() || isNewCluster(current));
+        return !hasWork && requests.isEmpty() && !holdsForLevel && !automaticIsDue && gate.isSteady();
     }
 
     boolean hasWork() {

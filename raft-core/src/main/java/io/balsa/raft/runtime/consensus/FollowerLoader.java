@@ -82,7 +82,11 @@ public final class FollowerLoader {
         ended.forEach(hosting.orElseThrow()::endTransfer);
     }
 
+    boolean holdsSlots() {
+        return !transfers.isEmpty();
+    }
+
     void releaseSnapshots(RaftCore core) {
-        agent.retainSnapshotsFor(core.followers());
+        agent.retainSnapshotsFor(core::followers);
     }
 }

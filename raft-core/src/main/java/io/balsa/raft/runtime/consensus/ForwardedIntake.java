@@ -178,8 +178,4 @@ public final class ForwardedIntake implements ForwardedCommand.Replier {
         replies.takeAll().forEach(sender::send);
         return true;
     }
-
-    boolean hasCommands() {
-        return !taken.isEmpty();
-    }
 }

@@ -162,6 +162,10 @@ public final class Forwarder {
         }
     }
 
+    boolean isIdle() {
+        return waiting.isEmpty();
+    }
+
     long earlierDeadline(long deadlineNanos) {
         if (waiting.isEmpty()) {
             return deadlineNanos;

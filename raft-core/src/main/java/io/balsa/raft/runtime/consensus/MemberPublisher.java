@@ -18,6 +18,7 @@ import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** Publishes the members and their replication progress. The consensus agent writes; any thread reads. */
 public final class MemberPublisher {
@@ -30,9 +31,18 @@ public final class MemberPublisher {
             Optional<NodeId> leader,
             boolean committed,
             long lastIndex,
-            SortedMap<NodeId, PeerProgress> followers,
+            List<PeerProgress> followers,
             List<Member> former,
-            long nanos) {}
+            long nanos) {
+
+        @Nullable
+        PeerProgress follower(NodeId id) {
+            return followers.stream()
+                    .filter(each -> each.id().equals(id))
+                    .findAny()
+                    .orElse(null);
+        }
+    }
 
     private final NodeId self;
     private final Clock clock;
@@ -41,8 +51,8 @@ public final class MemberPublisher {
     private volatile View view;
 
     /** @param intervalNanos the maximum age of published follower progress */
-    public MemberPublisher(NodeId self, Clock clock, long intervalNanos, RaftCore core) {
-        this.self = self;
+    public MemberPublisher(Clock clock, long intervalNanos, RaftCore core) {
+        this.self = core.self();
         this.clock = clock;
         this.intervalNanos = intervalNanos;
         this.view = capture(core);
@@ -79,15 +89,14 @@ public final class MemberPublisher {
                 last.leader,
                 last.committed,
                 core.lastIndex(),
-                followersOf(core),
+                core.followers(),
                 last.former,
                 clock.nanoTime());
     }
 
-    private static SortedMap<NodeId, PeerProgress> followersOf(RaftCore core) {
-        SortedMap<NodeId, PeerProgress> followers = new TreeMap<>();
-        core.followers().forEach(follower -> followers.put(follower.id(), follower));
-        return followers;
+    /** As last published, in the order of their ids. */
+    List<PeerProgress> followers() {
+        return view.followers;
     }
 
     private static boolean isCommitted(RaftCore core) {
@@ -101,8 +110,8 @@ public final class MemberPublisher {
                 core.leader(),
                 isCommitted(core),
                 core.lastIndex(),
-                followersOf(core),
-                List.copyOf(former.values()),
+                core.followers(),
+                former.isEmpty() ? List.of() : List.copyOf(former.values()),
                 clock.nanoTime());
     }
 
@@ -126,7 +135,7 @@ public final class MemberPublisher {
     public List<NodeId> wiped(long ownStoreId) {
         View now = view;
         SortedMap<NodeId, Long> stores = new TreeMap<>(Map.of(self, ownStoreId));
-        now.followers.forEach((id, follower) -> stores.put(id, follower.storeId()));
+        now.followers.forEach(follower -> stores.put(follower.id(), follower.storeId()));
         List<NodeId> wiped = new ArrayList<>();
         stores.forEach((id, store) -> {
             long listed = now.membership.storeOf(id);
@@ -138,7 +147,7 @@ public final class MemberPublisher {
     }
 
     private MemberStatus statusOf(Member member, View now, Optional<Duration> hostContact) {
-        PeerProgress follower = now.followers.get(member.id());
+        PeerProgress follower = now.follower(member.id());
         boolean own = member.id().equals(self);
         boolean leads = now.leader.isPresent() && now.leader.get().equals(self);
         Optional<Duration> contact = own ? Optional.of(Duration.ZERO) : Optional.empty();
@@ -168,7 +177,7 @@ public final class MemberPublisher {
 
     private static MemberStatus.Standing standingOf(NodeId id, View now) {
         Membership membership = now.membership;
-        PeerProgress follower = now.followers.get(id);
+        PeerProgress follower = now.follower(id);
         if (!membership.contains(id)) {
             return follower != null || !now.committed ? MemberStatus.Standing.LEAVING : MemberStatus.Standing.LEFT;
         }

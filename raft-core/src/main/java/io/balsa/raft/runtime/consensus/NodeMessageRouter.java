@@ -125,8 +125,8 @@ public final class NodeMessageRouter implements NodeMessage.Handler {
         }
     }
 
-    boolean hasProposals() {
-        return intake.hasCommands();
+    boolean isSteady() {
+        return divergence.isSettled() && (forwarder.isEmpty() || forwarder.get().isIdle());
     }
 
     boolean isSettled() {

@@ -26,18 +26,12 @@ final class OverloadGrace {
     private final Consumer<Input> step;
     private final long timeoutNanos;
     private final Map<NodeId, Long> silentSinceNanos = new TreeMap<>(); // counted from the start of the overload
-    private volatile long syncedNumber;
 
     OverloadGrace(RaftCore core, Hosting host, long timeoutNanos, Consumer<Input> step) {
         this.core = core;
         this.host = host;
         this.timeoutNanos = timeoutNanos;
         this.step = step;
-    }
-
-    /** Called by the log thread, when it has queued this report. */
-    void onQueued(Input.Persisted sync) {
-        syncedNumber = sync.number();
     }
 
     /** Call before the core sees this time. */
@@ -48,17 +42,6 @@ final class OverloadGrace {
             excuse(core.leader().get(), nowNanos);
         } else {
             core.membership().members().keySet().forEach(peer -> excuse(peer, nowNanos));
-            reportSync();
-        }
-        if (core.role() == RaftRole.FOLLOWER) { // its reports wait for the next cycle even without a backlog
-            reportSync();
-        }
-    }
-
-    /** A report's wait in the queue must not count as a stalled disk. */
-    private void reportSync() {
-        if (core.durableIndex() < core.lastIndex() && syncedNumber > 0) {
-            step.accept(new Input.Persisted(syncedNumber));
         }
     }
 

@@ -67,18 +67,22 @@ public final class Peers {
     @SuppressWarnings("ReferenceEquality") // the same membership is the same object, and comparing it costs nothing
     void learn(RaftCore core) {
         if (membership != core.membership() || !leader.equals(core.leader())) {
-            refresh(core);
+            refresh(core, core.followers());
         }
     }
 
     /** The same, also checking the followers. */
     @SuppressWarnings("ReferenceEquality")
-    void refresh(RaftCore core) {
-        List<NodeId> latest = core.followers().stream().map(PeerProgress::id).toList();
-        if (membership == core.membership() && leader.equals(core.leader()) && followers.equals(latest)) {
+    void refresh(RaftCore core, List<PeerProgress> latest) {
+        boolean same =
+                membership == core.membership() && leader.equals(core.leader()) && followers.size() == latest.size();
+        for (int i = 0; same && i < latest.size(); i++) {
+            same = followers.get(i).equals(latest.get(i).id());
+        }
+        if (same) {
             return;
         }
-        followers = latest;
+        followers = latest.stream().map(PeerProgress::id).toList();
         adopt(core.membership());
         leader = core.leader();
         known.putAll(membership.members());

@@ -94,6 +94,11 @@ final class ProposalBatcher {
         awaitCompletion(0);
     }
 
+    /** Makes the waiting batch, and any arrivals with it, due at the next call of {@link #due}. */
+    void release() {
+        held = true;
+    }
+
     void onAppended(int count, long lastIndex) {
         refill.onAppended(count, lastIndex);
     }

@@ -1,23 +1,27 @@
 package io.balsa.raft.runtime.consensus;
 
+import io.balsa.raft.runtime.agent.AtomicFields;
 import io.balsa.raft.runtime.agent.Inbox;
 import io.balsa.raft.runtime.request.Proposal;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Proposals on their way to the consensus agent. While the agent holds a batch, only the proposal that fills it is worth
  * a wake-up; the agent takes the others in its next cycle. Thread-safe.
  */
-final class ProposalInbox {
-    private final Inbox<Proposal> queued = new Inbox<>();
-    private final AtomicLong bytes = new AtomicLong(); // may include proposals that were just taken
+final class ProposalInbox extends Inbox<Proposal> {
+    private static final VarHandle BYTES = AtomicFields.of(MethodHandles.lookup(), "bytes", long.class);
+
+    private volatile long bytes; // may include proposals that were just taken
     private volatile int wakeCommands = 1;
     private volatile long wakeBytes;
 
-    void put(Proposal proposal) {
-        queued.put(proposal);
-        bytes.addAndGet(proposal.command().length);
+    @Override
+    public void put(Proposal proposal) {
+        super.put(proposal);
+        BYTES.getAndAdd(this, (long) proposal.command().length);
     }
 
     /** Sets the thresholds of {@link #needsAgent}. The agent must check that afterwards, as producers do after a put. */
@@ -29,19 +33,13 @@ final class ProposalInbox {
     }
 
     boolean needsAgent() {
-        int size = queued.size();
-        return size > 0 && (size >= wakeCommands || bytes.get() >= wakeBytes);
+        int size = size();
+        return size > 0 && (size >= wakeCommands || bytes >= wakeBytes);
     }
 
-    boolean isEmpty() {
-        return queued.isEmpty();
-    }
-
-    List<Proposal> takeAll() {
-        if (queued.isEmpty()) {
-            return List.of();
-        }
-        bytes.set(0);
-        return queued.takeAll();
+    @Override
+    public List<Proposal> takeAll() {
+        bytes = 0;
+        return super.takeAll();
     }
 }

@@ -6,6 +6,7 @@ import io.balsa.raft.cluster.RaftRole;
 import io.balsa.raft.core.Input;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.message.AppendEntries;
+import io.balsa.raft.message.AppendEntriesAccepted;
 import io.balsa.raft.message.Heartbeat;
 import io.balsa.raft.message.HeartbeatReply;
 import io.balsa.raft.message.Message;
@@ -45,7 +46,6 @@ final class Quiescence {
     private long activeNanos;
     private long offeredNanos;
     private long round; // at the end of the last cycle
-    private volatile boolean following;
 
     Quiescence(RaftCore core, Hosting host, RaftConfig config, RemovalWatch removal, Consumer<Input> step) {
         this.core = core;
@@ -57,7 +57,6 @@ final class Quiescence {
         patienceNanos = config.electionTimeout().toNanos() / 2;
     }
 
-    /** Call before taking the frames, so that the cycle sees the heartbeat that precedes a signal. */
     void takeSignals() {
         signals = host.takeSignals();
     }
@@ -82,6 +81,11 @@ final class Quiescence {
         }
     }
 
+    void beforeProposals(long nanos) {
+        nowNanos = nanos;
+        resume(true);
+    }
+
     private void beforeMessage(Message message) {
         if (message instanceof PreVote && !host.isLive(message.from()) && !agreed.contains(message.from())) {
             return; // a host that cannot receive asks forever; the core refuses without timers
@@ -92,7 +96,9 @@ final class Quiescence {
         }
         boolean current = message.term() == core.currentTerm();
         boolean returned = absent.remove(message.from());
-        if (returned || !current || !(message instanceof HeartbeatReply)) {
+        boolean onlyReplies =
+                message instanceof HeartbeatReply || (message instanceof AppendEntriesAccepted && !core.isQuiescent());
+        if (returned || !current || !onlyReplies) {
             boolean leaderIsAwake = message instanceof AppendEntries
                     || (message instanceof Heartbeat heartbeat && heartbeat.round() > round);
             resume(!leaderIsAwake);
@@ -144,27 +150,12 @@ final class Quiescence {
             offer();
         }
         round = core.heartbeatRound();
-        following = core.role() != RaftRole.LEADER
-                && core.leader().isPresent()
-                && core.commitIndex() <= core.durableIndex();
         signals = Map.of();
     }
 
     /** An obsolete replica needs no timers: only a leader that adds it again has any use for it, and its message wakes it. */
     private boolean isIdleForGood() {
         return removal.isObsolete() && (core.role() == RaftRole.FOLLOWER || core.role() == RaftRole.LEARNER);
-    }
-
-    /**
-     * Notes a report that the log thread has queued, and returns whether it can wait for the leader's next message. That saves a
-     * follower every second cycle: the write is already acknowledged, and no committed entry depends on it.
-     */
-    boolean defers(Input input) {
-        if (input instanceof Input.Persisted sync) {
-            grace.onQueued(sync);
-            return following;
-        }
-        return false;
     }
 
     private void onSignal(NodeId peer, Signal signal) {
@@ -250,7 +241,8 @@ final class Quiescence {
         return !awaited.isEmpty() && dueNanos - deadlineNanos < 0 ? dueNanos : deadlineNanos;
     }
 
-    boolean hasWork() {
-        return host.hasSignals();
+    /** Whether the replica is awake and misses no peer, so that entries and their acknowledgements change nothing here. */
+    boolean isSteady() {
+        return !core.isQuiescent() && absent.isEmpty();
     }
 }

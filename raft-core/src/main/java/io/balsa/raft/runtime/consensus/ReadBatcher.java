@@ -48,6 +48,10 @@ final class ReadBatcher {
         return waiting.takeAll();
     }
 
+    boolean isEmpty() {
+        return waiting.isEmpty();
+    }
+
     boolean hasWork() {
         return !waiting.isEmpty() && !(held && callbacks.awaitsEnd());
     }

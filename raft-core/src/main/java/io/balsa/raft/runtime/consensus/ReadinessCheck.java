@@ -39,7 +39,7 @@ public final class ReadinessCheck {
         pace = new ApplyPace(config.electionTimeout().toNanos());
     }
 
-    /** Called for each Ready. */
+    /** Called for each Ready of a full cycle, such as one that answers a heartbeat. */
     public Readiness sample() {
         boolean behind = pace.isBehind(appliedIndex.getAsLong(), core.commitIndex(), clock.nanoTime());
         if (core.role() == RaftRole.LEADER) {

@@ -1,18 +1,32 @@
 package io.balsa.raft.runtime.consensus;
 
 import io.balsa.raft.cluster.RaftRole;
+import io.balsa.raft.core.Input;
+import io.balsa.raft.core.Notice;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.core.Ready;
+import io.balsa.raft.core.SnapshotWork;
+import io.balsa.raft.runtime.agent.Probe;
 import io.balsa.raft.runtime.agent.Sender;
 import io.balsa.raft.runtime.apply.ApplyAgent;
 import io.balsa.raft.runtime.apply.CommittedEntries;
+import io.balsa.raft.runtime.history.HistoryGate;
 import io.balsa.raft.runtime.log.LogAgent;
 import io.balsa.raft.runtime.request.Leadership;
 import io.balsa.raft.runtime.snapshot.SnapshotAgent;
+import io.balsa.raft.runtime.state.GroupState;
+import org.jspecify.annotations.Nullable;
 
-/** Distributes each {@link Ready} to the transport and the other agents, in a safe order. Consensus thread only. */
+/** Steps the core, and distributes each {@link Ready} to the transport and the other agents in a safe order. Consensus thread only. */
 public final class ReadyDispatcher {
 
+    /** The parts of the node that carry out a Ready. */
+    public record Targets(
+            Sender sender, LogAgent log, FollowerLoader loader, SnapshotAgent snapshots, ApplyAgent apply) {}
+
+    private final RaftCore core;
+    private final Probe probe;
+    private final HistoryGate gate;
     private final Sender sender;
     private final LogAgent log;
     private final FollowerLoader loader;
@@ -21,30 +35,87 @@ public final class ReadyDispatcher {
     private final Leadership leadership;
     private final Requests requests;
     private final ConsensusMonitor monitor;
+    private final StatusPublisher status;
     private final CommittedEntries committed;
     private long loadableIndex;
 
     public ReadyDispatcher(
-            Sender sender,
-            LogAgent log,
-            FollowerLoader loader,
-            SnapshotAgent snapshots,
-            ApplyAgent apply,
+            RaftCore core,
+            Probe probe,
+            HistoryGate gate,
+            Targets targets,
             Leadership leadership,
             Requests requests,
             ConsensusMonitor monitor) {
-        this.sender = sender;
-        this.log = log;
-        this.loader = loader;
-        this.snapshots = snapshots;
-        this.apply = apply;
+        this.core = core;
+        this.probe = probe;
+        this.gate = gate;
         this.leadership = leadership;
         this.requests = requests;
         this.monitor = monitor;
-        this.committed = apply.committed();
+        sender = targets.sender;
+        log = targets.log;
+        loader = targets.loader;
+        snapshots = targets.snapshots;
+        apply = targets.apply;
+        status = monitor.status();
+        committed = apply.committed();
     }
 
-    void dispatch(RaftCore core, Ready ready, long nowNanos) {
+    ConsensusMonitor monitor() {
+        return monitor;
+    }
+
+    FollowerLoader loader() {
+        return loader;
+    }
+
+    void step(Input input) {
+        probe.onStep(core, input);
+        core.step(input);
+    }
+
+    /** The core's pending work, which the caller must dispatch; null if there is none. */
+    @Nullable
+    Ready takeReady() {
+        // Before the commit index, so that the apply agent cannot load an entry that is being overwritten.
+        publishDurableIndex();
+        if (!core.hasReady()) {
+            return null;
+        }
+        Ready ready = core.takeReady();
+        probe.onReady(core, ready);
+        return ready;
+    }
+
+    /** Whether the Ready only appends, sends and commits commands. */
+    static boolean isRoutine(Ready ready) {
+        boolean routine = ready.hardState().isEmpty()
+                && !ready.endsRepair()
+                && ready.loads().isEmpty()
+                && ready.snapshots().equals(SnapshotWork.NONE);
+        for (int i = 0; routine && i < ready.notices().size(); i++) {
+            routine = ready.notices().get(i) instanceof Notice.Appended;
+        }
+        for (int i = 0; routine && i < ready.entries().size(); i++) {
+            routine = GroupState.isUnchangedBy(ready.entries().get(i));
+        }
+        return routine;
+    }
+
+    /** Dispatches a {@linkplain #isRoutine routine} Ready of a routine cycle. */
+    void dispatchRoutine(Ready ready) {
+        writeAndSend(ready);
+        status.publishIndexes(ready.commitIndex(), ready.lastIndex());
+        if (ready.role() == RaftRole.LEADER) {
+            requests.onNotices(ready.notices());
+            requests.settle(ready, core);
+        }
+        commit(ready);
+    }
+
+    void dispatch(Ready ready) {
+        gate.onReady(ready);
         // Published before the write, which may truncate or compact entries that are being loaded.
         if (ready.role() == RaftRole.LEADER) {
             leadership.leads(ready.term());
@@ -52,51 +123,53 @@ public final class ReadyDispatcher {
             leadership.doesNotLead();
         }
         loader.compactingTo(core.baseIndex());
-        write(ready, nowNanos); // before the messages, because the disk takes longest
+        writeAndSend(ready);
+        if (!ready.loads().isEmpty()) {
+            ready.loads().forEach(load -> loader.load(load, ready.term()));
+        }
+        ready.snapshots().chunk().ifPresent(snapshots::store);
+        monitor.publish(ready); // before any future completes, so that its callback sees the new status
+        requests.onNotices(ready.notices());
+        monitor.notifyLeaderWaiters();
+        // The apply agent needs the futures and any installed snapshot before it sees the commit index.
+        requests.settle(ready, core);
+        ready.snapshots().install().ifPresent(apply::install);
+        commit(ready);
+    }
+
+    /** The write comes first, because the disk takes longest. */
+    private void writeAndSend(Ready ready) {
+        if (ready.mustSync()
+                || !ready.messagesAfterSync().isEmpty()
+                || ready.snapshots().compactTo() > 0) {
+            log.write(ready);
+        }
         if (!ready.messages().isEmpty()) {
             for (int i = 0; i < ready.messages().size(); i++) {
                 sender.send(ready.messages().get(i));
             }
             sender.flush();
         }
-        if (!ready.loads().isEmpty()) {
-            ready.loads().forEach(load -> loader.load(load, ready.term()));
-        }
-        ready.snapshots().chunk().ifPresent(snapshots::store);
+    }
 
-        monitor.publish(ready); // before any future completes, so that its callback sees the new status
-        requests.onNotices(ready.notices());
-        monitor.notifyLeaderWaiters();
-
-        // The apply agent needs the futures and any installed snapshot before it sees the commit index.
-        requests.settle(ready, core);
-        ready.snapshots().install().ifPresent(apply::install);
+    private void commit(Ready ready) {
         committed.loadableUpTo(loadableIndex); // in case publishDurableIndex withheld it
         if (ready.commitIndex() > committed.commitIndex()) {
             committed.commit(ready.commitIndex(), ready.committed());
             apply.wake();
         }
-    }
-
-    private void write(Ready ready, long nowNanos) {
-        if (ready.mustSync()) {
-            monitor.onWrite(ready.number(), nowNanos);
-        }
-        if (ready.mustSync()
-                || !ready.messagesAfterSync().isEmpty()
-                || ready.snapshots().compactTo() > 0) {
-            log.write(ready);
-        }
+        probe.onDispatched(ready);
     }
 
     /** A lagging apply agent may be waiting for entries to reach the disk. */
-    void publishDurableIndex(RaftCore core) {
+    private void publishDurableIndex() {
         if (core.durableIndex() != loadableIndex) {
+            long before = loadableIndex;
             loadableIndex = core.durableIndex();
-            if (!mayInstall(core)) {
+            if (!mayInstall()) {
                 committed.loadableUpTo(loadableIndex);
             }
-            if (apply.appliedIndex() < committed.commitIndex()) {
+            if (before < committed.commitIndex() && apply.appliedIndex() < committed.commitIndex()) {
                 apply.wake();
             }
         }
@@ -106,16 +179,8 @@ public final class ReadyDispatcher {
      * Whether the next Ready may install a snapshot. The snapshot's index is durable, but the disk may still hold replaced
      * entries below it, so the apply agent must see the snapshot before that index.
      */
-    private boolean mayInstall(RaftCore core) {
+    private boolean mayInstall() {
         return core.baseIndex() > committed.commitIndex() && core.hasReady();
-    }
-
-    void releaseSlots(RaftCore core) {
-        loader.releaseSlots(core);
-    }
-
-    void releaseSnapshots(RaftCore core) {
-        loader.releaseSnapshots(core);
     }
 
     /** Ends any lease. Also called by the closing thread. */

@@ -75,7 +75,7 @@ public final class RemovalWatch {
 
     /**
      * Checks whether the group can do without this replica. If so, the replica takes no more messages, so that no leader can come to
-     * count on it before it is stopped. Called by any thread, which must then wake the consensus agent.
+     * count on it before it is stopped. Called by any thread, which must then ask the consensus agent for a full cycle.
      *
      * @return completes on the consensus thread
      */
@@ -216,6 +216,10 @@ public final class RemovalWatch {
         peers.remove(core.self());
         peers.forEach(peer -> sender.send(RemovalInquiry.request(core.self(), peer, nonce)));
         sender.flush();
+    }
+
+    boolean isSteady() {
+        return check == null && !obsolete && !retired && pauseNanos == 0;
     }
 
     boolean hasWork() {

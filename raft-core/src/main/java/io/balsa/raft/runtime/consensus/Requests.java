@@ -76,7 +76,9 @@ public final class Requests extends NoticeAdapter {
             notices.get(i).dispatch(this);
         }
         for (int i = 0; i < notices.size(); i++) {
-            notices.get(i).dispatch(admin);
+            if (!(notices.get(i) instanceof Notice.Appended)) {
+                notices.get(i).dispatch(admin);
+            }
         }
     }
 

@@ -10,26 +10,46 @@ import java.util.function.LongSupplier;
 /** Publishes the node's status. The consensus agent writes; any thread reads. */
 public final class StatusPublisher {
 
+    /** A status without the applied index. Its two indexes advance in place, which spares most Readies a new one. */
+    private static final class Published {
+        private final RaftStatus status;
+        private volatile long commitIndex;
+        private volatile long lastIndex;
+
+        Published(RaftStatus status) {
+            this.status = status;
+            commitIndex = status.commitIndex();
+            lastIndex = status.lastIndex();
+        }
+    }
+
     private final NodeIdentity identity;
     private final Peers peers;
     private final LongSupplier appliedIndex;
     private boolean diskFull; // the consensus agent's
-    private volatile RaftStatus published; // but for the applied index
+    private volatile Published published;
     private volatile boolean underRepair;
 
     public StatusPublisher(NodeIdentity identity, RaftCore core, Peers peers, LongSupplier appliedIndex) {
         this.identity = identity;
         this.peers = peers;
         this.appliedIndex = appliedIndex;
-        this.published = capture(core);
+        this.published = new Published(capture(core));
         this.underRepair = core.isUnderRepair();
     }
 
     void publish(RaftCore core) {
-        published = capture(core);
+        published = new Published(capture(core));
         if (underRepair) { // a repair begins only at startup
             underRepair = core.isUnderRepair();
         }
+    }
+
+    /** Publishes a change of nothing but these. */
+    void publishIndexes(long commitIndex, long lastIndex) {
+        Published current = published;
+        current.lastIndex = lastIndex; // first, so that no reader sees a commit index beyond it
+        current.commitIndex = commitIndex;
     }
 
     public boolean isUnderRepair() {
@@ -56,31 +76,27 @@ public final class StatusPublisher {
                 diskFull);
     }
 
-    /** Reads a consistent status: retries if a new one is published while the applied index is read. */
+    /** Reads a consistent status: retries if a new one is published while the indexes are read, from the lowest up. */
     public RaftStatus read() {
-        RaftStatus before = published;
         while (true) {
+            Published current = published;
             long applied = appliedIndex.getAsLong();
-            RaftStatus after = published;
-            if (isSame(before, after)) {
+            long commitIndex = current.commitIndex;
+            long lastIndex = current.lastIndex;
+            if (current.equals(published)) {
+                RaftStatus status = current.status;
                 return new RaftStatus(
-                        after.identity(),
-                        after.role(),
-                        after.term(),
-                        after.leader(),
-                        after.commitIndex(),
+                        status.identity(),
+                        status.role(),
+                        status.term(),
+                        status.leader(),
+                        commitIndex,
                         applied,
-                        after.lastIndex(),
-                        after.membership(),
-                        after.membershipIndex(),
-                        after.diskFull());
+                        lastIndex,
+                        status.membership(),
+                        status.membershipIndex(),
+                        status.diskFull());
             }
-            before = after;
         }
-    }
-
-    @SuppressWarnings("ReferenceEquality") // whether it is the very same publication
-    private static boolean isSame(RaftStatus before, RaftStatus after) {
-        return before == after;
     }
 }

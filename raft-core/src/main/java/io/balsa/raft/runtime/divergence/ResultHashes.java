@@ -56,7 +56,7 @@ public final class ResultHashes {
         if (hashes.isAtCheckpoint()) {
             report(hashes, index);
         }
-        if (index == run.lastIndex()) { // an idle node must not keep its last run
+        if (index == run.lastIndex() && this.run != null) { // an idle node must not keep its last run
             this.run = null;
             payloads = NO_PAYLOADS;
         }
@@ -65,6 +65,9 @@ public final class ResultHashes {
     /** Reuses one view per run, to avoid an allocation per entry. */
     @SuppressWarnings("ReferenceEquality") // whether it is the very same run, as nearly always
     private ByteBuffer payload(EntryRun run, long index) {
+        if (run.count() == 1) {
+            return run.showPayload(index, run.encoded().order(RollingHash.ORDER));
+        }
         if (run != this.run) {
             this.run = run;
             payloads = run.encoded().order(RollingHash.ORDER);

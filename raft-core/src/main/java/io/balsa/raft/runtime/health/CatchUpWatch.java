@@ -27,4 +27,9 @@ public final class CatchUpWatch {
     public long goal() {
         return goal;
     }
+
+    /** Whether a leader has sent entries. Called on the consensus thread. */
+    public boolean isContacted() {
+        return contacted;
+    }
 }

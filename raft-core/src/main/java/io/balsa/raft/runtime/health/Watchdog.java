@@ -185,7 +185,7 @@ public final class Watchdog {
         }
 
         void sample(long nowNanos) {
-            long position = agent.activity.position();
+            long position = agent.progress();
             if (position != first.position) {
                 first = new Sample(position, nowNanos);
             }
@@ -193,7 +193,7 @@ public final class Watchdog {
 
         long busyNanos(long nowNanos) {
             Sample sample = first;
-            return agent.activity.isBusyAt(sample.position) ? nowNanos - sample.nanos : 0;
+            return agent.isBusyAt(sample.position) ? nowNanos - sample.nanos : 0;
         }
 
         boolean isStalled(long nowNanos) {

@@ -38,6 +38,7 @@ public final class BootstrapGuard {
     private final Set<NodeId> accountedFor = new TreeSet<>();
     private final Map<NodeId, Message> heldVotes = new TreeMap<>();
     private OptionalLong firstHeldNanos = OptionalLong.empty();
+    private long refusingSinceNanos;
     private boolean warned;
     private volatile @Nullable NodeId survivor; // a peer with committed entries, which this node lacks
     private volatile boolean refusing;
@@ -99,8 +100,12 @@ public final class BootstrapGuard {
     }
 
     private void refuse(NodeId known) {
-        refusing = true;
-        if (!warned) {
+        if (!refusing) {
+            refusing = true;
+            refusingSinceNanos = clock.nanoTime();
+        }
+        // A node that starts late in a new group refuses a few votes too, before the leader reaches it.
+        if (!warned && clock.nanoTime() - refusingSinceNanos >= patienceNanos) {
             warned = true;
             LOG.warn("node={} term={} {}", core.self().value(), core.currentTerm(), describe(known));
         }

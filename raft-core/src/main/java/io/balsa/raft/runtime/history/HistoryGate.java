@@ -45,6 +45,9 @@ public final class HistoryGate {
     /** A problem is reported for this many election timeouts after it was last seen. */
     private static final int PROBLEM_TIMEOUTS = 10;
 
+    private static final int MAX_ENCODED = 16;
+    private static final byte[] NO_STAMP = {};
+
     private enum Release {
         UNKNOWN,
         /** The peer answered a probe without a stamp, so it cannot decode one. */
@@ -67,14 +70,15 @@ public final class HistoryGate {
         }
     }
 
-    /** A peer's stamp, shared by all frames until the view changes. */
-    private record Encoded(View view, ByteBuffer stamp) {}
+    /** A peer's stamp, shared by all frames until the view changes. It links to those of the other peers. */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    private record Encoded(
+            View view, long peer, byte[] stamp, @Nullable Encoded next) {}
 
     private static final class Link {
         private volatile Release release = Release.UNKNOWN;
         private volatile boolean hasHistory;
         private volatile @Nullable Finding finding;
-        private volatile @Nullable Encoded encoded;
         private long nextProbeNanos;
         private long nextNoticeNanos;
 
@@ -95,6 +99,9 @@ public final class HistoryGate {
     private final long timeoutNanos;
     private final Map<NodeId, Link> links = new ConcurrentSkipListMap<>();
     private volatile View view;
+    private volatile @Nullable Encoded encoded;
+    private long steadyHistory; // this and the next, as of the last call of isSteady
+    private long steadyLevels;
     private Supplier<Readiness> readiness = () -> Readiness.READY;
     private long nextRoundNanos;
 
@@ -117,12 +124,12 @@ public final class HistoryGate {
         return bootstrap;
     }
 
-    /** Sets the source of the readiness that stamps report. It is asked for each Ready. */
+    /** Sets the source of the readiness that stamps report. It is asked in each {@link #onReady}. */
     public void announce(Supplier<Readiness> own) {
         readiness = own;
     }
 
-    /** Must run before the Ready's messages are sent. */
+    /** Must run before the Ready's messages are sent, unless the gate is steady and the Ready only replicates commands. */
     public void onReady(Ready ready) {
         log.onReady(ready, core);
         View next = currentView();
@@ -134,28 +141,40 @@ public final class HistoryGate {
     private View currentView() {
         GroupState binding = core.role() == RaftRole.LEADER ? log.latest() : log.committed();
         return new View(
-                log.latest(), log.committed().levels(), log.isEstablished(), binding.isStrict(), readiness.get());
+                log.latest(),
+                log.committed().levels(),
+                log.isEstablished(),
+                binding.isStrict() && log.latest().history().exists(),
+                readiness.get());
     }
 
-    /** The stamp to put ahead of a message, unless the peer may be unable to decode it. */
-    public Optional<ByteBuffer> stampFor(NodeId peer) {
+    /** The stamp to put ahead of a message; empty if the peer may be unable to decode it. The caller must not change it. */
+    public byte[] stampFor(NodeId peer) {
         View now = view;
+        if (now.alwaysStamp) {
+            return encodedStamp(now, peer);
+        }
         Link link = links.get(peer);
         boolean stamps = now.latest.history().exists()
-                ? now.alwaysStamp || link == null || link.release != Release.BASELINE
+                ? link == null || link.release != Release.BASELINE
                 : link != null && link.hasHistory;
-        return stamps ? encodedStamp(now, peer, link) : Optional.empty();
+        return stamps ? encodedStamp(now, peer) : NO_STAMP;
     }
 
-    private Optional<ByteBuffer> encodedStamp(View now, NodeId peer, @Nullable Link link) {
-        Encoded encoded = link == null ? null : link.encoded;
-        if (encoded == null || !encoded.view.isSameAs(now)) {
-            encoded = new Encoded(now, stamp(now, peer).encode());
-            if (link != null) {
-                link.encoded = encoded;
+    /** Two senders may race to extend the list; the loser encodes its stamp again next time. */
+    @SuppressWarnings("ReferenceEquality") // a view is replaced only when it changes
+    private byte[] encodedStamp(View now, NodeId peer) {
+        Encoded latest = encoded;
+        Encoded first = latest != null && latest.view == now ? latest : null;
+        int count = 0;
+        for (Encoded each = first; each != null; each = each.next, count++) {
+            if (each.peer == peer.value()) {
+                return each.stamp;
             }
         }
-        return Optional.of(encoded.stamp.duplicate());
+        byte[] stamp = stamp(now, peer).encode().array();
+        encoded = new Encoded(now, peer.value(), stamp, count < MAX_ENCODED ? first : null);
+        return stamp;
     }
 
     public Stamp stamp(NodeId peer) {
@@ -166,6 +185,27 @@ public final class HistoryGate {
         long enrolled = now.latest.enrolled().getOrDefault(peer, 0L);
         return new Stamp(
                 now.latest.history(), now.established, now.committed, supported, storeId, enrolled, now.readiness);
+    }
+
+    /** Whether {@link #admits} would admit entries and acknowledgements of this history, with no other effect. */
+    public boolean isSteady() {
+        GroupState committed = log.committed();
+        steadyHistory = committed.history().id();
+        steadyLevels = Stamp.packed(committed.levels());
+        boolean steady = !log.hasPending()
+                && log.isEstablished()
+                && committed.isStrict()
+                && !rules.isCopying()
+                && supported.highest().isAtLeast(committed.levels());
+        for (Link link : links.values()) {
+            steady &= link.finding == null || recent(link).isEmpty();
+        }
+        return steady;
+    }
+
+    /** Whether the frame's stamp has the history and levels at which this gate was steady. Allocates nothing. */
+    public boolean sharesHistory(ByteBuffer frame) {
+        return Stamp.matches(frame, steadyHistory, steadyLevels);
     }
 
     /** Whether the verdict on this sender may depend on entries that no Ready has reported yet. */
@@ -291,7 +331,7 @@ public final class HistoryGate {
     }
 
     private void sendStamped(Message message) {
-        send(message.to(), Sender.prepend(stamp(message.to()).encode(), MessageCodec.encode(message)));
+        send(message.to(), MessageCodec.encode(encodedStamp(view, message.to()), message));
     }
 
     private void send(NodeId peer, List<ByteBuffer> parts) {

@@ -76,7 +76,7 @@ final class HistoryRules {
         }
     }
 
-    private boolean isCopying() {
+    boolean isCopying() {
         return !source.isAbsent()
                 && source.history().id() != log.committed().history().id();
     }

@@ -84,6 +84,22 @@ public record Stamp(
         }
     }
 
+    /** The two levels as a stamp holds them. */
+    static long packed(Levels levels) {
+        return (long) levels.library() << Integer.SIZE | levels.application();
+    }
+
+    /** Whether the frame has a stamp with this history id and these {@linkplain #packed levels}. */
+    static boolean matches(ByteBuffer frame, long historyId, long levels) {
+        int size = MessageCodec.stampBytes(frame);
+        int historyAt = frame.position() + 2;
+        if (size < 2 + History.NONE.sizeBytes() || frame.getLong(historyAt) != historyId) {
+            return false;
+        }
+        int levelsAt = historyAt + History.sizeAt(frame, historyAt) + 1;
+        return levelsAt + Long.BYTES <= frame.position() + size && frame.getLong(levelsAt) == levels;
+    }
+
     /** An unknown code is ignored, like any later field. */
     private static Readiness readReadiness(ByteBuffer in) {
         int code = in.hasRemaining() ? Byte.toUnsignedInt(in.get()) : 0;

@@ -106,7 +106,9 @@ final class AgentPool {
 
     void enqueue(PooledAgent agent) {
         agent.queuedNanos = lastSampleNanos;
-        agent.queuedIn = this;
+        if (!equals(agent.queuedIn)) { // storing a reference in a long-lived object makes work for the collector
+            agent.queuedIn = this;
+        }
         ready.add(agent);
         Batch batch = batches.get();
         if (batch.open) {
@@ -253,7 +255,7 @@ final class AgentPool {
         }
 
         @Override
-        public int doWork() {
+        protected int runCycle() {
             busy = true;
             try {
                 fireTimers();
@@ -301,14 +303,14 @@ final class AgentPool {
             if (!borrows) {
                 Thread.interrupted(); // one group's interrupt must not close another's files
             }
-            activity.step();
+            onProgress();
             current = agent;
             return agent;
         }
 
         long sample(long nowNanos) {
-            if (!activity.isBusyAt(sampledPosition)) {
-                sampledPosition = activity.position();
+            if (!isBusyAt(sampledPosition)) {
+                sampledPosition = progress();
                 sampledNanos = nowNanos;
                 return 0;
             }

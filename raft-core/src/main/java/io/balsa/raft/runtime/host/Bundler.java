@@ -7,9 +7,11 @@ import io.balsa.raft.transport.Lane;
 import io.balsa.raft.transport.Transport;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Packs the small frames of all groups into one frame per peer, lane and pass. Thread-safe.
@@ -19,6 +21,9 @@ import java.util.TreeMap;
  *
  * <p>The transport's queues are first in, first out. While a peer's link is congested, entries therefore wait in a
  * {@link FairQueue}, and each flush refills the transport from it.
+ *
+ * <p>The groups are spread over several stripes, so that the consensus threads do not all wait for one lock. A group always uses the
+ * same stripe, which keeps its frames and signals in order.
  */
 final class Bundler {
 
@@ -48,15 +53,16 @@ final class Bundler {
     private final int maxBytes;
     private final int maxLinkBytes;
     private final long maxBacklogBytes;
-    private final Map<NodeId, Bundle> urgent = new TreeMap<>();
-    private final Map<NodeId, Bundle> entries = new TreeMap<>();
-    private final Map<NodeId, FairQueue> backlogs = new TreeMap<>(); // none is empty
-    private boolean unflushed;
+    private final List<Stripe> stripes = new ArrayList<>();
+    private final AtomicInteger flushes = new AtomicInteger();
 
-    /** @param maxBacklogBytes the limit of each congested peer's queue */
-    Bundler(Transport transport, long maxBacklogBytes) {
+    /** @param maxBacklogBytes the limit of each congested peer's queues, over all stripes */
+    Bundler(Transport transport, long maxBacklogBytes, int stripeCount) {
         this.transport = transport;
-        this.maxBacklogBytes = maxBacklogBytes;
+        this.maxBacklogBytes = maxBacklogBytes / stripeCount;
+        while (stripes.size() < stripeCount) {
+            stripes.add(new Stripe());
+        }
         // Half the limit, because the limit may be the size of the lane's whole queue.
         maxBytes = Math.min(
                 MAX_BUNDLE_BYTES,
@@ -68,62 +74,37 @@ final class Bundler {
         return maxBytes / 4;
     }
 
-    synchronized void send(NodeId to, int group, Frame frame) {
-        if (frame.lane() == Lane.ENTRIES && (backlogs.containsKey(to) || isCongested(to))) {
-            backlogs.computeIfAbsent(to, id -> new FairQueue(maxBacklogBytes))
-                    .add(new Frame(group, Lane.ENTRIES, frame.parts()));
-        } else {
-            pack(to, group, frame);
+    void send(NodeId to, int group, Frame frame) {
+        stripeOf(group).send(to, group, frame);
+    }
+
+    void sendRecord(NodeId to, byte type, int group, ByteBuffer body) {
+        stripeOf(group).sendRecord(to, type, group, body);
+    }
+
+    /** Starts with another stripe each time, because the first one to refill a congested link may use all of it. */
+    void flush() {
+        int first = stripes.size() == 1 ? 0 : flushes.getAndIncrement();
+        boolean emitted = false;
+        for (int i = 0; i < stripes.size(); i++) {
+            emitted |= stripeOf(first + i).emitAll();
         }
+        if (emitted) {
+            transport.flush();
+        }
+    }
+
+    /** Frees the buffers of a former peer. */
+    void forget(NodeId peer) {
+        stripes.forEach(stripe -> stripe.forget(peer));
+    }
+
+    private Stripe stripeOf(int group) {
+        return stripes.get(Math.floorMod(group, stripes.size()));
     }
 
     private boolean isCongested(NodeId peer) {
         return transport.queuedBytes(peer, Lane.ENTRIES) >= maxLinkBytes;
-    }
-
-    /** Heartbeats travel as urgent: in their own lane, a bundle would replace the previous one. */
-    private void pack(NodeId to, int group, Frame frame) {
-        Lane lane = frame.lane() == Lane.HEARTBEAT ? Lane.URGENT : frame.lane();
-        int size = frame.sizeBytes();
-        if (lane != Lane.BULK && size <= maxRecordBytes()) {
-            ByteBuffer out = reserve(to, lane, size).put(FRAME).putInt(group).putInt(size);
-            for (ByteBuffer part : frame.parts()) {
-                out.put(out.position(), part, part.position(), part.remaining())
-                        .position(out.position() + part.remaining());
-            }
-            return;
-        }
-        Bundle earlier = lane == Lane.BULK ? null : bundlesOf(lane).get(to);
-        if (earlier != null) {
-            emit(to, lane, earlier); // keeps the lane's order
-        }
-        transport.send(to, new Frame(group, lane, frame.parts()));
-        unflushed = true;
-    }
-
-    synchronized void sendRecord(NodeId to, byte type, int group, ByteBuffer body) {
-        reserve(to, Lane.URGENT, body.remaining())
-                .put(type)
-                .putInt(group)
-                .putInt(body.remaining())
-                .put(body);
-    }
-
-    private Map<NodeId, Bundle> bundlesOf(Lane lane) {
-        return lane == Lane.URGENT ? urgent : entries;
-    }
-
-    private ByteBuffer reserve(NodeId to, Lane lane, int size) {
-        unflushed = true;
-        Bundle bundle = bundlesOf(lane).computeIfAbsent(to, id -> new Bundle());
-        if (bundle.bytes.position() + HEADER_BYTES + size > maxBytes) {
-            emit(to, lane, bundle);
-        }
-        if (bundle.bytes.remaining() < HEADER_BYTES + size) {
-            bundle.bytes = ByteBuffer.allocate(2 * (bundle.bytes.position() + HEADER_BYTES + size))
-                    .put(bundle.bytes.flip());
-        }
-        return bundle.bytes;
     }
 
     private void emit(NodeId to, Lane lane, Bundle bundle) {
@@ -131,36 +112,6 @@ final class Bundler {
             transport.send(to, new Frame(GROUP, lane, List.of(copy(bundle.bytes.flip()))));
             bundle.bytes.clear();
         }
-    }
-
-    void flush() {
-        synchronized (this) {
-            if (!backlogs.isEmpty()) {
-                backlogs.forEach(this::refill);
-                backlogs.values().removeIf(FairQueue::isEmpty);
-            }
-            if (!unflushed) {
-                return;
-            }
-            unflushed = false;
-            urgent.forEach((to, bundle) -> emit(to, Lane.URGENT, bundle));
-            entries.forEach((to, bundle) -> emit(to, Lane.ENTRIES, bundle));
-        }
-        transport.flush();
-    }
-
-    private void refill(NodeId to, FairQueue backlog) {
-        while (!backlog.isEmpty() && !isCongested(to)) {
-            Frame frame = backlog.remove();
-            pack(to, frame.group(), frame);
-        }
-    }
-
-    /** Frees the buffers of a former peer. */
-    synchronized void forget(NodeId peer) {
-        urgent.remove(peer);
-        entries.remove(peer);
-        backlogs.remove(peer);
     }
 
     /** Each record is copied, so that a cached entry does not keep a whole bundle in memory. */
@@ -184,5 +135,97 @@ final class Bundler {
 
     private static ByteBuffer copy(ByteBuffer bytes) {
         return ByteBuffer.allocate(bytes.remaining()).put(bytes).flip();
+    }
+
+    private final class Stripe {
+
+        private final Map<NodeId, Bundle> urgent = new TreeMap<>();
+        private final Map<NodeId, Bundle> entries = new TreeMap<>();
+        private final Map<NodeId, FairQueue> backlogs = new TreeMap<>(); // none is empty
+        private boolean unflushed;
+
+        synchronized void send(NodeId to, int group, Frame frame) {
+            if (frame.lane() == Lane.ENTRIES && (backlogs.containsKey(to) || isCongested(to))) {
+                backlogs.computeIfAbsent(to, id -> new FairQueue(maxBacklogBytes))
+                        .add(new Frame(group, Lane.ENTRIES, frame.parts()));
+            } else {
+                pack(to, group, frame);
+            }
+        }
+
+        /** Heartbeats travel as urgent: in their own lane, a bundle would replace the previous one. */
+        private void pack(NodeId to, int group, Frame frame) {
+            Lane lane = frame.lane() == Lane.HEARTBEAT ? Lane.URGENT : frame.lane();
+            int size = frame.sizeBytes();
+            if (lane != Lane.BULK && size <= maxRecordBytes()) {
+                ByteBuffer out =
+                        reserve(to, lane, size).put(FRAME).putInt(group).putInt(size);
+                for (int i = 0; i < frame.parts().size(); i++) {
+                    ByteBuffer part = frame.parts().get(i);
+                    out.put(out.position(), part, part.position(), part.remaining())
+                            .position(out.position() + part.remaining());
+                }
+                return;
+            }
+            Bundle earlier = lane == Lane.BULK ? null : bundlesOf(lane).get(to);
+            if (earlier != null) {
+                emit(to, lane, earlier); // keeps the lane's order
+            }
+            transport.send(to, new Frame(group, lane, frame.parts()));
+            unflushed = true;
+        }
+
+        synchronized void sendRecord(NodeId to, byte type, int group, ByteBuffer body) {
+            reserve(to, Lane.URGENT, body.remaining())
+                    .put(type)
+                    .putInt(group)
+                    .putInt(body.remaining())
+                    .put(body);
+        }
+
+        private Map<NodeId, Bundle> bundlesOf(Lane lane) {
+            return lane == Lane.URGENT ? urgent : entries;
+        }
+
+        private ByteBuffer reserve(NodeId to, Lane lane, int size) {
+            unflushed = true;
+            Bundle bundle = bundlesOf(lane).computeIfAbsent(to, id -> new Bundle());
+            if (bundle.bytes.position() + HEADER_BYTES + size > maxBytes) {
+                emit(to, lane, bundle);
+            }
+            if (bundle.bytes.remaining() < HEADER_BYTES + size) {
+                bundle.bytes = ByteBuffer.allocate(2 * (bundle.bytes.position() + HEADER_BYTES + size))
+                        .put(bundle.bytes.flip());
+            }
+            return bundle.bytes;
+        }
+
+        private void refill(NodeId to, FairQueue backlog) {
+            while (!backlog.isEmpty() && !isCongested(to)) {
+                Frame frame = backlog.remove();
+                pack(to, frame.group(), frame);
+            }
+        }
+
+        synchronized void forget(NodeId peer) {
+            urgent.remove(peer);
+            entries.remove(peer);
+            backlogs.remove(peer);
+        }
+
+        /** Passes all bundles to the transport, and returns whether that needs a flush. */
+        synchronized boolean emitAll() {
+            if (!backlogs.isEmpty()) {
+                backlogs.forEach(this::refill);
+                backlogs.values().removeIf(FairQueue::isEmpty);
+            }
+            if (!unflushed) {
+                return false;
+            }
+            unflushed = false;
+            urgent.forEach((to, bundle) -> emit(to, Lane.URGENT, bundle));
+            entries.forEach((to, bundle) -> emit(to, Lane.ENTRIES, bundle));
+            return true;
+        }
     }
 }

@@ -282,7 +282,7 @@ final class GroupRegistry extends AbstractAgent {
     // --- the duty cycle ---
 
     @Override
-    public int doWork() {
+    protected int runCycle() {
         for (HostedGroup group : failed.takeAll()) {
             if (group.equals(groups.get(group.id)) && !stopping.containsKey(group.id)) {
                 stop(group, Optional.empty());

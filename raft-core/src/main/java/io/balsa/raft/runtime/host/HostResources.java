@@ -3,6 +3,7 @@ package io.balsa.raft.runtime.host;
 import io.balsa.raft.runtime.agent.Hosting;
 import io.balsa.raft.runtime.agent.Seams;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.LongAdder;
 
 /** What the groups of a host share. */
 record HostResources(
@@ -13,11 +14,15 @@ record HostResources(
         Hosting.Budgets budgets,
         ElectionTurns elections,
         TransferSlots transfers,
-        AtomicBoolean draining) {
+        AtomicBoolean draining,
+        LongAdder applied) {
 
     static HostResources of(HostParts parts, Seams seams) {
         long timeoutNanos = parts.config().electionTimeout().toNanos();
-        Bundler bundler = new Bundler(parts.transport(), parts.config().maxPendingBytes());
+        Bundler bundler = new Bundler(
+                parts.transport(),
+                parts.config().maxPendingBytes(),
+                parts.limits().consensusThreads());
         Workers workers = new Workers(parts, seams, bundler::flush);
         return new HostResources(
                 parts,
@@ -27,6 +32,7 @@ record HostResources(
                 Hosting.Budgets.of(parts.config()),
                 new ElectionTurns(parts.limits().elections(), timeoutNanos, seams.clock()),
                 new TransferSlots(parts.limits().transfersPerPeer(), timeoutNanos * 3 / 4, seams.clock()),
-                new AtomicBoolean());
+                new AtomicBoolean(),
+                new LongAdder());
     }
 }

@@ -18,10 +18,8 @@ import io.balsa.raft.runtime.agent.AbstractAgent;
 import io.balsa.raft.runtime.agent.Agent;
 import io.balsa.raft.runtime.agent.AgentGroup;
 import io.balsa.raft.runtime.agent.Clock;
-import io.balsa.raft.runtime.agent.Probe;
 import io.balsa.raft.runtime.agent.Seams;
 import io.balsa.raft.runtime.health.HealthCheck;
-import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.transport.TransportException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -39,7 +37,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -60,7 +57,6 @@ public final class HostRuntime implements RaftHost {
     private final LeaderBalancer balancer;
     private final AgentGroup workers;
     private final AgentGroup control;
-    private final LongAdder applied = new LongAdder();
     private final Termination terminated = new Termination();
     private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
     private final Object lifecycle = new Object();
@@ -72,12 +68,7 @@ public final class HostRuntime implements RaftHost {
     public HostRuntime(HostParts parts, Seams seams) {
         this.parts = parts;
         identity = new NodeIdentity(parts.cluster(), parts.self(), 0);
-        shared = HostResources.of(parts, seams.withProbe(new Probe() {
-            @Override
-            public void onAllApplied(EntryRun run, long firstIndex, long lastIndex) {
-                applied.add(lastIndex - firstIndex + 1);
-            }
-        }));
+        shared = HostResources.of(parts, seams);
         groups = new GroupRegistry(shared);
         upkeep = new StorageUpkeep(shared, groups, this::onFailure);
         balancer = new LeaderBalancer(shared, groups);
@@ -388,7 +379,7 @@ public final class HostRuntime implements RaftHost {
                 leaderless,
                 stored - running.size(),
                 shared.elections().waiting(),
-                applied.sum(),
+                shared.applied().sum(),
                 shared.budgets().pending().used(),
                 shared.draining().get());
     }

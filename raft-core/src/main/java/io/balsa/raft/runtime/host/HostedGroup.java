@@ -19,6 +19,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /** Connects one replica to its host's threads, limits and beats, from its start until it is closed. Thread-safe. */
@@ -34,7 +35,7 @@ final class HostedGroup implements Hosting {
     private final Budgets budgets;
     private final AtomicBoolean awake = new AtomicBoolean();
     private final AtomicInteger runningAgents = new AtomicInteger();
-    private volatile @Nullable PooledAgent consensus;
+    private volatile Runnable wake = () -> {};
     private volatile @Nullable AgentPool ownPool;
     private volatile @Nullable AgentGroup ownThread;
     private volatile @Nullable Map<NodeId, Signal> signals;
@@ -75,7 +76,7 @@ final class HostedGroup implements Hosting {
         runningAgents.incrementAndGet();
         PooledAgent handle = pool.add(agent, new Lifecycle(onFailure));
         if (agent.name().equals("consensus")) {
-            consensus = handle;
+
             countAwake(true);
         }
         return handle;
@@ -163,11 +164,14 @@ final class HostedGroup implements Hosting {
         }
     }
 
-    private void wake() {
-        PooledAgent agent = consensus;
-        if (agent != null) {
-            agent.wake();
-        }
+    @Override
+    public void whenChanged(Runnable action) {
+        wake = action;
+    }
+
+    @Override
+    public LongAdder appliedEntries() {
+        return host.applied();
     }
 
     // --- quiescence ---
@@ -178,7 +182,7 @@ final class HostedGroup implements Hosting {
             queued.merge(peer, signal, HostedGroup::latest);
             signals = queued;
         }
-        wake();
+        wake.run();
     }
 
     /** A follower may wake right after it has agreed to quiesce. If the two signals swap places, the leader must still wake. */
@@ -276,7 +280,7 @@ final class HostedGroup implements Hosting {
 
     void setTurn(boolean granted) {
         turn = granted;
-        wake();
+        wake.run();
     }
 
     @Override

@@ -8,7 +8,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.random.RandomGenerator;
 
 /**
@@ -46,10 +46,10 @@ final class Liveness {
         private long peerSequence;
         private long peerTime;
         private long usedNanos = clock.nanoTime();
-        private long contactNanos = usedNanos - timeoutNanos;
+        private volatile long contactNanos = usedNanos - timeoutNanos;
         private long goneNanos = contactNanos;
         private boolean needed; // by this host, since the last beat
-        private boolean live;
+        private volatile boolean live;
         private boolean draining;
         private boolean overloaded;
         private boolean answersSurveys;
@@ -60,7 +60,7 @@ final class Liveness {
     private final Bundler bundler;
     private final Map<Integer, GroupTransport> routes;
     private final long timeoutNanos;
-    private final Map<NodeId, Link> links = new TreeMap<>();
+    private final Map<NodeId, Link> links = new ConcurrentSkipListMap<>(); // changed under the lock
     private volatile boolean peerOverloaded;
 
     Liveness(
@@ -247,7 +247,8 @@ final class Liveness {
         return peerOverloaded;
     }
 
-    synchronized boolean isLive(NodeId peer) {
+    /** Takes no lock, like {@link #silentNanos}: every consensus thread asks. */
+    boolean isLive(NodeId peer) {
         Link link = links.get(peer);
         return link != null && link.live;
     }
@@ -263,7 +264,7 @@ final class Liveness {
                 .toList();
     }
 
-    synchronized long silentNanos(NodeId peer) {
+    long silentNanos(NodeId peer) {
         Link link = links.get(peer);
         return link == null ? timeoutNanos : Math.max(0, clock.nanoTime() - link.contactNanos);
     }

@@ -23,7 +23,7 @@ final class PeriodicAgent extends AbstractAgent {
     }
 
     @Override
-    public int doWork() {
+    protected int runCycle() {
         if (!hasWork()) {
             return 0;
         }

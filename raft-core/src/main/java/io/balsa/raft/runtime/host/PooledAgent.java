@@ -2,8 +2,10 @@ package io.balsa.raft.runtime.host;
 
 import io.balsa.raft.runtime.agent.Agent;
 import io.balsa.raft.runtime.agent.AgentScheduler;
+import io.balsa.raft.runtime.agent.AtomicFields;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /** An agent that runs on an {@link AgentPool}, on one worker at a time. Stopping it never interrupts a worker. */
@@ -29,6 +31,8 @@ final class PooledAgent implements AgentScheduler.Handle {
     private static final int RUNNING = 2;
     private static final int WOKEN = 3; // while running
 
+    private static final VarHandle STATE = AtomicFields.of(MethodHandles.lookup(), "state", int.class);
+
     final Agent agent;
     final Owner owner;
     final long number;
@@ -36,7 +40,7 @@ final class PooledAgent implements AgentScheduler.Handle {
     long queuedNanos; // published by the pool's queue
     volatile AgentPool queuedIn; // its own pool, or one for long cycles
     private final AgentPool pool;
-    private final AtomicInteger state = new AtomicInteger();
+    private volatile int state;
     private volatile boolean stopping;
     private volatile boolean ended;
     private boolean lastCycle;
@@ -53,11 +57,11 @@ final class PooledAgent implements AgentScheduler.Handle {
     @Override
     public void wake() {
         while (true) {
-            int before = state.get();
+            int before = state;
             if (before == QUEUED || before == WOKEN) {
                 return;
             }
-            if (state.compareAndSet(before, before == IDLE ? QUEUED : WOKEN)) {
+            if (STATE.compareAndSet(this, before, before == IDLE ? QUEUED : WOKEN)) {
                 if (before == IDLE) {
                     pool.enqueue(this);
                 }
@@ -68,7 +72,7 @@ final class PooledAgent implements AgentScheduler.Handle {
 
     /** The first half of a cycle. */
     void prepare() {
-        state.set(RUNNING);
+        state = RUNNING;
         runningThreadId = Thread.currentThread().getId();
         lastCycle = stopping;
         try {
@@ -99,8 +103,8 @@ final class PooledAgent implements AgentScheduler.Handle {
             return;
         }
         runningThreadId = 0;
-        if (again || !state.compareAndSet(RUNNING, IDLE)) {
-            state.set(QUEUED);
+        if (again || !STATE.compareAndSet(this, RUNNING, IDLE)) {
+            state = QUEUED;
             pool.enqueue(this);
         }
     }

@@ -12,13 +12,13 @@ import io.balsa.raft.storage.Storage;
 import io.balsa.raft.storage.StorageException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -103,9 +103,9 @@ public final class LoadAgent extends AbstractAgent {
     }
 
     /** Closes the snapshots that none of these followers is still receiving. */
-    public void retainSnapshotsFor(Collection<PeerProgress> followers) {
+    public void retainSnapshotsFor(Supplier<List<PeerProgress>> followers) {
         if (holdsSnapshots) {
-            receivers.put(followers.stream()
+            receivers.put(followers.get().stream()
                     .filter(PeerProgress::receivesSnapshot)
                     .map(PeerProgress::id)
                     .collect(Collectors.toUnmodifiableSet()));
@@ -120,7 +120,7 @@ public final class LoadAgent extends AbstractAgent {
     }
 
     @Override
-    public int doWork() {
+    protected int runCycle() {
         if (clock.nanoTime() - nextCheckNanos >= 0) {
             storage.checkIntact();
             nextCheckNanos = clock.nanoTime() + checkIntervalNanos;
@@ -128,7 +128,7 @@ public final class LoadAgent extends AbstractAgent {
         List<Request> batch = requests.takeAll();
         for (Request request : batch) {
             request.reader.accept(read(request));
-            activity.step();
+            onProgress();
         }
         List<Set<NodeId>> updates = receivers.takeAll();
         if (!updates.isEmpty()) {
@@ -137,7 +137,7 @@ public final class LoadAgent extends AbstractAgent {
         List<ChunkRequest> wanted = chunkRequests.takeAll();
         for (ChunkRequest request : wanted) {
             request.reader.accept(chunks.read(request.chunk));
-            activity.step();
+            onProgress();
         }
         holdsSnapshots = !chunks.isEmpty();
         return batch.size() + updates.size() + wanted.size() + scrubber.work();

@@ -20,6 +20,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Persists hard state, installed snapshots and entries, in that order, then sends the messages that depend on them.
@@ -76,12 +78,11 @@ public final class LogAgent extends AbstractAgent {
     private final ByteBudget unsynced;
     private final DiskSpaceMonitor diskSpace;
     private final Inbox<Write> writes = new Inbox<>();
-    private List<Write> deferred = new ArrayList<>(); // while the disk is full; bounded by the core
+    private List<Write> deferred = List.of(); // while the disk is full; bounded by the core
 
-    private final List<Write> written = new ArrayList<>(); // in this cycle, and not yet synced
-    private final List<AfterSync> messages = new ArrayList<>();
+    private @Nullable List<Write> written; // by prepare, and not yet synced
     private boolean dirty;
-    private boolean prepared;
+
     private int taken;
 
     public LogAgent(
@@ -125,38 +126,41 @@ public final class LogAgent extends AbstractAgent {
     /** Writes as much of what is queued as fits. */
     @Override
     public void prepare() {
-        prepared = true;
+        written = writeQueued();
+    }
+
+    private List<Write> writeQueued() {
         List<Write> batch = writes.takeAll();
         taken = batch.size();
         if (!deferred.isEmpty()) {
             batch.forEach(this::defer);
-            batch = diskSpace.isDue() ? deferred : List.of();
-            deferred = batch.isEmpty() ? deferred : new ArrayList<>();
+            if (!diskSpace.isDue()) {
+                return List.of();
+            }
+            batch = deferred;
+            deferred = List.of();
         }
         for (int i = 0; i < batch.size(); i++) {
-            Write write = batch.get(i);
-            if (deferred.isEmpty()) {
-                write(write, written);
-                dirty |= write.mustSync;
-            } else {
-                defer(write);
+            Write done = write(batch.get(i));
+            dirty |= batch.get(i).mustSync;
+            if (!done.isWhole()) {
+                batch.subList(i + 1, batch.size()).forEach(this::defer);
+                return Stream.concat(batch.stream().limit(i), Stream.of(done)).toList();
             }
         }
+        return batch;
     }
 
     @Override
-    public int doWork() {
-        if (!prepared) {
-            prepare();
-        }
-        prepared = false;
+    protected int runCycle() {
+        List<Write> batch = written == null ? writeQueued() : written;
+        written = null;
         int work = taken;
-        if (!written.isEmpty()) {
-            syncBatch(written);
-            for (Write write : written) {
-                unsynced.release(bytesOf(write.entries));
+        if (!batch.isEmpty()) {
+            syncBatch(batch);
+            for (int i = 0; i < batch.size(); i++) {
+                unsynced.release(bytesOf(batch.get(i).entries));
             }
-            written.clear();
             dirty = false;
         }
         if (diskSpace.poll(deferred.isEmpty())) {
@@ -168,6 +172,7 @@ public final class LogAgent extends AbstractAgent {
 
     /** Defers a write. Its compaction frees space, so it runs now unless it reaches deferred entries. */
     private void defer(Write write) {
+        deferred = deferred.isEmpty() ? new ArrayList<>() : deferred;
         deferred.add(write);
         long compactTo = write.snapshots.compactTo();
         if (compactTo > 0 && compactTo < firstDeferredIndex()) {
@@ -197,7 +202,8 @@ public final class LogAgent extends AbstractAgent {
         sendAfterSync(done);
     }
 
-    private void write(Write write, List<Write> done) {
+    /** Returns the part that was written, and defers the rest. */
+    private Write write(Write write) {
         int runs = 0;
         try {
             if (write.hardState.isPresent()) {
@@ -213,19 +219,19 @@ public final class LogAgent extends AbstractAgent {
                 storage.append(write.entries.get(runs));
             }
         } catch (StorageFullException full) {
-            done.add(write.upTo(runs));
             defer(write.from(runs));
-            return;
+            return write.upTo(runs);
         }
         if (write.snapshots.compactTo() > 0) {
             storage.compact(write.snapshots.compactTo());
         }
-        done.add(write);
+        return write;
     }
 
     private void reportDurable(List<Write> batch) {
         long last = 0;
-        for (Write write : batch) {
+        for (int i = 0; i < batch.size(); i++) {
+            Write write = batch.get(i);
             if (write.isWhole()) {
                 if (write.snapshots.install().isPresent()) {
                     probe.onSnapshotInstalled(
@@ -241,12 +247,11 @@ public final class LogAgent extends AbstractAgent {
 
     /** Acknowledges the complete writes of a durable batch. */
     private void sendAfterSync(List<Write> batch) {
-        collectValidMessages(batch);
-        for (AfterSync message : messages) {
-            sender.send(message);
+        List<AfterSync> messages = batch.size() == 1 ? batch.get(0).messagesAfterSync : validMessages(batch);
+        for (int i = 0; i < messages.size(); i++) {
+            sender.send(messages.get(i));
         }
         if (!messages.isEmpty()) {
-            messages.clear();
             sender.flush();
         }
         for (int i = batch.size() - 1; i >= 0; i--) {
@@ -258,18 +263,18 @@ public final class LogAgent extends AbstractAgent {
     }
 
     /** Drops messages that a later write in the batch invalidated: of an older term, or for overwritten entries. */
-    private void collectValidMessages(List<Write> batch) {
+    private static List<AfterSync> validMessages(List<Write> batch) {
+        List<AfterSync> messages = new ArrayList<>();
         for (Write write : batch) {
             if (!messages.isEmpty()) {
-                dropInvalidatedBy(write);
+                dropInvalidatedBy(write, messages);
             }
-            for (int i = 0; i < write.messagesAfterSync.size(); i++) {
-                messages.add(write.messagesAfterSync.get(i));
-            }
+            messages.addAll(write.messagesAfterSync);
         }
+        return messages;
     }
 
-    private void dropInvalidatedBy(Write write) {
+    private static void dropInvalidatedBy(Write write, List<AfterSync> messages) {
         write.hardState.ifPresent(hardState -> messages.removeIf(message -> message.term() < hardState.currentTerm()));
         write.snapshots
                 .install()

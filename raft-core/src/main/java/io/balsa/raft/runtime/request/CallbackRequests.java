@@ -1,7 +1,6 @@
 package io.balsa.raft.runtime.request;
 
 import io.balsa.raft.runtime.agent.Inbox;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Defers waking the consensus agent while the apply thread completes futures, so that the proposals and reads made by
@@ -16,7 +15,7 @@ public final class CallbackRequests {
 
     private final Inbox<?> dueReads;
     private volatile Runnable wakeConsensus = () -> {};
-    private volatile @Nullable Thread completing;
+    private volatile long completingThread; // its id; 0 if none
     /** All futures up to this index are complete, or the last of them is completing. */
     private volatile long completedIndex;
     /** The index that the proposal batcher awaits; 0 if none. */
@@ -39,7 +38,7 @@ public final class CallbackRequests {
 
     /** The calling thread starts completing futures. */
     public void begin() {
-        completing = Thread.currentThread();
+        completingThread = Thread.currentThread().getId();
     }
 
     /** Called before each completion. */
@@ -59,7 +58,7 @@ public final class CallbackRequests {
 
     /** All futures due up to this index are complete. */
     public void end(long index) {
-        completing = null;
+        completingThread = 0;
         reach(index);
         if (endAwaited) { // cleared only if set: the consensus agent may be setting it now
             endAwaited = false;
@@ -93,7 +92,7 @@ public final class CallbackRequests {
     public boolean awaitsEnd() {
         endAwaited = true;
         // Subscribe first: either this thread sees the end, or the apply thread sees the subscription.
-        endAwaited = completing != null || !dueReads.isEmpty();
+        endAwaited = completingThread != 0 || !dueReads.isEmpty();
         return endAwaited;
     }
 
@@ -108,7 +107,7 @@ public final class CallbackRequests {
 
     /** Whether the caller is inside a callback. If so, its wake-up is deferred. */
     public boolean holds() {
-        if (!Thread.currentThread().equals(completing)) {
+        if (completingThread != Thread.currentThread().getId()) {
             return false;
         }
         waiting = true;

@@ -4,36 +4,38 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** Futures that wait for one event, in arrival order. One that is cancelled or times out is forgotten. Thread-safe. */
 public final class Waiters<T> {
 
-    private final Set<CompletableFuture<T>> futures = new LinkedHashSet<>();
-    private volatile boolean empty = true;
+    private volatile @Nullable Set<CompletableFuture<T>> futures; // null while it is empty, as it nearly always is
 
     public synchronized CompletableFuture<T> add() {
         CompletableFuture<T> future = new CompletableFuture<>();
         var unused = future.whenComplete((value, failure) -> remove(future));
-        futures.add(future);
-        empty = false;
+        Set<CompletableFuture<T>> all = futures == null ? new LinkedHashSet<>() : futures;
+        all.add(future);
+        futures = all;
         return future;
     }
 
     @SuppressWarnings("CollectionUndefinedEquality") // created here, and compared by identity
     private synchronized void remove(CompletableFuture<T> future) {
-        futures.remove(future);
-        empty = futures.isEmpty();
+        Set<CompletableFuture<T>> all = futures;
+        if (all != null && all.remove(future) && all.isEmpty()) {
+            futures = null;
+        }
     }
 
     /** Takes no lock: the consensus agent asks in every cycle. */
     public boolean isEmpty() {
-        return empty;
+        return futures == null;
     }
 
     public synchronized List<CompletableFuture<T>> takeAll() {
-        List<CompletableFuture<T>> all = List.copyOf(futures);
-        futures.clear();
-        empty = true;
-        return all;
+        Set<CompletableFuture<T>> all = futures;
+        futures = null;
+        return all == null ? List.of() : List.copyOf(all);
     }
 }

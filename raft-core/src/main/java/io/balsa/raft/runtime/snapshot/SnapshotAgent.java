@@ -105,7 +105,7 @@ public final class SnapshotAgent extends AbstractAgent {
     }
 
     @Override
-    public int doWork() {
+    protected int runCycle() {
         int work = receiver.work();
         for (Capture capture : captures.takeAll()) {
             receiver.pause();
@@ -183,7 +183,7 @@ public final class SnapshotAgent extends AbstractAgent {
 
     /** The stream asks as it writes, which shows that a long snapshot is progressing. */
     private boolean isCancelledAtWrite() {
-        activity.step();
+        onProgress();
         return cancelled;
     }
 

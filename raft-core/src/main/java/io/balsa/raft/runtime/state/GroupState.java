@@ -67,6 +67,20 @@ public record GroupState(
         return new GroupState(levels, history, true, Collections.emptySortedMap()).encode();
     }
 
+    /** Whether the run holds only commands, with or without sessions, and so leaves the state as it is. */
+    public static boolean isUnchangedBy(EntryRun run) {
+        if (run.kind() != EntryKind.SESSION) {
+            return run.kind() == EntryKind.COMMAND;
+        }
+        ByteBuffer view = run.encoded();
+        for (long index = run.firstIndex(); index <= run.lastIndex(); index++) {
+            if (run.showPayload(index, view).hasRemaining() && view.get() == VERSION) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     static boolean isActivation(EntryRun run, long index) {
         if (run.kind() != EntryKind.SESSION) {
             return false;

@@ -52,6 +52,11 @@ public record History(long id, boolean upgraded, List<Fork> forks) {
         return Long.BYTES + 2 + forks.size() * FORK_BYTES;
     }
 
+    /** The size of the encoding that starts at this position. */
+    public static int sizeAt(ByteBuffer in, int position) {
+        return NONE.sizeBytes() + Byte.toUnsignedInt(in.get(position + Long.BYTES + 1)) * FORK_BYTES;
+    }
+
     public void writeTo(ByteBuffer out) {
         out.putLong(id).put((byte) (upgraded ? 1 : 0)).put((byte) forks.size());
         for (Fork fork : forks) {

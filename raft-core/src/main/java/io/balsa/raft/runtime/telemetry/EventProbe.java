@@ -27,8 +27,10 @@ public final class EventProbe implements Probe {
     private final RoleEvents roles;
     private final LogEvents log;
     private final MessageEvents messages;
-    private long applyingSinceNanos; // the apply agent's
-    private long restoringSinceNanos; // the apply agent's
+    private boolean begun; // the consensus agent's
+    private boolean applyIsReported; // the apply agent's, like the next two
+    private long applyingSinceNanos;
+    private long restoringSinceNanos;
     private long takingSinceNanos; // the snapshot agent's
     private volatile long receivingSinceNanos;
 
@@ -45,6 +47,10 @@ public final class EventProbe implements Probe {
         roles.onStopped();
     }
 
+    private boolean isDetailed() {
+        return emitter.emits(EventLevel.DEBUG);
+    }
+
     private Duration since(long nanos) {
         return Duration.ofNanos(clock.nanoTime() - nanos);
     }
@@ -53,13 +59,20 @@ public final class EventProbe implements Probe {
 
     @Override
     public void onStep(RaftCore core, Input input) {
-        roles.begin(core);
-        log.begin(core);
+        if (!begun) {
+            begun = true;
+            roles.begin(core);
+            log.begin(core);
+        }
         if (input instanceof Input.Received received) {
-            messages.onReceived(core, received.message());
+            if (isDetailed()) {
+                messages.onReceived(core, received.message());
+            }
             roles.onMessage(received.message());
         } else if (input instanceof Input.Unreachable unreachable) {
-            messages.onUnreachable(unreachable.peer());
+            if (isDetailed()) {
+                messages.onUnreachable(unreachable.peer());
+            }
         } else if (input instanceof Input.DiskSpaceChanged disk && !disk.hasSpace() && emitter.emits(EventLevel.WARN)) {
             emitter.emit(new ProblemEvent.Warning(
                     emitter.origin(), "disk", "the disk is full; the node rejects commands", Map.of()));
@@ -70,14 +83,16 @@ public final class EventProbe implements Probe {
     public void onReady(RaftCore core, Ready ready) {
         roles.onReady(ready);
         log.onReady(ready);
-        ready.snapshots().chunk().ifPresent(this::onPiece);
+        if (ready.snapshots().chunk().isPresent()) {
+            onChunk(ready.snapshots().chunk().get());
+        }
     }
 
-    private void onPiece(InstallSnapshot piece) {
-        if (piece.offset() == 0 && piece.data().size() > 0) {
+    private void onChunk(InstallSnapshot chunk) {
+        if (chunk.offset() == 0 && chunk.data().size() > 0) {
             receivingSinceNanos = clock.nanoTime();
             if (emitter.emits(EventLevel.INFO)) {
-                SnapshotInfo snapshot = piece.snapshot();
+                SnapshotInfo snapshot = chunk.snapshot();
                 emitter.emit(new SnapshotEvent.Started(
                         emitter.origin(), snapshot.index(), snapshot.last().term(), snapshot.sizeBytes()));
             }
@@ -88,12 +103,16 @@ public final class EventProbe implements Probe {
 
     @Override
     public void onSend(Message message) {
-        messages.onSending(message);
+        if (isDetailed()) {
+            messages.onSending(message);
+        }
     }
 
     @Override
     public void onSent(Message message) {
-        messages.onSent(message);
+        if (isDetailed()) {
+            messages.onSent(message);
+        }
     }
 
     // --- the log agent ---
@@ -107,22 +126,23 @@ public final class EventProbe implements Probe {
 
     @Override
     public void onApplying(EntryRun run, long firstIndex, long lastIndex) {
-        applyingSinceNanos = clock.nanoTime();
-        if (emitter.emits(EventLevel.DEBUG)) {
+        applyIsReported = isDetailed();
+        if (applyIsReported) {
+            applyingSinceNanos = clock.nanoTime();
             emitter.emit(new LogEvent.Applying(emitter.origin(), firstIndex, lastIndex, run.term()));
         }
     }
 
     @Override
     public void onApplied(EntryRun run, long index, byte[] result) {
-        if (emitter.emits(EventLevel.DEBUG)) {
+        if (applyIsReported) {
             emitter.emit(new EntryEvent.Applied(emitter.origin(), index, run.term(), result.length));
         }
     }
 
     @Override
     public void onAllApplied(EntryRun run, long firstIndex, long lastIndex) {
-        if (emitter.emits(EventLevel.DEBUG)) {
+        if (applyIsReported) {
             emitter.emit(new LogEvent.Applied(
                     emitter.origin(), firstIndex, lastIndex, run.term(), since(applyingSinceNanos)));
         }

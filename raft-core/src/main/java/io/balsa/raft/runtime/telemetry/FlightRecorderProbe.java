@@ -100,6 +100,9 @@ public final class FlightRecorderProbe implements Probe {
 
     @Override
     public void onDurable(long number) {
+        if (!Recordings.Use.hasBegun()) {
+            return;
+        }
         for (Write write = writes.peek(); write != null && write.number <= number; write = writes.peek()) {
             writes.remove();
             commit(write.event);

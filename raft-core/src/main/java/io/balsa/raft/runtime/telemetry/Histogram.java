@@ -1,34 +1,44 @@
 package io.balsa.raft.runtime.telemetry;
 
 import io.balsa.raft.metrics.Latencies;
+import io.balsa.raft.runtime.agent.AtomicFields;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.time.Duration;
-import java.util.Objects;
-import java.util.concurrent.atomic.AtomicLongArray;
-import java.util.concurrent.atomic.AtomicReferenceArray;
-import java.util.concurrent.atomic.LongAdder;
-import org.jspecify.annotations.Nullable;
+import java.util.Arrays;
 
-/** A lock-free, latency histogram with eight buckets per power of two, accurate to 7 %. */
+/** A latency histogram with eight buckets per power of two, accurate to 7 %. One thread at a time records, and any may read. */
 final class Histogram {
 
     private static final int BITS = 3;
     private static final int PER_POWER = 1 << BITS;
-    private static final int BUCKETS = (Long.SIZE - BITS) * PER_POWER;
+    private static final int COUNT_BITS = 54;
+    private static final long MAX_COUNT = (1L << COUNT_BITS) - 1;
+    private static final long[] EMPTY = {};
+    private static final VarHandle CELL = MethodHandles.arrayElementVarHandle(long[].class);
+    private static final VarHandle SUM = AtomicFields.of(MethodHandles.lookup(), "sumNanos", long.class);
 
-    // A row for each power of two, allocated on first use.
-    private final AtomicReferenceArray<@Nullable AtomicLongArray> rows =
-            new AtomicReferenceArray<>(BUCKETS / PER_POWER);
-    private final LongAdder sumNanos = new LongAdder();
+    /** A cell for each bucket that was used, in ascending order: the bucket in the high bits, its count in the low ones. */
+    private volatile long[] cells = EMPTY;
+
+    private long sumNanos;
 
     /** Records {@code count} samples of this duration. */
     void record(long nanos, long count) {
         long time = Math.max(0, nanos);
-        int bucket = bucketOf(time);
-        if (rows.get(bucket / PER_POWER) == null) {
-            rows.compareAndSet(bucket / PER_POWER, null, new AtomicLongArray(PER_POWER));
+        long emptyCell = (long) bucketOf(time) << COUNT_BITS;
+        long[] current = cells;
+        int found = Arrays.binarySearch(current, emptyCell);
+        int at = found < 0 ? -found - 1 : found;
+        if (at < current.length && (current[at] & ~MAX_COUNT) == emptyCell) {
+            CELL.setOpaque(current, at, current[at] + count);
+        } else {
+            long[] grown = Arrays.copyOf(current, current.length + 1);
+            System.arraycopy(current, at, grown, at + 1, current.length - at);
+            grown[at] = emptyCell + count;
+            cells = grown;
         }
-        Objects.requireNonNull(rows.get(bucket / PER_POWER)).getAndAdd(bucket % PER_POWER, count);
-        sumNanos.add(time * count);
+        SUM.setOpaque(this, sumNanos + time * count);
     }
 
     static int bucketOf(long nanos) {
@@ -50,19 +60,16 @@ final class Histogram {
     }
 
     Latencies read() {
-        long[] now = new long[BUCKETS];
-        long total = 0;
-        for (int i = 0; i < BUCKETS; i++) {
-            AtomicLongArray row = rows.get(i / PER_POWER);
-            now[i] = row == null ? 0 : row.get(i % PER_POWER);
-            total += now[i];
-        }
+        long[] current = cells;
+        long[] now = new long[current.length];
+        Arrays.setAll(now, cell -> (long) CELL.getOpaque(current, cell));
+        long total = Arrays.stream(now).map(cell -> cell & MAX_COUNT).sum();
         if (total == 0) {
             return Latencies.NONE;
         }
         return new Latencies(
                 total,
-                Duration.ofNanos(sumNanos.sum() / total),
+                Duration.ofNanos((long) SUM.getOpaque(this) / total),
                 quantile(now, total, 0.5),
                 quantile(now, total, 0.95),
                 quantile(now, total, 0.99),
@@ -70,13 +77,13 @@ final class Histogram {
                 quantile(now, total, 1));
     }
 
-    private static Duration quantile(long[] counts, long total, double part) {
+    private static Duration quantile(long[] cells, long total, double part) {
         long rank = Math.max(1, (long) Math.ceil(total * part));
         long seen = 0;
-        for (int i = 0; i < BUCKETS; i++) {
-            seen += counts[i];
+        for (long cell : cells) {
+            seen += cell & MAX_COUNT;
             if (seen >= rank) {
-                return Duration.ofNanos(nanosOf(i));
+                return Duration.ofNanos(nanosOf((int) (cell >>> COUNT_BITS)));
             }
         }
         throw new AssertionError("there are " + total + " times, not " + seen);

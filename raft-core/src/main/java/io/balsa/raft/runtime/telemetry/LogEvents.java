@@ -31,9 +31,11 @@ final class LogEvents {
     private final EventEmitter emitter;
     private final Clock clock;
     private final Queue<Write> writes = new ConcurrentLinkedQueue<>();
-    private final Deque<Arrival> arrivals = new ArrayDeque<>();
-    private long writtenTerm = -1; // not known yet
-    private long commitIndex = -1;
+    private final Deque<Arrival> arrivals = new ArrayDeque<>(0);
+    private long writtenTerm;
+    private long commitIndex;
+    private volatile long lastQueuedNumber;
+    private long durableNumber; // the log agent's
 
     LogEvents(EventEmitter emitter, Clock clock) {
         this.emitter = emitter;
@@ -42,19 +44,18 @@ final class LogEvents {
 
     /** Records the core's initial state. */
     void begin(RaftCore core) {
-        if (writtenTerm < 0) {
-            writtenTerm = core.currentTerm();
-            commitIndex = core.commitIndex();
-        }
+        writtenTerm = core.currentTerm();
+        commitIndex = core.commitIndex();
     }
 
     void onReady(Ready ready) {
-        long nowNanos = clock.nanoTime();
         boolean detailed = emitter.emits(EventLevel.DEBUG);
+        long nowNanos = detailed ? clock.nanoTime() : 0;
         long term = ready.hardState().isPresent() ? ready.hardState().get().currentTerm() : writtenTerm;
         List<EntryRun> entries = detailed ? ready.entries() : List.of();
         if (!entries.isEmpty() || (term != writtenTerm && emitter.emits(EventLevel.INFO))) {
             writes.add(writeOf(ready.number(), entries, term, nowNanos));
+            lastQueuedNumber = ready.number();
         }
         writtenTerm = term;
         if (detailed) {
@@ -108,6 +109,11 @@ final class LogEvents {
 
     /** Readies up to this number are durable. */
     void onDurable(long number) {
+        boolean mayHaveWrites = lastQueuedNumber > durableNumber;
+        durableNumber = number;
+        if (!mayHaveWrites) {
+            return;
+        }
         for (Write write = writes.peek(); write != null && write.number <= number; write = writes.peek()) {
             writes.remove();
             if (write.newTerm != write.oldTerm) {

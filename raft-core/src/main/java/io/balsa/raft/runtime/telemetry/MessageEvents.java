@@ -4,7 +4,6 @@ import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.event.ElectionEvent;
 import io.balsa.raft.event.EventEmitter;
-import io.balsa.raft.event.EventLevel;
 import io.balsa.raft.event.MessageEvent;
 import io.balsa.raft.message.Message;
 import io.balsa.raft.message.RequestVote;
@@ -15,7 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Emits message and vote events. Thread-safe. */
+/** Emits message and vote events, for a caller that has found a listener for them. Thread-safe. */
 final class MessageEvents {
 
     private final EventEmitter emitter;
@@ -29,19 +28,13 @@ final class MessageEvents {
         this.clock = clock;
     }
 
-    private boolean isWanted() {
-        return emitter.emits(EventLevel.DEBUG);
-    }
-
     private static String typeOf(Message message) {
         return message.getClass().getSimpleName();
     }
 
     /** A message is about to be stepped. For the consensus agent. */
     void onReceived(RaftCore core, Message message) {
-        if (!isWanted()) {
-            return;
-        }
+
         emitter.emit(new MessageEvent.Received(emitter.origin(), typeOf(message), message.from(), message.term()));
         if (message instanceof RequestVote request) {
             denials.put(request.from(), denialReason(core, request));
@@ -64,16 +57,12 @@ final class MessageEvents {
 
     /** The link to a peer has ended. For the consensus agent. */
     void onUnreachable(NodeId peer) {
-        if (isWanted()) {
-            String last = lastSent.getOrDefault(peer, "none");
-            emitter.emit(new MessageEvent.Failed(emitter.origin(), last, peer, "the connection closed"));
-        }
+        String last = lastSent.getOrDefault(peer, "none");
+        emitter.emit(new MessageEvent.Failed(emitter.origin(), last, peer, "the connection closed"));
     }
 
     void onSending(Message message) {
-        if (!isWanted()) {
-            return;
-        }
+
         NodeId to = message.to();
         if (message instanceof RequestVoteReply reply) {
             emitter.emit(
@@ -90,7 +79,7 @@ final class MessageEvents {
     }
 
     void onSent(Message message) {
-        Long since = isWanted() ? sendingSinceNanos.get() : null;
+        Long since = sendingSinceNanos.get();
         if (since != null) {
             lastSent.put(message.to(), typeOf(message));
             Duration duration = Duration.ofNanos(clock.nanoTime() - since);

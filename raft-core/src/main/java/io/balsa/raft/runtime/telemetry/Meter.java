@@ -19,16 +19,15 @@ import io.balsa.raft.runtime.agent.Probe;
 import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.SnapshotInfo;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.time.Duration;
-import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLongArray;
-import java.util.concurrent.atomic.LongAdder;
 
 /** Collects a node's metrics. Costs a few additions per batch and no allocation per command. */
 public final class Meter implements Probe {
@@ -36,23 +35,29 @@ public final class Meter implements Probe {
     /** A round of heartbeats that a peer has not answered yet. */
     private record Asked(long round, long nanos) {}
 
+    /** The first cells of {@link #counts}. Reads by policy follow them, then refusals by reason. */
+    private enum Count {
+        ARRIVED,
+        ARRIVED_BYTES,
+        WRITES,
+        COMMITTED,
+        APPLIED,
+        SENT,
+        RECEIVED,
+        ELECTIONS_STARTED,
+        ELECTIONS_WON,
+        LEADER_CHANGES,
+        SNAPSHOTS_RECEIVED
+    }
+
+    private static final int FIRST_READ = Count.values().length;
+    private static final int FIRST_REFUSAL = FIRST_READ + ReadPolicy.values().length;
+    private static final VarHandle CELL = MethodHandles.arrayElementVarHandle(long[].class);
+
     private final Clock clock;
     private final long startNanos;
     private final Rate committedRate;
-    private final LongAdder arrived = new LongAdder();
-    private final LongAdder arrivedBytes = new LongAdder();
-    private final LongAdder writes = new LongAdder();
-    private final LongAdder committed = new LongAdder();
-    private final LongAdder applied = new LongAdder();
-    private final LongAdder electionsStarted = new LongAdder();
-    private final LongAdder electionsWon = new LongAdder();
-    private final LongAdder leaderChanges = new LongAdder();
-    private final LongAdder snapshotsReceived = new LongAdder();
-    private final LongAdder sent = new LongAdder();
-    private final LongAdder received = new LongAdder();
-    private final Map<ProposalRefusedException.Reason, LongAdder> refused =
-            counters(ProposalRefusedException.Reason.class);
-    private final Map<ReadPolicy, LongAdder> reads = counters(ReadPolicy.class);
+    private final long[] counts = new long[FIRST_REFUSAL + ProposalRefusedException.Reason.values().length];
     private final Histogram commitLatency = new Histogram();
     private final Histogram applyLatency = new Histogram();
     private final Histogram writeTime = new Histogram();
@@ -75,30 +80,34 @@ public final class Meter implements Probe {
         this.committedRate = new Rate(startNanos);
     }
 
-    private static <E extends Enum<E>> Map<E, LongAdder> counters(Class<E> kinds) {
-        Map<E, LongAdder> counters = new EnumMap<>(kinds);
-        for (E kind : kinds.getEnumConstants()) {
-            counters.put(kind, new LongAdder());
-        }
-        return counters;
+    private void add(Count count, long amount) {
+        add(0, count, amount);
     }
 
-    private static void count(@org.jspecify.annotations.Nullable LongAdder counter) {
-        if (counter != null) {
-            counter.increment();
-        }
+    @SuppressWarnings("EnumOrdinal") // the cells are neither stored nor sent
+    private void add(int firstCell, Enum<?> kind, long amount) {
+        CELL.getAndAdd(counts, firstCell + kind.ordinal(), amount);
+    }
+
+    private long sum(Count count) {
+        return sum(0, count);
+    }
+
+    @SuppressWarnings("EnumOrdinal")
+    private long sum(int firstCell, Enum<?> kind) {
+        return (long) CELL.getVolatile(counts, firstCell + kind.ordinal());
     }
 
     /** Counts a read. Called by any thread. */
     public void onRead(ReadPolicy policy) {
-        count(reads.get(policy));
+        add(FIRST_READ, policy, 1);
     }
 
     // --- recording ---
 
     @Override
     public void onRefused(ProposalRefusedException.Reason reason) {
-        count(refused.get(reason));
+        add(FIRST_REFUSAL, reason, 1);
     }
 
     @Override
@@ -108,7 +117,7 @@ public final class Meter implements Probe {
             role = core.role();
         }
         if (input instanceof Input.Received message) {
-            received.increment();
+            add(Count.RECEIVED, 1);
             if (message.message() instanceof HeartbeatReply reply) {
                 onReply(reply);
             }
@@ -132,7 +141,7 @@ public final class Meter implements Probe {
 
     @Override
     public void onSend(Message message) {
-        sent.increment();
+        add(Count.SENT, 1);
         if (message instanceof Heartbeat heartbeat && !asked.containsKey(heartbeat.to())) {
             asked.put(heartbeat.to(), new Asked(heartbeat.round(), clock.nanoTime()));
         }
@@ -143,19 +152,19 @@ public final class Meter implements Probe {
         long nowNanos = clock.nanoTime();
         for (int i = 0; i < ready.entries().size(); i++) {
             EntryRun run = ready.entries().get(i);
-            arrived.add(run.count());
-            arrivedBytes.add(run.sizeBytes());
+            add(Count.ARRIVED, run.count());
+            add(Count.ARRIVED_BYTES, run.sizeBytes());
             toCommit.begin(run.lastIndex(), run.count(), nowNanos);
             toApply.begin(run.lastIndex(), run.count(), nowNanos);
         }
         if (!ready.entries().isEmpty()) {
-            writes.increment();
+            add(Count.WRITES, 1);
         }
         if (ready.mustSync()) {
             toWrite.begin(ready.number(), 1, nowNanos);
         }
         if (ready.commitIndex() > commitIndex) {
-            committed.add(ready.commitIndex() - commitIndex);
+            add(Count.COMMITTED, ready.commitIndex() - commitIndex);
             committedRate.add(ready.commitIndex() - commitIndex, nowNanos);
             commitIndex = ready.commitIndex();
             toCommit.end(commitIndex, nowNanos);
@@ -170,12 +179,12 @@ public final class Meter implements Probe {
 
     private void onRoleChanged(Notice.RoleChanged now) {
         if (now.role() == RaftRole.CANDIDATE) {
-            electionsStarted.increment(); // each is of another term
+            add(Count.ELECTIONS_STARTED, 1); // each is of another term
         } else if (now.role() == RaftRole.LEADER && role != RaftRole.LEADER) {
-            electionsWon.increment();
+            add(Count.ELECTIONS_WON, 1);
         }
         if (now.leader().isPresent() && !now.leader().equals(leader)) {
-            leaderChanges.increment();
+            add(Count.LEADER_CHANGES, 1);
         }
         if (now.role() != RaftRole.LEADER) {
             asked.clear(); // only a leader measures round trips
@@ -192,7 +201,7 @@ public final class Meter implements Probe {
 
     @Override
     public void onAllApplied(EntryRun run, long firstIndex, long lastIndex) {
-        applied.add(lastIndex - firstIndex + 1);
+        add(Count.APPLIED, lastIndex - firstIndex + 1);
         toApply.end(lastIndex, clock.nanoTime());
     }
 
@@ -208,7 +217,7 @@ public final class Meter implements Probe {
 
     @Override
     public void onSnapshotReceived(SnapshotInfo snapshot) {
-        snapshotsReceived.increment();
+        add(Count.SNAPSHOTS_RECEIVED, 1);
     }
 
     @Override
@@ -230,12 +239,16 @@ public final class Meter implements Probe {
         return new RaftMetrics(
                 Duration.ofNanos(nowNanos - startNanos),
                 readCommands(nowNanos),
-                new RaftMetrics.Reads(sumOf(ReadPolicy.LINEARIZABLE), sumOf(ReadPolicy.LEASE), sumOf(ReadPolicy.LOCAL)),
+                new RaftMetrics.Reads(
+                        sum(FIRST_READ, ReadPolicy.LINEARIZABLE),
+                        sum(FIRST_READ, ReadPolicy.LEASE),
+                        sum(FIRST_READ, ReadPolicy.LOCAL)),
                 log,
-                new RaftMetrics.Elections(electionsStarted.sum(), electionsWon.sum(), leaderChanges.sum()),
+                new RaftMetrics.Elections(
+                        sum(Count.ELECTIONS_STARTED), sum(Count.ELECTIONS_WON), sum(Count.LEADER_CHANGES)),
                 new RaftMetrics.Snapshots(
-                        takeTime.read().count(), snapshotsReceived.sum(), takeTime.read(), restoreTime.read()),
-                new RaftMetrics.Messages(sent.sum(), received.sum()),
+                        takeTime.read().count(), sum(Count.SNAPSHOTS_RECEIVED), takeTime.read(), restoreTime.read()),
+                new RaftMetrics.Messages(sum(Count.SENT), sum(Count.RECEIVED)),
                 queues(status, commandBytes, waitingReads),
                 members.stream()
                         .filter(member -> !member.id().equals(status.identity().node()))
@@ -255,11 +268,13 @@ public final class Meter implements Probe {
 
     private RaftMetrics.Commands readCommands(long nowNanos) {
         Map<String, Long> byReason = new TreeMap<>();
-        refused.forEach((reason, count) -> byReason.put(reason.name(), count.sum()));
-        long all = arrived.sum();
+        for (ProposalRefusedException.Reason reason : ProposalRefusedException.Reason.values()) {
+            byReason.put(reason.name(), sum(FIRST_REFUSAL, reason));
+        }
+        long all = sum(Count.ARRIVED);
         return new RaftMetrics.Commands(
-                committed.sum(),
-                applied.sum(),
+                sum(Count.COMMITTED),
+                sum(Count.APPLIED),
                 committedRate.perSecond(nowNanos),
                 all == 0 ? 1 : Math.min(1, (double) commitLatency.read().count() / all),
                 commitLatency.read(),
@@ -268,29 +283,24 @@ public final class Meter implements Probe {
     }
 
     private RaftMetrics.Log readLog() {
-        long count = writes.sum();
+        long count = sum(Count.WRITES);
         return new RaftMetrics.Log(
-                arrived.sum(),
-                arrivedBytes.sum(),
+                sum(Count.ARRIVED),
+                sum(Count.ARRIVED_BYTES),
                 count,
-                count == 0 ? 0 : (double) arrived.sum() / count,
+                count == 0 ? 0 : (double) sum(Count.ARRIVED) / count,
                 writeTime.read());
-    }
-
-    private long sumOf(ReadPolicy policy) {
-        LongAdder count = reads.get(policy);
-        return count == null ? 0 : count.sum();
     }
 
     /** Events per second over the last ten complete seconds. One writer, many readers. */
     static final class Rate {
 
         private static final int SECONDS = 10;
-        private static final int SLOTS = 16; // more than are asked for, so that none of them changes meanwhile
+        private static final long MAX_COUNT = 0xFFFF_FFFFL;
+        private static final int SLOTS = 12; // more than are asked for, so that none of them changes meanwhile
 
         private final long startNanos;
-        private final AtomicLongArray counts = new AtomicLongArray(SLOTS);
-        private final AtomicLongArray seconds = new AtomicLongArray(SLOTS);
+        private final long[] slots = new long[SLOTS]; // a second in the high half, its count in the low half
 
         Rate(long startNanos) {
             this.startNanos = startNanos;
@@ -302,12 +312,13 @@ public final class Meter implements Probe {
 
         void add(long count, long nowNanos) {
             long second = secondAt(nowNanos);
-            int slot = (int) (second % SLOTS);
-            if (seconds.get(slot) != second) {
-                counts.set(slot, 0);
-                seconds.set(slot, second);
-            }
-            counts.set(slot, counts.get(slot) + count);
+            long sum = Math.min(MAX_COUNT, countIn(second) + count);
+            CELL.setOpaque(slots, (int) (second % SLOTS), second << Integer.SIZE | sum);
+        }
+
+        private long countIn(long second) {
+            long slot = (long) CELL.getOpaque(slots, (int) (second % SLOTS));
+            return slot >>> Integer.SIZE == second ? slot & MAX_COUNT : 0;
         }
 
         double perSecond(long nowNanos) {
@@ -315,8 +326,7 @@ public final class Meter implements Probe {
             long first = Math.max(0, now - SECONDS);
             long sum = 0;
             for (long second = first; second < now; second++) {
-                int slot = (int) (second % SLOTS);
-                sum += seconds.get(slot) == second ? counts.get(slot) : 0;
+                sum += countIn(second);
             }
             return now == first ? 0 : (double) sum / (now - first);
         }

@@ -57,12 +57,10 @@ final class RoleEvents {
 
     /** Records the core's initial state. */
     void begin(RaftCore core) {
-        if (membership == null) {
-            role = core.role();
-            term = core.currentTerm();
-            membership = core.membership();
-            membershipIndex = core.membershipIndex();
-        }
+        role = core.role();
+        term = core.currentTerm();
+        membership = core.membership();
+        membershipIndex = core.membershipIndex();
     }
 
     /** A message is about to be stepped. */

@@ -1,8 +1,6 @@
 package io.balsa.raft.runtime.telemetry;
 
 import io.balsa.raft.cluster.NodeIdentity;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -12,38 +10,15 @@ public final class StallLog {
 
     private static final Logger LOG = LoggerFactory.getLogger("io.balsa.raft");
 
-    private record Write(long number, long nanos) {}
-
     private final NodeIdentity identity;
     private final long longestNanos;
-    private final Deque<Write> writes = new ArrayDeque<>();
+    private long stalledSinceNanos;
     private boolean warned;
     private boolean full;
 
     public StallLog(NodeIdentity identity, long longestNanos) {
         this.identity = identity;
         this.longestNanos = longestNanos;
-    }
-
-    /** The Ready of this number has something to write. */
-    public void onWrite(long number, long nowNanos) {
-        writes.add(new Write(number, nowNanos));
-    }
-
-    /** Readies up to this number are durable. */
-    public void persisted(long number, long nowNanos) {
-        long oldest = writes.isEmpty() ? nowNanos : writes.peek().nanos;
-        while (!writes.isEmpty() && writes.peek().number <= number) {
-            writes.remove();
-        }
-        if (warned && !isStalled(nowNanos)) {
-            warned = false;
-            LOG.info(
-                    "node={} cluster={} the disk has recovered after {} ms",
-                    identity.node().value(),
-                    identity.cluster(),
-                    TimeUnit.NANOSECONDS.toMillis(nowNanos - oldest));
-        }
     }
 
     public void onDiskSpace(boolean available) {
@@ -62,18 +37,28 @@ public final class StallLog {
         }
     }
 
-    public void poll(long nowNanos) {
-        if (!warned && !full && isStalled(nowNanos)) {
+    /** @param waitNanos how long the oldest write has waited for its sync */
+    public void poll(long waitNanos, long nowNanos) {
+        if (!warned && !full && waitNanos >= longestNanos) {
             warned = true;
+            stalledSinceNanos = nowNanos - waitNanos;
             LOG.warn(
                     "node={} cluster={} the disk has been stalled for {} ms; a leader steps down",
                     identity.node().value(),
                     identity.cluster(),
-                    TimeUnit.NANOSECONDS.toMillis(nowNanos - writes.element().nanos));
+                    TimeUnit.NANOSECONDS.toMillis(waitNanos));
+        } else if (warned && waitNanos < longestNanos) {
+            warned = false;
+            LOG.info(
+                    "node={} cluster={} the disk has recovered after {} ms",
+                    identity.node().value(),
+                    identity.cluster(),
+                    TimeUnit.NANOSECONDS.toMillis(nowNanos - stalledSinceNanos));
         }
     }
 
-    private boolean isStalled(long nowNanos) {
-        return !writes.isEmpty() && nowNanos - writes.peek().nanos >= longestNanos;
+    /** Whether a stall was logged, and its end was not. */
+    public boolean isStalled() {
+        return warned;
     }
 }

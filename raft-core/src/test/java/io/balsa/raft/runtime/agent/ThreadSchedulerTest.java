@@ -57,7 +57,7 @@ class ThreadSchedulerTest {
         }
 
         @Override
-        public int doWork() {
+        protected int runCycle() {
             mostAtWork.accumulateAndGet(atWork.incrementAndGet(), Math::max);
             try {
                 thread = Thread.currentThread();

@@ -11,15 +11,10 @@ import io.balsa.raft.core.CoreSettings;
 import io.balsa.raft.core.Input;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.core.SendWindow;
-import io.balsa.raft.message.AppendEntries;
 import io.balsa.raft.message.Heartbeat;
 import io.balsa.raft.message.Message;
 import io.balsa.raft.message.PreVote;
-import io.balsa.raft.message.PreVoteReply;
-import io.balsa.raft.message.RequestVoteReply;
 import io.balsa.raft.runtime.agent.Hosting;
-import io.balsa.raft.storage.EntryKind;
-import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.MemoryStorage;
 import io.balsa.raft.storage.StoredState;
@@ -55,36 +50,6 @@ final class OverloadGraceTest {
     void aLeaderThatCampaignsGetsNoGrace() {
         assertThat(timeUntilLeaderIsLost(true, true, new PreVote(1, LEADER, SELF, LogPosition.ZERO)))
                 .isBetween(TIMEOUT, 3 * TIMEOUT);
-    }
-
-    @Test
-    void aSyncThatWaitsInTheQueueIsNoStalledDisk() {
-        RaftCore core = core();
-        OverloadGrace grace = new OverloadGrace(core, host(true, true), TIMEOUT, core::step);
-        core.step(new Input.TimePassed(2 * TIMEOUT));
-        core.step(new Input.Received(new PreVoteReply(0, LEADER, SELF, 0, true, 0)));
-        core.step(new Input.Persisted(core.takeReady().number()));
-        core.step(new Input.Received(new RequestVoteReply(1, LEADER, SELF, true, 0, 0)));
-        grace.onQueued(new Input.Persisted(core.takeReady().number()));
-
-        grace.beforeTime(5 * TIMEOUT);
-        core.step(new Input.TimePassed(5 * TIMEOUT));
-
-        assertThat(core.leader()).contains(SELF);
-    }
-
-    @Test
-    void aFollowerWithADeferredSyncReportCampaignsOnTime() {
-        RaftCore core = core();
-        OverloadGrace grace = new OverloadGrace(core, host(false, false), TIMEOUT, core::step);
-        EntryRun run = EntryRun.of(1, 1, EntryKind.COMMAND, List.of(new byte[1]));
-        core.step(new Input.Received(new AppendEntries(1, LEADER, SELF, LogPosition.ZERO, List.of(run), 0)));
-        grace.onQueued(new Input.Persisted(core.takeReady().number()));
-
-        grace.beforeTime(2 * TIMEOUT);
-        core.step(new Input.TimePassed(2 * TIMEOUT));
-
-        assertThat(core.takeReady().messages()).hasAtLeastOneElementOfType(PreVote.class);
     }
 
     private Hosting host(boolean overloaded, boolean beats) {

@@ -1,0 +1,158 @@
+package io.balsa.raft.runtime.apply;
+
+import io.balsa.raft.Divergence;
+import io.balsa.raft.NodeStoppedException;
+import io.balsa.raft.StateDivergedException;
+import io.balsa.raft.runtime.agent.Inbox;
+import io.balsa.raft.runtime.agent.Probe;
+import io.balsa.raft.runtime.request.CallbackRequests;
+import io.balsa.raft.runtime.request.Completer;
+import io.balsa.raft.runtime.request.Leadership;
+import io.balsa.raft.runtime.request.PendingRead;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.PriorityBlockingQueue;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** The reads that wait for an index to be applied. Any thread may queue them; the rest is for the apply thread, unless it hangs. */
+final class PendingReads {
+
+    private final Inbox<DueReads> arrived = new Inbox<>();
+    private final Queue<DueReads> waiting = new PriorityBlockingQueue<>(1);
+    private final ExactReads exact = new ExactReads();
+    private final AtomicInteger cancelled = new AtomicInteger(); // since the last purge
+    private final CallbackRequests callbacks = new CallbackRequests(arrived);
+    private final Completer completer;
+    private final Probe probe;
+    private volatile boolean stopped;
+
+    PendingReads(Completer completer, Probe probe) {
+        this.completer = completer;
+        this.probe = probe;
+    }
+
+    CallbackRequests callbacks() {
+        return callbacks;
+    }
+
+    void put(long index, List<PendingRead<?>> batch, Optional<Leadership.Lease> lease) {
+        List<PendingRead<?>> together = new ArrayList<>(batch.size());
+        for (PendingRead<?> read : batch) {
+            if (read.minIndex() <= index) {
+                together.add(read);
+            } else {
+                arrived.put(new DueReads(read.minIndex(), List.of(read), lease));
+            }
+        }
+        if (!together.isEmpty()) {
+            arrived.put(new DueReads(index, together, lease));
+        }
+    }
+
+    void putExact(PendingRead<?> read) {
+        arrived.put(DueReads.exact(read));
+    }
+
+    void onCancelled() {
+        cancelled.incrementAndGet();
+    }
+
+    /** Takes the reads that have arrived, and drops cancelled ones. */
+    void collect(long appliedIndex) {
+        for (DueReads due : arrived.takeAll()) {
+            if (due.index() <= appliedIndex || !due.releaseIfCancelled()) {
+                waiting.add(due);
+                if (due.isExact()) {
+                    exact.add(due);
+                }
+            }
+        }
+        if (isPurgeDue()) {
+            cancelled.set(0);
+            waiting.removeIf(DueReads::releaseIfCancelled);
+        }
+    }
+
+    /** A purge scans the queue, so it waits until half of the queue may be cancelled. */
+    private boolean isPurgeDue() {
+        int count = cancelled.get();
+        return count > 0 && count >= waiting.size() / 2;
+    }
+
+    /** The last index that may be applied before reads are served. */
+    long limit(long appliedIndex) {
+        return exact.limit(appliedIndex);
+    }
+
+    /** Serves the reads that are due at this index, and returns their number. */
+    int serve(long appliedIndex, Runnable afterEach) {
+        int served = 0;
+        for (DueReads due = waiting.peek();
+                due != null && due.index() <= appliedIndex && !stopped;
+                due = waiting.peek()) {
+            callbacks.begin();
+            for (PendingRead<?> read = due.next(); read != null && !stopped; read = due.next()) {
+                callbacks.next();
+                serve(read, due);
+                due.served();
+                served++;
+                afterEach.run();
+            }
+            callbacks.end(appliedIndex);
+            waiting.remove(); // last, so that another thread can still fail it
+        }
+        return served;
+    }
+
+    private void serve(PendingRead<?> read, DueReads due) {
+        if (read.future().isDone()) {
+            read.onDone().run();
+        } else if (due.lease().isEmpty()) {
+            read.serve(due.index(), completer);
+        } else if (read.serveIf(due.lease().get()::holds, due.index(), completer)) {
+            probe.onLeaseRead(due.index());
+        } else {
+            due.lease().get().lost(read);
+        }
+    }
+
+    boolean hasWork() {
+        return !arrived.isEmpty() || isPurgeDue();
+    }
+
+    boolean isEmpty() {
+        return waiting.isEmpty();
+    }
+
+    /** Fails the reads of a diverged state, and returns the number of batches. */
+    int reject(Divergence divergence) {
+        int count = waiting.size();
+        waiting.forEach(due -> due.fail(new StateDivergedException(divergence), completer));
+        waiting.clear();
+        return count;
+    }
+
+    /** Serves no further read. Called by any thread. */
+    void stop() {
+        stopped = true;
+    }
+
+    /** Called by any thread, like the next. */
+    void failArrived() {
+        arrived.takeAll().forEach(this::fail);
+    }
+
+    void failWaiting() {
+        waiting.forEach(this::fail);
+    }
+
+    void clear() {
+        waiting.clear();
+    }
+
+    private void fail(DueReads due) {
+        due.fail(new NodeStoppedException("the node stopped before it could serve the read"), completer);
+    }
+}

@@ -1,0 +1,42 @@
+package io.balsa.raft.runtime.apply;
+
+/** Where the state machine keeps its data: in memory, which needs none of these steps, or in a {@link Database}. Apply thread only. */
+public interface StateHome {
+
+    StateHome MEMORY = new StateHome() {};
+
+    /** Whether applied runs wait for a {@link #commit}, before which nothing of them is visible. */
+    default boolean hasTransactions() {
+        return false;
+    }
+
+    /** Adopts the stored position if the log has confirmed it, and returns whether it did. */
+    default boolean resume() {
+        return false;
+    }
+
+    /** Whether entries can be applied and the state can be read. */
+    default boolean isReady() {
+        return true;
+    }
+
+    /** Whether {@link #prepare} has something to do. */
+    default boolean mustPrepare(EntryLoads loads) {
+        return false;
+    }
+
+    /** Does the work other than applying entries, and returns its amount. */
+    default int prepare(EntryLoads loads) {
+        return 0;
+    }
+
+    /** How far the entries up to this commit index may be applied. */
+    default long applicableIndex(long commitIndex) {
+        return commitIndex;
+    }
+
+    default void commit() {}
+
+    /** The state machine was restored from a snapshot. */
+    default void onRestored() {}
+}
