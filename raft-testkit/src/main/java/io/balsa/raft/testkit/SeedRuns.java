@@ -145,7 +145,7 @@ final class SeedRuns<M extends StateMachine> {
         if (found instanceof UserFault fault) {
             kind = fault.kind();
             invariant = fault.invariant();
-            message = fault.what();
+            message = fault.detail();
             index = fault.index();
             command = fault.command();
             cause = Optional.ofNullable(fault.getCause());

@@ -77,7 +77,7 @@ class DiskPowerCutTest {
         return cut;
     }
 
-    private static boolean isCut(Runnable scenario) {
+    static boolean isCut(Runnable scenario) {
         try {
             scenario.run();
             return false;

@@ -59,12 +59,7 @@ class VoteSurvivesRepairTest {
         disk.crash(Crash.PROCESS_ONLY, draws);
 
         faults.cutPowerAfter(operation, draws.nextDouble());
-        boolean cut = false;
-        try {
-            FileStorage.on(disk).open(SELF, ALONE);
-        } catch (PowerCut e) {
-            cut = true;
-        }
+        boolean cut = DiskPowerCutTest.isCut(() -> FileStorage.on(disk).open(SELF, ALONE));
         faults.cancelPowerCut();
         disk.crash(mode, draws);
 
@@ -100,12 +95,7 @@ class VoteSurvivesRepairTest {
         FileStorage second = FileStorage.on(disk);
         assertThat(second.open(SELF, ALONE).hardState()).isEqualTo(vote(5));
         faults.cutPowerAfter(operation, draws.nextDouble());
-        boolean cut = false;
-        try {
-            second.writeHardState(vote(6));
-        } catch (PowerCut e) {
-            cut = true;
-        }
+        boolean cut = DiskPowerCutTest.isCut(() -> second.writeHardState(vote(6)));
         faults.cancelPowerCut();
         disk.crash(mode, draws);
 

@@ -158,8 +158,8 @@ public final class RegisterWorkload implements Workload {
                 String expected = lastSeen.getOrDefault(call.client() + key, Registers.ABSENT);
                 cas(call, key, expected, value);
             }
-            case 11 -> readLocally(call, key);
-            case 12 -> readOwnWrites(call, key);
+            case 11 -> readLocally(call, key, 0);
+            case 12 -> readLocally(call, key, lastWritten.getOrDefault(call.client(), 0L));
             case 13 -> await(call, draws);
             default -> read(call, key);
         }
@@ -323,16 +323,7 @@ public final class RegisterWorkload implements Workload {
         });
     }
 
-    /** A local read may be stale, but must see a state that existed. */
-    private void readLocally(Call call, String key) {
-        readLocally(call, key, 0);
-    }
-
-    /** This read may be stale, but must include the client's own writes. */
-    private void readOwnWrites(Call call, String key) {
-        readLocally(call, key, lastWritten.getOrDefault(call.client(), 0L));
-    }
-
+    /** A local read may be stale, but must see a state that existed, at {@code minIndex} or later. */
     private void readLocally(Call call, String key, long minIndex) {
         var unused = query(call, ReadPolicy.LOCAL, minIndex, key)
                 .handle(ledger.checking((Seen seen, @Nullable Throwable failure) -> {

@@ -12,14 +12,12 @@ public final class UserFault extends Violation {
     private static final long serialVersionUID = 1L;
 
     private final Kind kind;
-    private final String what;
     private final long index; // 0 if no command is involved
     private final String command;
 
-    private UserFault(Kind kind, long index, String command, String what) {
-        super(invariantOf(kind), what);
+    private UserFault(Kind kind, long index, String command, String detail) {
+        super(invariantOf(kind), detail);
         this.kind = kind;
-        this.what = what;
         this.index = index;
         this.command = command;
     }
@@ -33,13 +31,13 @@ public final class UserFault extends Violation {
     }
 
     /** A fault that involves no command. */
-    static UserFault of(Kind kind, String what) {
-        return new UserFault(kind, 0, "", what);
+    static UserFault of(Kind kind, String detail) {
+        return new UserFault(kind, 0, "", detail);
     }
 
     /** A fault that first shows at this command. */
-    static UserFault at(Kind kind, long index, String command, String what) {
-        return new UserFault(kind, index, command, what);
+    static UserFault at(Kind kind, long index, String command, String detail) {
+        return new UserFault(kind, index, command, detail);
     }
 
     /** Returns this fault with an exception as its cause. */
@@ -52,11 +50,6 @@ public final class UserFault extends Violation {
 
     public Kind kind() {
         return kind;
-    }
-
-    /** A description of the fault. */
-    public String what() {
-        return what;
     }
 
     /** Index of the command, if there is one. */

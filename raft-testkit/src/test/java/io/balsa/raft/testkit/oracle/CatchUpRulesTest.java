@@ -12,7 +12,6 @@ import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.RaftRole;
 import io.balsa.raft.core.Input;
 import io.balsa.raft.core.Ready;
-import io.balsa.raft.core.SnapshotWork;
 import io.balsa.raft.message.AppendEntriesAccepted;
 import io.balsa.raft.message.AppendEntriesRejected;
 import io.balsa.raft.message.Message;
@@ -75,14 +74,10 @@ class CatchUpRulesTest {
         EntryRun run = membershipEntry(10, 2, voters(1, 2));
         append(run);
         leader.catchUp.onAppended(
-                new Ready(
+                ScriptedCluster.ready(
                         1,
-                        List.of(),
-                        new Ready.Metadata(Optional.empty(), false),
+                        Optional.empty(),
                         List.of(run),
-                        List.of(),
-                        List.of(),
-                        SnapshotWork.NONE,
                         List.of(),
                         List.of(),
                         new Ready.Status(RaftRole.LEADER, 2, Optional.of(N1), 0, 10)),

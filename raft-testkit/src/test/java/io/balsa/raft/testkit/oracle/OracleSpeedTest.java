@@ -13,7 +13,6 @@ import io.balsa.raft.cluster.RaftRole;
 import io.balsa.raft.core.Input;
 import io.balsa.raft.core.Notice;
 import io.balsa.raft.core.Ready;
-import io.balsa.raft.core.SnapshotWork;
 import io.balsa.raft.message.AppendEntries;
 import io.balsa.raft.message.AppendEntriesAccepted;
 import io.balsa.raft.message.Heartbeat;
@@ -91,15 +90,11 @@ class OracleSpeedTest {
     }
 
     private Ready buildReady(RaftRole role, List<EntryRun> entries, long commit, long last, Message... messages) {
-        return new Ready(
+        return ScriptedCluster.ready(
                 ++number,
-                List.of(messages),
-                new Ready.Metadata(Optional.empty(), false),
+                Optional.empty(),
                 entries,
-                List.of(),
-                List.of(),
-                SnapshotWork.NONE,
-                List.of(),
+                List.of(messages),
                 List.of(),
                 new Ready.Status(role, 1, Optional.of(leader), commit, last));
     }
@@ -117,14 +112,10 @@ class OracleSpeedTest {
                     List.of());
             oracle.onStart(id, stored, List.of());
         }
-        Ready won = new Ready(
+        Ready won = ScriptedCluster.ready(
                 ++number,
-                List.of(),
-                new Ready.Metadata(Optional.empty(), false),
+                Optional.empty(),
                 List.of(noOp(1, 1)),
-                List.of(),
-                List.of(),
-                SnapshotWork.NONE,
                 List.of(),
                 List.of(new Notice.RoleChanged(RaftRole.LEADER, 1, Optional.of(leader))),
                 new Ready.Status(RaftRole.LEADER, 1, Optional.of(leader), 0, 1));

@@ -12,7 +12,6 @@ import io.balsa.raft.core.Input;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.core.Ready;
 import io.balsa.raft.core.SendWindow;
-import io.balsa.raft.core.SnapshotWork;
 import io.balsa.raft.message.AppendEntriesAccepted;
 import io.balsa.raft.message.HeartbeatReply;
 import io.balsa.raft.message.Message;
@@ -144,14 +143,10 @@ final class RealServer {
     }
 
     private static Ready followerReady(long number, Optional<HardState> state, List<EntryRun> entries) {
-        return new Ready(
+        return ScriptedCluster.ready(
                 number,
-                List.of(),
-                new Ready.Metadata(state, false),
+                state,
                 entries,
-                List.of(),
-                List.of(),
-                SnapshotWork.NONE,
                 List.of(),
                 List.of(),
                 new Ready.Status(RaftRole.FOLLOWER, 1, Optional.empty(), 0, entries.isEmpty() ? 0 : 1));

@@ -167,6 +167,27 @@ public final class ScriptedCluster {
         assertThat(violation.invariant()).as(violation.getMessage()).isEqualTo(invariant);
     }
 
+    /** A Ready that writes only these entries and this hard state. */
+    static Ready ready(
+            long number,
+            Optional<HardState> state,
+            List<EntryRun> entries,
+            List<Message> messages,
+            List<Notice> notices,
+            Ready.Status status) {
+        return new Ready(
+                number,
+                messages,
+                new Ready.Metadata(state, false),
+                entries,
+                List.of(),
+                List.of(),
+                SnapshotWork.NONE,
+                List.of(),
+                notices,
+                status);
+    }
+
     private Server server(NodeId id) {
         return Objects.requireNonNull(servers.get(id), "no such server");
     }

@@ -19,6 +19,7 @@ import io.balsa.raft.message.AppendEntriesAccepted;
 import io.balsa.raft.message.InstallSnapshot;
 import io.balsa.raft.message.InstallSnapshotReply;
 import io.balsa.raft.message.SnapshotBytes;
+import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.HardState;
 import io.balsa.raft.storage.SnapshotInfo;
 import java.util.Optional;
@@ -138,14 +139,11 @@ class SnapshotOracleTest {
         @Test
         @DisplayName("reject a snapshot with an earlier or later membership than that at its index (M8)")
         void wrongMembership() {
-            cluster.step(N1)
-                    .appends(membershipEntry(5, 1, voters(1, 2, 3, 4)), entry(6, 1, "x"))
-                    .synced();
-            cluster.step(N2)
-                    .appends(membershipEntry(5, 1, voters(1, 2, 3, 4)), entry(6, 1, "x"))
-                    .synced();
+            EntryRun addsVoter = membershipEntry(5, 1, voters(1, 2, 3, 4));
+            cluster.step(N1).appends(addsVoter, entry(6, 1, "x")).synced();
+            cluster.step(N2).appends(addsVoter, entry(6, 1, "x")).synced();
             cluster.step(N3)
-                    .appends(noOp(1, 1), entries(2, 4, 1), membershipEntry(5, 1, voters(1, 2, 3, 4)), entry(6, 1, "x"))
+                    .appends(noOp(1, 1), entries(2, 4, 1), addsVoter, entry(6, 1, "x"))
                     .synced();
             cluster.step(N1).commits(6).unsynced();
             applies(N1, 2, 4);

@@ -14,6 +14,7 @@ import io.balsa.raft.cluster.RaftRole;
 import io.balsa.raft.message.AppendEntriesAccepted;
 import io.balsa.raft.message.HeartbeatReply;
 import io.balsa.raft.message.RequestVoteReply;
+import io.balsa.raft.storage.EntryRun;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -25,6 +26,7 @@ class StoreOracleTest {
     private static final long NEXT_STORE = 34;
 
     private final ScriptedCluster cluster = ScriptedCluster.of(3, 0);
+    private final EntryRun recordsStore = membershipEntry(2, 1, withStore(cluster.initialMembership, N3, STORE));
 
     /** Server 1 leads term 1. A membership with server 3's store id is committed on servers 1 and 3. */
     @BeforeEach
@@ -33,10 +35,8 @@ class StoreOracleTest {
         cluster.elect(N1, 1, N1, N3);
         cluster.replicate(noOp(1, 1), N3);
         cluster.step(N1).commits(1).unsynced();
-        cluster.step(N1)
-                .appends(membershipEntry(2, 1, withStore(cluster.initialMembership, N3, STORE)))
-                .synced();
-        cluster.replicate(membershipEntry(2, 1, withStore(cluster.initialMembership, N3, STORE)), N3);
+        cluster.step(N1).appends(recordsStore).synced();
+        cluster.replicate(recordsStore, N3);
         cluster.step(N1).commits(2).unsynced();
     }
 
@@ -50,7 +50,7 @@ class StoreOracleTest {
         cluster.step(N3)
                 .votes(1, N2)
                 .role(RaftRole.FOLLOWER)
-                .appends(noOp(1, 1), membershipEntry(2, 1, withStore(cluster.initialMembership, N3, STORE)))
+                .appends(noOp(1, 1), recordsStore)
                 .synced();
         cluster.oracle.onSent(new RequestVoteReply(1, N3, N2, true, NEXT_STORE, 0));
         cluster.oracle.onSent(new HeartbeatReply(1, N3, N1, 1, NEXT_STORE, 0));
@@ -72,9 +72,7 @@ class StoreOracleTest {
     void electedByWipedVoter() {
         cluster.restartsWiped(N3, NEXT_STORE);
         cluster.replicate(noOp(1, 1), N2);
-        cluster.step(N2)
-                .appends(membershipEntry(2, 1, withStore(cluster.initialMembership, N3, STORE)))
-                .synced();
+        cluster.step(N2).appends(recordsStore).synced();
         cluster.collectsVotes(N2, 2, N2, N3);
 
         assertViolates("S1", () -> cluster.step(N2).leads().appends(noOp(3, 2)).unsynced());
@@ -97,10 +95,7 @@ class StoreOracleTest {
         cluster.step(N3)
                 .votes(1, N1)
                 .role(RaftRole.FOLLOWER)
-                .appends(
-                        noOp(1, 1),
-                        membershipEntry(2, 1, withStore(cluster.initialMembership, N3, STORE)),
-                        entry(3, 1, "x"))
+                .appends(noOp(1, 1), recordsStore, entry(3, 1, "x"))
                 .synced();
 
         assertViolates("S7", () -> cluster.step(N1).commits(3).unsynced());

@@ -6,14 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.storage.LogPosition;
-import io.balsa.raft.storage.SnapshotSink;
 import io.balsa.raft.storage.SnapshotSource;
-import io.balsa.raft.storage.Storage;
 import io.balsa.raft.storage.StoredState;
 import io.balsa.raft.storage.file.CorruptionException;
 import io.balsa.raft.storage.file.DiskFile;
-import io.balsa.raft.storage.file.FileStorage;
-import io.balsa.raft.storage.file.SharedFileStorage;
 import io.balsa.raft.testkit.Draws;
 import io.balsa.raft.testkit.SimulatedDisk;
 import java.io.IOException;
@@ -26,18 +22,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Tests unreadable disk blocks, with {@link FileStorage} and {@link SharedFileStorage}. */
-class BadBlockTest {
+/** Tests unreadable disk blocks. */
+class BadBlockTest extends BothStores {
 
     private static final int BLOCK_BYTES = 4096;
     private static final int SEGMENT_BYTES = 8 * BLOCK_BYTES;
     private static final LogPosition SNAPSHOT = new LogPosition(20, 1);
     private static final LogPosition LAST = new LogPosition(300, 1);
-
-    enum Store {
-        SINGLE,
-        SHARED
-    }
 
     enum Stop {
         CLOSE,
@@ -46,9 +37,9 @@ class BadBlockTest {
 
     private record Block(String file, long offset) {}
 
-    private SimulatedDisk disk;
-    private Storage storage;
-    private TestHost host;
+    BadBlockTest() {
+        super(SEGMENT_BYTES);
+    }
 
     @ParameterizedTest
     @CsvSource({"SINGLE,CLOSE", "SINGLE,CRASH", "SHARED,CLOSE", "SHARED,CRASH"})
@@ -116,7 +107,7 @@ class BadBlockTest {
                 files().stream().filter(name -> name.endsWith(".seg")).toList();
         disk.breakBlock(segments.get(store == Store.SINGLE ? 1 : 0), 2 * BLOCK_BYTES);
         scrubFindsCorruption(store);
-        snapshot(new LogPosition(600, 1));
+        snapshot(600, 2 * BLOCK_BYTES);
         storage.compact(600);
         scrubFindsCorruption(store);
 
@@ -171,26 +162,14 @@ class BadBlockTest {
         open(store);
         storage.writeHardState(vote(1));
         append(1, LAST.index(), 1);
-        snapshot(SNAPSHOT);
-    }
-
-    private StoredState open(Store store) {
-        if (store == Store.SHARED) {
-            host = new TestHost(SharedFileStorage.builder(disk).segmentBytes(SEGMENT_BYTES));
-            storage = host.storage.group(0);
-        } else {
-            storage = FileStorage.builder(disk).segmentBytes(SEGMENT_BYTES).build();
-        }
-        return storage.open(TestHost.HOST, TestHost.MEMBERS);
+        snapshot(SNAPSHOT.index(), 2 * BLOCK_BYTES);
     }
 
     private void stop(Store store, Stop stop) {
         if (stop == Stop.CRASH) {
             disk.crash(SimulatedDisk.Crash.LOSE_ALL, new Draws(0));
-        } else if (store == Store.SHARED) {
-            host.close();
         } else {
-            storage.close();
+            close(store);
         }
     }
 
@@ -198,13 +177,6 @@ class BadBlockTest {
         for (long index = from; index <= to; index += 60) {
             storage.append(run(index, term, (int) Math.min(60, to - index + 1)));
             storage.sync();
-        }
-    }
-
-    private void snapshot(LogPosition last) {
-        try (SnapshotSink sink = storage.beginSnapshot(last, 0, TestHost.MEMBERS)) {
-            sink.write(ByteBuffer.allocate(2 * BLOCK_BYTES));
-            sink.commit();
         }
     }
 

@@ -7,11 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.SnapshotSink;
-import io.balsa.raft.storage.Storage;
 import io.balsa.raft.storage.StorageFullException;
 import io.balsa.raft.storage.StoredState;
-import io.balsa.raft.storage.file.FileStorage;
-import io.balsa.raft.storage.file.SharedFileStorage;
 import io.balsa.raft.testkit.Draws;
 import io.balsa.raft.testkit.SimulatedDisk;
 import java.io.IOException;
@@ -20,23 +17,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/**
- * Tests segments that are large enough to grow while they are written, with {@link FileStorage} and
- * {@link SharedFileStorage}.
- */
-class GrowingLogTest {
+/** Tests segments that are large enough to grow while they are written. */
+class GrowingLogTest extends BothStores {
     private static final int SEGMENT_BYTES = 2 << 20;
     private static final int LARGE = 1200; // entries, about 180 KiB
 
-    enum Store {
-        SINGLE,
-        SHARED
-    }
-
-    private SimulatedDisk disk;
-    private Storage storage;
     private long synced;
     private int countdown = -1;
+
+    GrowingLogTest() {
+        super(SEGMENT_BYTES);
+    }
 
     @ParameterizedTest
     @EnumSource
@@ -116,13 +107,6 @@ class GrowingLogTest {
         synced = 0;
         open(store);
         storage.writeHardState(vote(1));
-    }
-
-    private StoredState open(Store store) {
-        storage = store == Store.SINGLE
-                ? FileStorage.builder(disk).segmentBytes(SEGMENT_BYTES).build()
-                : new TestHost(SharedFileStorage.builder(disk).segmentBytes(SEGMENT_BYTES)).storage.group(0);
-        return storage.open(TestHost.HOST, TestHost.MEMBERS);
     }
 
     private void append(int batches, int entries) {

@@ -8,37 +8,25 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.LogPosition;
-import io.balsa.raft.storage.SnapshotSink;
-import io.balsa.raft.storage.Storage;
 import io.balsa.raft.storage.StorageException;
 import io.balsa.raft.storage.StorageFullException;
-import io.balsa.raft.storage.StoredState;
-import io.balsa.raft.storage.file.FileStorage;
-import io.balsa.raft.storage.file.SharedFileStorage;
 import io.balsa.raft.testkit.Draws;
 import io.balsa.raft.testkit.SimulatedDisk;
-import java.nio.ByteBuffer;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/**
- * Tests which writes may use the space that {@link FileStorage} and {@link SharedFileStorage} reserve for a full disk.
- */
-class ReservesTest {
+/** Tests which writes may use the space that a store reserves for a full disk. */
+class ReservesTest extends BothStores {
 
     private static final int SEGMENT_BYTES = 64 << 10;
 
-    enum Store {
-        SINGLE,
-        SHARED
-    }
-
-    private final SimulatedDisk disk = new SimulatedDisk("disk", SimulatedDisk.Faults.NONE);
-    private Storage storage;
-    private TestHost host;
     private long last;
+
+    ReservesTest() {
+        super(SEGMENT_BYTES);
+    }
 
     @Test
     void aSnapshotUsesTheCollectorsReserveAndFreesTheLog() {
@@ -104,24 +92,6 @@ class ReservesTest {
         assertThat(open(store).last()).isEqualTo(new LogPosition(last, 11));
     }
 
-    private StoredState open(Store store) {
-        if (store == Store.SHARED) {
-            host = new TestHost(SharedFileStorage.builder(disk).segmentBytes(SEGMENT_BYTES));
-            storage = host.storage.group(0);
-        } else {
-            storage = FileStorage.builder(disk).segmentBytes(SEGMENT_BYTES).build();
-        }
-        return storage.open(TestHost.HOST, TestHost.MEMBERS);
-    }
-
-    private void close(Store store) {
-        if (store == Store.SHARED) {
-            host.close();
-        } else {
-            storage.close();
-        }
-    }
-
     /** Appends and syncs, and then checks for free space, as the log thread does. */
     private void append() {
         storage.append(run(last + 1, 1, 5));
@@ -133,13 +103,6 @@ class ReservesTest {
     private void appendForever() {
         for (int run = 0; run < 10_000; run++) {
             append();
-        }
-    }
-
-    private void snapshot(long index, int bytes) {
-        try (SnapshotSink sink = storage.beginSnapshot(new LogPosition(index, 1), 0, TestHost.MEMBERS)) {
-            sink.write(ByteBuffer.allocate(bytes));
-            sink.commit();
         }
     }
 }
