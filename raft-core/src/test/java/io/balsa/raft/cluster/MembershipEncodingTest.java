@@ -81,61 +81,61 @@ class MembershipEncodingTest {
     @Test
     @DisplayName("is rejected with a trailing byte")
     void refusesAByteTooMany() {
-        refuses(GOLDEN_HEX + "00", "1 trailing bytes after a membership");
+        assertRejected(GOLDEN_HEX + "00", "1 trailing bytes after a membership");
     }
 
     @Test
     @DisplayName("is rejected with an unknown format version")
     void refusesAnUnknownFormat() {
-        refuses(golden(0, "03"), "not a membership: format 3, 2 members");
+        assertRejected(golden(0, "03"), "not a membership: format 3, 2 members");
     }
 
     @Test
     @DisplayName("is rejected without members")
     void refusesNoMembers() {
-        refuses("02" + "00000000", "not a membership: format 2, 0 members");
+        assertRejected("02" + "00000000", "not a membership: format 2, 0 members");
     }
 
     @Test
     @DisplayName("is rejected with too many members, before any allocation")
     void refusesTooManyMembers() {
-        refuses(golden(1, "7fffffff"), "not a membership: format 2, 2147483647 members");
+        assertRejected(golden(1, "7fffffff"), "not a membership: format 2, 2147483647 members");
     }
 
     @Test
     @DisplayName("is rejected when a node has the id 0")
     void refusesTheIdZero() {
-        refuses(golden(2, "0000000000000000"), "a node id is a positive number");
+        assertRejected(golden(2, "0000000000000000"), "a node id is a positive number");
     }
 
     @Test
     @DisplayName("is rejected when a member has no role")
     void refusesNoRole() {
-        refuses(golden(3, "00"), "roles are assigned to [n2] but members are [n1, n2]");
+        assertRejected(golden(3, "00"), "roles are assigned to [n2] but members are [n1, n2]");
     }
 
     @Test
     @DisplayName("is rejected when a member has an unknown role")
     void refusesAnUnknownRole() {
-        refuses(golden(3, "0e"), "non-canonical encoding of membership");
+        assertRejected(golden(3, "0e"), "non-canonical encoding of membership");
     }
 
     @Test
     @DisplayName("is rejected when an address is blank")
     void refusesABlankAddress() {
-        refuses(golden(5, "0001" + "20"), "the address of n1");
+        assertRejected(golden(5, "0001" + "20"), "the address of n1");
     }
 
     @Test
     @DisplayName("is rejected when an address is not UTF-8")
     void refusesBrokenUtf8() {
-        refuses(golden(9, "0002" + "c3ff"), "non-canonical encoding of membership");
+        assertRejected(golden(9, "0002" + "c3ff"), "non-canonical encoding of membership");
     }
 
     @Test
     @DisplayName("is rejected when it names a member twice")
     void refusesAMemberNamedTwice() {
-        refuses(golden(6, "0000000000000001"), "");
+        assertRejected(golden(6, "0000000000000001"), "");
     }
 
     @Test
@@ -144,7 +144,7 @@ class MembershipEncodingTest {
         String second = "0000000000000002" + "01" + NO_STORE + "0001" + "62";
         String first = "0000000000000001" + "01" + NO_STORE + "0001" + "61";
 
-        refuses("02" + "00000002" + second + first, "non-canonical encoding of membership");
+        assertRejected("02" + "00000002" + second + first, "non-canonical encoding of membership");
     }
 
     @Test
@@ -181,7 +181,7 @@ class MembershipEncodingTest {
         }
     }
 
-    private static void refuses(String hex, String message) {
+    private static void assertRejected(String hex, String message) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Membership.decode(bytes(hex)))
                 .withMessageContaining(message);

@@ -29,23 +29,23 @@ class ClockOriginTest {
     /** A server is elected, starts a transfer that its silent followers ignore, steps down and campaigns again. */
     private static List<String> eventsFrom(long origin) {
         TestServer server = Setup.cluster(3).withoutPreVote().server(1);
-        server.sleepsUntil(origin);
-        server.restarts(1);
-        server.waitsForDeadline();
-        server.persists();
+        server.setClock(origin);
+        server.restart(1);
+        server.advanceToDeadline();
+        server.sync();
         server.takeSent(RequestVote.class).forEach(request -> Setup.grant(server, request));
-        server.persists();
+        server.sync();
         Setup.acknowledgeAll(server);
         assertThat(server.core().role()).isEqualTo(RaftRole.LEADER);
-        server.happens(new Input.TransferRequested(1, Optional.empty()));
+        server.handle(new Input.TransferRequested(1, Optional.empty()));
 
         List<String> events = new ArrayList<>();
         for (int timer = 0; timer < 20; timer++) {
-            server.waitsForDeadline();
-            server.persists();
+            server.advanceToDeadline();
+            server.sync();
             String when = (server.nowNanos() - origin) + " ns: ";
-            server.takeSent().forEach(message -> events.add(when + Words.of(message)));
-            server.takeNotices().forEach(notice -> events.add(when + Words.of(notice)));
+            server.takeSent().forEach(message -> events.add(when + GoldenText.of(message)));
+            server.takeNotices().forEach(notice -> events.add(when + GoldenText.of(notice)));
         }
         assertThat(server.core().role()).isEqualTo(RaftRole.CANDIDATE);
         return events;

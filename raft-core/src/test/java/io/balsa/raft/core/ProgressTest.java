@@ -85,9 +85,9 @@ class ProgressTest {
         Progress follower = replicating(4);
         follower.onSent(9, 10);
 
-        boolean news = follower.onRejected(9, 6);
+        boolean isCurrent = follower.onRejected(9, 6);
 
-        assertThat(news).isTrue();
+        assertThat(isCurrent).isTrue();
         assertThat(follower.mode()).isEqualTo(Progress.Mode.PROBE);
         assertThat(follower.nextIndex()).isEqualTo(7);
         assertThat(follower.inflightMessages()).isZero();

@@ -153,7 +153,7 @@ class RaftLogTest {
 
     @Test
     @DisplayName("uses its latest membership, and restores the previous one on truncation")
-    void rollsAMembershipBack() {
+    void restoresAMembershipOnTruncation() {
         RaftLog log = emptyLog(LogPosition.ZERO);
         byte[] five = Setup.cluster(5).server(1).core().membership().encode();
         log.append(Setup.run(1, 1, "a"));
@@ -169,7 +169,7 @@ class RaftLogTest {
 
     @Test
     @DisplayName("recovers its membership from the storage")
-    void remembersItsMembership() {
+    void recoversItsMembership() {
         TestDisk disk = new TestDisk(LogPosition.ZERO);
         byte[] four = Setup.membership(Set.of(1L, 2L, 3L), Set.of(), Set.of(4L)).encode();
         disk.write(EntryRun.of(1, 1, EntryKind.MEMBERSHIP, List.of(four)));
@@ -184,7 +184,7 @@ class RaftLogTest {
 
     @Test
     @DisplayName("hands out every committed entry once, in order")
-    void handsOutOnce() {
+    void returnsEachCommittedEntryOnce() {
         RaftLog log = emptyLog(LogPosition.ZERO);
         log.append(Setup.run(1, 1, "a", "b", "c"));
         log.append(Setup.run(4, 1, "d"));

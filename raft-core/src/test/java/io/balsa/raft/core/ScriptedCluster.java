@@ -72,49 +72,47 @@ final class ScriptedCluster {
     /** Runs one command and returns its output. */
     List<String> run(String line) {
         String[] words = line.strip().split("\\s+", -1);
-        String[] rest = Arrays.copyOfRange(words, 1, words.length);
+        String[] args = Arrays.copyOfRange(words, 1, words.length);
         output.clear();
         switch (words[0]) {
-            case "nodes" -> start(Long.parseLong(rest[0]));
-            case "learners" -> learners.addAll(numbers(rest));
+            case "nodes" -> start(Long.parseLong(args[0]));
+            case "learners" -> learners.addAll(numbers(args));
             case "no-prevote" -> preVote = false;
-            case "batch" -> batchBytes = Integer.parseInt(rest[0]);
-            case "load" -> each(rest[0], TestServer::reads);
-            case "history" -> history(rest);
-            case "term" -> term(Long.parseLong(rest[0]), Long.parseLong(rest[1]));
-            case "time" -> each("", server -> server.waits(nanos(rest[0])));
-            case "tick" -> each(rest[0], server -> server.waits(nanos(rest[1])));
-            case "campaign" -> each(rest[0], ScriptedCluster::untilElection);
-            case "propose" -> propose(rest);
+            case "batch" -> batchBytes = Integer.parseInt(args[0]);
+            case "load" -> each(args[0], TestServer::completeLoads);
+            case "history" -> history(args);
+            case "term" -> term(Long.parseLong(args[0]), Long.parseLong(args[1]));
+            case "time" -> each("", server -> server.advanceTime(nanos(args[0])));
+            case "tick" -> each(args[0], server -> server.advanceTime(nanos(args[1])));
+            case "campaign" -> each(args[0], ScriptedCluster::untilElection);
+            case "propose" -> propose(args);
             case "stores" -> stores = true;
-            case "strangers" -> numbers(rest).forEach(this::nonMember);
-            case "change" -> change(rest);
+            case "strangers" -> numbers(args).forEach(this::nonMember);
+            case "change" -> change(args);
             case "transfer" -> {
-                NodeId target = NodeId.of(Long.parseLong(rest[1]));
-                each(
-                        rest[0],
-                        server -> server.happens(new Input.TransferRequested(++lastRequest, Optional.of(target))));
+                NodeId target = NodeId.of(Long.parseLong(args[1]));
+                each(args[0], server -> server.handle(new Input.TransferRequested(++lastRequest, Optional.of(target))));
             }
             case "snapshot" ->
-                each(rest[0], server -> server.takesSnapshot(Long.parseLong(rest[1]), Long.parseLong(rest[2])));
-            case "store" -> each(rest[0], TestServer::storesChunks);
-            case "wipe" -> wipe(Long.parseLong(rest[0]));
-            case "read" -> each(rest[0], server -> server.happens(new Input.ReadRequested(++lastRead)));
-            case "persist" -> persist(rest);
-            case "slow" -> slow.addAll(numbers(rest));
-            case "deliver" -> deliver(rest);
-            case "drop" -> take(rest).forEach(message -> record("lost " + Words.of(message)));
-            case "duplicate" -> network.addAll(matching(rest));
-            case "crash" -> crashed.addAll(numbers(rest));
-            case "restart" -> restart(Long.parseLong(rest[0]));
-            case "isolate" -> isolated.addAll(numbers(rest));
+                each(args[0], server -> server.takeSnapshot(Long.parseLong(args[1]), Long.parseLong(args[2])));
+            case "store" -> each(args[0], TestServer::storeChunks);
+            case "wipe" -> wipe(Long.parseLong(args[0]));
+            case "read" -> each(args[0], server -> server.handle(new Input.ReadRequested(++lastRead)));
+            case "persist" -> persist(args);
+            case "slow" -> slow.addAll(numbers(args));
+            case "deliver" -> deliver(args);
+            case "drop" -> take(args).forEach(message -> record("lost " + GoldenText.of(message)));
+            case "duplicate" -> network.addAll(matching(args));
+            case "crash" -> crashed.addAll(numbers(args));
+            case "restart" -> restart(Long.parseLong(args[0]));
+            case "isolate" -> isolated.addAll(numbers(args));
             case "heal" -> isolated.clear();
             case "stabilize" -> stabilize();
-            case "log" -> record(Words.log(server(Long.parseLong(rest[0]))));
+            case "log" -> record(GoldenText.log(server(Long.parseLong(args[0]))));
             case "status" ->
-                servers.forEach(
-                        (id, server) -> record(crashed.contains(id) ? "n" + id + " is down" : Words.status(server)));
-            case "network" -> network.forEach(message -> record(Words.of(message)));
+                servers.forEach((id, server) ->
+                        record(crashed.contains(id) ? "n" + id + " is down" : GoldenText.status(server)));
+            case "network" -> network.forEach(message -> record(GoldenText.of(message)));
             default -> throw new IllegalArgumentException("unknown command: " + line);
         }
         return List.copyOf(output);
@@ -149,9 +147,9 @@ final class ScriptedCluster {
         put(NodeId.of(id), server(servers.firstKey()).initialMembership(), new TestDisk(LogPosition.ZERO));
     }
 
-    private void change(String[] rest) {
+    private void change(String[] args) {
         MembershipChange change = MembershipChange.begin();
-        for (String word : Arrays.copyOfRange(rest, 1, rest.length)) {
+        for (String word : Arrays.copyOfRange(args, 1, args.length)) {
             NodeId id = NodeId.of(Long.parseLong(word.substring(word.indexOf(':') + 1)));
             Member member = Member.of(id.value(), "n" + id.value());
             change = switch (word.substring(0, word.indexOf(':'))) {
@@ -164,19 +162,19 @@ final class ScriptedCluster {
             };
         }
         MembershipChange wanted = change;
-        each(rest[0], server -> server.happens(new Input.ChangeRequested(++lastRequest, wanted)));
+        each(args[0], server -> server.handle(new Input.ChangeRequested(++lastRequest, wanted)));
     }
 
     private void wipe(long id) {
         crashed.remove(id);
-        server(id).isWiped(++lastStore, id + 1_000);
+        server(id).restartWiped(++lastStore, id + 1_000);
     }
 
-    private void history(String[] rest) {
-        TestServer server = server(Long.parseLong(rest[0]));
+    private void history(String[] args) {
+        TestServer server = server(Long.parseLong(args[0]));
         TestDisk disk = new TestDisk(LogPosition.ZERO);
-        for (int i = 1; i < rest.length; i++) {
-            long term = Long.parseLong(rest[i]);
+        for (int i = 1; i < args.length; i++) {
+            long term = Long.parseLong(args[i]);
             disk.write(Setup.run(i, term, term + "." + i));
             disk.write(new HardState(term, Optional.empty()));
         }
@@ -196,7 +194,7 @@ final class ScriptedCluster {
         long term = server.core().currentTerm();
         boolean campaigns = false;
         for (int i = 0; i < 100 && !campaigns; i++) {
-            server.waitsForDeadline();
+            server.advanceToDeadline();
             campaigns = switch (server.core().role()) {
                 case PRE_CANDIDATE -> true;
                 case CANDIDATE -> server.core().currentTerm() > term;
@@ -205,37 +203,37 @@ final class ScriptedCluster {
         }
     }
 
-    private void propose(String[] rest) {
-        List<byte[]> commands = Arrays.stream(rest)
+    private void propose(String[] args) {
+        List<byte[]> commands = Arrays.stream(args)
                 .skip(1)
                 .map(word -> word.getBytes(StandardCharsets.UTF_8))
                 .toList();
-        each(rest[0], server -> server.happens(new Input.Proposed(1, commands)));
+        each(args[0], server -> server.handle(new Input.Proposed(1, commands)));
     }
 
-    private void deliver(String[] rest) {
-        for (Message message : take(rest)) {
+    private void deliver(String[] args) {
+        for (Message message : take(args)) {
             if (crashed.contains(message.to().value())) {
-                record("lost " + Words.of(message));
+                record("lost " + GoldenText.of(message));
             } else {
-                record(Words.of(message));
-                each("" + message.to().value(), server -> server.receives(message));
+                record(GoldenText.of(message));
+                each("" + message.to().value(), server -> server.receive(message));
             }
         }
     }
 
-    private void persist(String[] rest) {
-        switch (rest.length) {
+    private void persist(String[] args) {
+        switch (args.length) {
             case 0 ->
-                each("", server -> server.persists(slow.contains(server.self().value()) ? 0 : server.writing()));
-            case 1 -> each(rest[0], TestServer::persists);
-            default -> each(rest[0], server -> server.persists(Integer.parseInt(rest[1])));
+                each("", server -> server.sync(slow.contains(server.self().value()) ? 0 : server.pendingWrites()));
+            case 1 -> each(args[0], TestServer::sync);
+            default -> each(args[0], server -> server.sync(Integer.parseInt(args[1])));
         }
     }
 
     private void restart(long id) {
         crashed.remove(id);
-        server(id).restarts(id + 1_000);
+        server(id).restart(id + 1_000);
     }
 
     /** Runs the disks and the network until they are idle. No time passes. */
@@ -244,32 +242,33 @@ final class ScriptedCluster {
         while (busy) {
             deliver(new String[0]);
             persist(new String[0]);
-            each("", TestServer::reads);
-            each("", TestServer::storesChunks);
+            each("", TestServer::completeLoads);
+            each("", TestServer::storeChunks);
             busy = !network.isEmpty();
         }
     }
 
     /** Applies an action to one server, or to all running ones, and collects their messages and notices. */
-    private void each(String id, Consumer<TestServer> what) {
+    private void each(String id, Consumer<TestServer> action) {
         servers.forEach((number, server) -> {
             if ((id.isEmpty() || id.equals(number.toString())) && !crashed.contains(number)) {
-                long committed = server.handedOut();
-                what.accept(server);
-                server.takeNotices().forEach(notice -> record("n" + number + " " + Words.of(notice)));
+                long committed = server.reportedCommitIndex();
+                action.accept(server);
+                server.takeNotices().forEach(notice -> record("n" + number + " " + GoldenText.of(notice)));
                 server.takeSent().forEach(this::send);
-                if (server.handedOut() > committed) {
-                    record("n" + number + " commits " + Words.entries(server, committed + 1, server.handedOut()));
+                if (server.reportedCommitIndex() > committed) {
+                    record("n" + number + " commits "
+                            + GoldenText.entries(server, committed + 1, server.reportedCommitIndex()));
                 }
             }
         });
     }
 
     private void send(Message message) {
-        boolean cut = isolated.contains(message.from().value())
+        boolean partitioned = isolated.contains(message.from().value())
                 || isolated.contains(message.to().value());
-        if (cut) {
-            record("lost " + Words.of(message));
+        if (partitioned) {
+            record("lost " + GoldenText.of(message));
         } else {
             network.add(message);
         }
@@ -294,10 +293,10 @@ final class ScriptedCluster {
     }
 
     private List<Message> matching(String[] links) {
-        Predicate<Message> isMeant = message -> links.length == 0
+        Predicate<Message> isOnLink = message -> links.length == 0
                 || Arrays.asList(links)
                         .contains(message.from().value() + "->" + message.to().value());
-        return network.stream().filter(isMeant).toList();
+        return network.stream().filter(isOnLink).toList();
     }
 
     private static List<Long> numbers(String[] words) {

@@ -115,8 +115,8 @@ public final class Setup {
     }
 
     /** Sets the send window. */
-    public Setup inflight(SendWindow most) {
-        window = most;
+    public Setup inflight(SendWindow limits) {
+        window = limits;
         return this;
     }
 
@@ -133,7 +133,7 @@ public final class Setup {
     }
 
     /** How many bytes of entries a server holds in memory. */
-    public Setup recent(long bytes) {
+    public Setup cache(long bytes) {
         recentBytes = bytes;
         return this;
     }
@@ -144,7 +144,7 @@ public final class Setup {
     }
 
     /** How long a write may wait for the disk. */
-    public Setup longestSync(long nanos) {
+    public Setup maxSync(long nanos) {
         return options(options.leaseNanos(), nanos, options.silenceNanos(), options.catchUpNanos());
     }
 
@@ -158,10 +158,10 @@ public final class Setup {
         return options(options.leaseNanos(), options.maxSyncNanos(), options.silenceNanos(), nanos);
     }
 
-    private Setup options(long lease, long longestSync, long silence, long catchUp) {
+    private Setup options(long lease, long maxSync, long silence, long catchUp) {
         options = new CoreOptions(
                 lease,
-                longestSync,
+                maxSync,
                 silence,
                 catchUp,
                 options.trailingEntries(),
@@ -235,7 +235,7 @@ public final class Setup {
         if (server.core().role() != RaftRole.LEADER) {
             throw new AssertionError("not elected: " + server.core().role());
         }
-        server.persists();
+        server.sync();
         return server;
     }
 
@@ -251,17 +251,17 @@ public final class Setup {
     /** A candidate in the next term, whose own vote is durable. */
     public TestServer candidate(long id) {
         TestServer server = server(id);
-        server.waitsForDeadline();
+        server.advanceToDeadline();
         for (PreVote request : server.takeSent(PreVote.class)) {
-            server.receives(new PreVoteReply(request.term(), request.to(), server.self(), request.term(), true));
+            server.receive(new PreVoteReply(request.term(), request.to(), server.self(), request.term(), true));
         }
-        server.persists();
+        server.sync();
         return server;
     }
 
     /** Grants a vote. */
     public static void grant(TestServer server, RequestVote request) {
-        server.receives(new RequestVoteReply(request.term(), request.to(), server.self(), true));
+        server.receive(new RequestVoteReply(request.term(), request.to(), server.self(), true));
     }
 
     /** Acknowledges the whole log from every follower. */
@@ -273,13 +273,13 @@ public final class Setup {
 
     /** Acknowledges the log up to {@code index} from one follower. */
     public static void acknowledge(TestServer leader, long follower, long index) {
-        leader.receives(
+        leader.receive(
                 new AppendEntriesAccepted(leader.core().currentTerm(), NodeId.of(follower), leader.self(), index));
     }
 
     /** Proposes the commands in one batch. */
     public static void propose(TestServer leader, String... commands) {
-        leader.happens(new Input.Proposed(
+        leader.handle(new Input.Proposed(
                 7,
                 Arrays.stream(commands)
                         .map(text -> text.getBytes(StandardCharsets.UTF_8))

@@ -16,7 +16,7 @@ class TermTableTest {
 
     @Test
     @DisplayName("give the same terms as a plain list")
-    void knowsTerms() {
+    void matchesAPlainList() {
         for (long seed = 0; seed < 200; seed++) {
             Random random = new Random(seed);
             long base = random.nextInt(4);
@@ -74,7 +74,7 @@ class TermTableTest {
 
     @Test
     @DisplayName("cache the newest entries up to a size limit, and all that are not durable")
-    void holdsTheNewest() {
+    void cachesTheNewestEntries() {
         for (long seed = 0; seed < 200; seed++) {
             Random random = new Random(seed);
             RecentEntries recent = new RecentEntries(300);

@@ -28,7 +28,7 @@ public final class TestDisk {
     private HardState hardState = HardState.INITIAL;
     private Optional<SnapshotInfo> snapshot = Optional.empty();
     private long storeId;
-    private Optional<LogPosition> promised = Optional.empty(); // the last entry before corruption
+    private Optional<LogPosition> repairTarget = Optional.empty(); // the last entry before corruption
 
     /** A disk whose log begins after {@code base}. */
     public TestDisk(LogPosition base) {
@@ -47,7 +47,7 @@ public final class TestDisk {
         copy.hardState = hardState;
         copy.snapshot = snapshot;
         copy.storeId = storeId;
-        copy.promised = promised;
+        copy.repairTarget = repairTarget;
         return copy;
     }
 
@@ -142,8 +142,9 @@ public final class TestDisk {
     /** Loses the entries from this index on to corruption, and records where the log ended. */
     public void lose(long fromIndex) {
         LogPosition last = last();
-        promised = Optional.of(
-                promised.filter(before -> before.isAtLeastAsUpToDateAs(last)).orElse(last));
+        repairTarget = Optional.of(repairTarget
+                .filter(before -> before.isAtLeastAsUpToDateAs(last))
+                .orElse(last));
         while (lastIndex() >= fromIndex) {
             entries.remove(entries.size() - 1);
             chain.remove(chain.size() - 1);
@@ -154,11 +155,11 @@ public final class TestDisk {
     /** Like {@link #lose}, but without a record of where the log ended. */
     public void loseUnknown(long fromIndex) {
         lose(fromIndex);
-        promised = Optional.of(new LogPosition(Long.MAX_VALUE, hardState.currentTerm()));
+        repairTarget = Optional.of(new LogPosition(Long.MAX_VALUE, hardState.currentTerm()));
     }
 
     void finishRepair() {
-        promised = Optional.empty();
+        repairTarget = Optional.empty();
     }
 
     private LogPosition last() {
@@ -222,7 +223,7 @@ public final class TestDisk {
             }
         }
         LogPosition last = last();
-        promised = promised.filter(before -> !last.isAtLeastAsUpToDateAs(before));
+        repairTarget = repairTarget.filter(before -> !last.isAtLeastAsUpToDateAs(before));
         Optional<SnapshotInfo> newest = snapshot;
         if (newest.isEmpty() && base.index() > 0) {
             newest = Optional.of(new SnapshotInfo(base, 0, initialMembership, 0, 0));
@@ -236,6 +237,6 @@ public final class TestDisk {
                 starts,
                 memberships,
                 newest,
-                promised.orElse(last));
+                repairTarget.orElse(last));
     }
 }

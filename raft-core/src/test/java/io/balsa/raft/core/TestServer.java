@@ -33,13 +33,13 @@ public final class TestServer {
     private TestDisk written;
     private RaftCore core;
     private long nowNanos;
-    private final Deque<Ready> waiting = new ArrayDeque<>();
+    private final Deque<Ready> unsynced = new ArrayDeque<>();
     private List<Message> sent = new ArrayList<>();
     private List<Notice> notices = new ArrayList<>();
     private List<Load> loads = new ArrayList<>();
     private List<InstallSnapshot> chunks = new ArrayList<>();
     private final TestSnapshots received = new TestSnapshots();
-    private long handedOut;
+    private long reportedCommitIndex;
 
     /** Starts a server from {@code disk}. */
     public TestServer(NodeId self, CoreSettings settings, Membership initialMembership, TestDisk disk, long seed) {
@@ -47,85 +47,85 @@ public final class TestServer {
         this.settings = settings;
         this.initialMembership = initialMembership;
         durable = disk;
-        core = started(seed);
+        core = newCore(seed);
         written = durable.copy();
     }
 
-    private RaftCore started(long seed) {
+    private RaftCore newCore(long seed) {
         StoredState stored = durable.stored(self, initialMembership);
-        handedOut = stored.snapshot().map(SnapshotInfo::index).orElse(0L);
+        reportedCommitIndex = stored.snapshot().map(SnapshotInfo::index).orElse(0L);
         return new RaftCore(self, settings, stored, new Random(seed), nowNanos);
     }
 
     // --- inputs ---
 
-    /** Steps an input. Its output stays pending until {@link #work}. */
+    /** Steps an input. Its output stays pending until {@link #processReadies}. */
     public void step(Input input) {
         core.step(input);
     }
 
     /** Steps an input, and does all work that needs no disk. */
-    public void happens(Input input) {
+    public void handle(Input input) {
         step(input);
-        work();
+        processReadies();
     }
 
     /** A message comes in. */
-    public void receives(Message message) {
-        happens(new Input.Received(message));
+    public void receive(Message message) {
+        handle(new Input.Received(message));
     }
 
     /** Time passes. */
-    public void waits(long nanos) {
+    public void advanceTime(long nanos) {
         nowNanos += nanos;
-        happens(new Input.TimePassed(nowNanos));
+        handle(new Input.TimePassed(nowNanos));
     }
 
     /** Sets the clock for the next restart. */
-    void sleepsUntil(long now) {
+    void setClock(long now) {
         nowNanos = now;
     }
 
     /** Time passes until the core has something to do. */
-    public void waitsForDeadline() {
-        waits(Math.max(0, core.nextDeadlineNanos() - nowNanos));
+    public void advanceToDeadline() {
+        advanceTime(Math.max(0, core.nextDeadlineNanos() - nowNanos));
     }
 
     /** Restarts, losing everything that is not durable. */
-    public void restarts(long seed) {
-        waiting.clear();
+    public void restart(long seed) {
+        unsynced.clear();
         received.forget();
         sent = new ArrayList<>();
         loads = new ArrayList<>();
         chunks = new ArrayList<>();
         notices = new ArrayList<>();
-        core = started(seed);
+        core = newCore(seed);
         written = durable.copy();
     }
 
     /** Restarts with an empty disk. */
-    public void isWiped(long newStoreId, long seed) {
+    public void restartWiped(long newStoreId, long seed) {
         durable = new TestDisk(LogPosition.ZERO);
         durable.storeId(newStoreId);
-        restarts(seed);
+        restart(seed);
     }
 
     /** Restarts after losing the entries from this index on to corruption. */
-    public void isDamaged(long fromIndex, long seed) {
+    public void restartCorrupted(long fromIndex, long seed) {
         durable.lose(fromIndex);
-        restarts(seed);
+        restart(seed);
     }
 
-    /** Like {@link #isDamaged}, but without a record of where the log ended. */
-    public void losesUnknownTail(long fromIndex, long seed) {
+    /** Like {@link #restartCorrupted}, but without a record of where the log ended. */
+    public void restartWithUnknownLoss(long fromIndex, long seed) {
         durable.loseUnknown(fromIndex);
-        restarts(seed);
+        restart(seed);
     }
 
     // --- the runtime's part ---
 
     /** Takes all Readies, and does the work that needs no disk. */
-    public void work() {
+    public void processReadies() {
         while (core.hasReady()) {
             Ready ready = core.takeReady();
             sent.addAll(ready.messages());
@@ -134,8 +134,8 @@ public final class TestServer {
             loads.addAll(ready.loads());
             notices.addAll(ready.notices());
             checkCommitted(ready);
-            if (ready.mustSync() || !waiting.isEmpty()) {
-                waiting.add(ready);
+            if (ready.mustSync() || !unsynced.isEmpty()) {
+                unsynced.add(ready);
             } else {
                 ready.messagesAfterSync().forEach(this::sendDurable);
             }
@@ -153,15 +153,15 @@ public final class TestServer {
     }
 
     /** Makes all pending writes durable in one sync. */
-    public void persists() {
-        persists(waiting.size());
+    public void sync() {
+        sync(unsynced.size());
     }
 
     /** Makes the oldest {@code count} pending Readies durable in one sync. */
-    public void persists(int count) {
+    public void sync(int count) {
         List<Ready> batch = new ArrayList<>();
-        for (int i = 0; i < count && !waiting.isEmpty(); i++) {
-            batch.add(waiting.remove());
+        for (int i = 0; i < count && !unsynced.isEmpty(); i++) {
+            batch.add(unsynced.remove());
         }
         if (batch.isEmpty()) {
             return;
@@ -177,7 +177,7 @@ public final class TestServer {
                 }
             }
         }
-        happens(new Input.Persisted(batch.get(batch.size() - 1).number()));
+        handle(new Input.Persisted(batch.get(batch.size() - 1).number()));
     }
 
     private static long firstWritten(List<Ready> readies) {
@@ -191,46 +191,46 @@ public final class TestServer {
     }
 
     /** Answers all loads from the disk. */
-    public void reads() {
-        List<Load> asked = loads;
+    public void completeLoads() {
+        List<Load> pending = loads;
         loads = new ArrayList<>();
-        for (Load load : asked) {
+        for (Load load : pending) {
             if (load instanceof Load.Entries entries) {
                 List<EntryRun> runs = durable.read(entries.fromIndex(), entries.toIndex(), entries.maxBytes());
-                happens(new Input.Loaded(load.follower(), runs));
+                handle(new Input.Loaded(load.follower(), runs));
             } else if (load instanceof Load.Chunk chunk) {
-                happens(new Input.ChunkLoaded(chunk, TestSnapshots.read(durable, chunk)));
+                handle(new Input.ChunkLoaded(chunk, TestSnapshots.read(durable, chunk)));
             }
         }
     }
 
     /** Takes a snapshot at this index. */
-    public void takesSnapshot(long index, long sizeBytes) {
+    public void takeSnapshot(long index, long sizeBytes) {
         MembershipHistory.Row row = core.log().membershipAsOf(index);
-        int made = (int) (self.value() * 1_000 + sizeBytes); // differs between servers
+        int checksum = (int) (self.value() * 1_000 + sizeBytes); // differs between servers
         SnapshotInfo snapshot = new SnapshotInfo(
-                new LogPosition(index, core.termAt(index)), row.index(), row.membership(), sizeBytes, made);
-        adds(snapshot, written.chainAt(index));
-        happens(new Input.SnapshotTaken(snapshot, settings.options().trailingEntries(), 0));
+                new LogPosition(index, core.termAt(index)), row.index(), row.membership(), sizeBytes, checksum);
+        addSnapshot(snapshot, written.chainAt(index));
+        handle(new Input.SnapshotTaken(snapshot, settings.options().trailingEntries(), 0));
     }
 
-    private void adds(SnapshotInfo snapshot, long chain) {
+    private void addSnapshot(SnapshotInfo snapshot, long chain) {
         durable.add(snapshot, chain);
         written.add(snapshot, chain);
     }
 
     /** Stores the received snapshot chunks, and reports each to the core. */
-    public void storesChunks() {
-        List<InstallSnapshot> asked = chunks;
+    public void storeChunks() {
+        List<InstallSnapshot> pending = chunks;
         chunks = new ArrayList<>();
-        for (InstallSnapshot chunk : asked) {
+        for (InstallSnapshot chunk : pending) {
             SnapshotInfo snapshot = chunk.snapshot();
             long stored = received.store(chunk);
             if (stored == snapshot.sizeBytes()) {
-                adds(snapshot, received.finish());
-                happens(new Input.SnapshotReceived(snapshot));
+                addSnapshot(snapshot, received.finish());
+                handle(new Input.SnapshotReceived(snapshot));
             } else {
-                happens(new Input.ChunkStored(snapshot, stored));
+                handle(new Input.ChunkStored(snapshot, stored));
             }
         }
     }
@@ -239,15 +239,15 @@ public final class TestServer {
 
     private void sendDurable(AfterSync message) {
         HardState onDisk = durable.hardState();
-        boolean kept = message.term() <= onDisk.currentTerm();
+        boolean isDurable = message.term() <= onDisk.currentTerm();
         if (message instanceof RequestVoteReply reply && reply.granted()) {
-            kept = onDisk.equals(new HardState(reply.term(), Optional.of(reply.to())));
+            isDurable = onDisk.equals(new HardState(reply.term(), Optional.of(reply.to())));
         } else if (message instanceof RequestVote request) {
-            kept = onDisk.equals(new HardState(request.term(), Optional.of(self)));
+            isDurable = onDisk.equals(new HardState(request.term(), Optional.of(self)));
         } else if (message instanceof AppendEntriesAccepted accepted) {
-            kept = kept && accepted.matchIndex() <= durable.lastIndex();
+            isDurable = isDurable && accepted.matchIndex() <= durable.lastIndex();
         }
-        if (!kept) {
+        if (!isDurable) {
             throw new AssertionError(message + " is said but the disk has " + onDisk + ", " + durable.terms());
         }
         sent.add(message);
@@ -263,18 +263,20 @@ public final class TestServer {
             }
         }
         if (ready.snapshots().install().isPresent()) {
-            handedOut = ready.snapshots().install().get().index();
+            reportedCommitIndex = ready.snapshots().install().get().index();
         }
-        if (ready.commitIndex() < handedOut) {
-            throw new AssertionError("the commit index went back from " + handedOut);
+        if (ready.commitIndex() < reportedCommitIndex) {
+            throw new AssertionError("the commit index went back from " + reportedCommitIndex);
         }
         if (!ready.committed().isEmpty()) {
             List<EntryRun> runs = ready.committed();
-            if (runs.get(runs.size() - 1).lastIndex() < ready.commitIndex() || ready.commitIndex() == handedOut) {
-                throw new AssertionError(runs + " are handed out for " + handedOut + " to " + ready.commitIndex());
+            if (runs.get(runs.size() - 1).lastIndex() < ready.commitIndex()
+                    || ready.commitIndex() == reportedCommitIndex) {
+                throw new AssertionError(
+                        runs + " are handed out for " + reportedCommitIndex + " to " + ready.commitIndex());
             }
         }
-        handedOut = ready.commitIndex();
+        reportedCommitIndex = ready.commitIndex();
     }
 
     // --- state and output ---
@@ -298,18 +300,18 @@ public final class TestServer {
     }
 
     /** The highest commit index that the core has reported. */
-    public long handedOut() {
-        return handedOut;
+    public long reportedCommitIndex() {
+        return reportedCommitIndex;
     }
 
     /** Whether any write is pending. */
-    public boolean isWriting() {
-        return !waiting.isEmpty();
+    public boolean hasPendingWrites() {
+        return !unsynced.isEmpty();
     }
 
     /** How many Readies wait for the disk. */
-    public int writing() {
-        return waiting.size();
+    public int pendingWrites() {
+        return unsynced.size();
     }
 
     public long nowNanos() {

@@ -36,7 +36,7 @@ class DivergenceCheckTest extends DivergenceChecks {
 
         @Test
         @DisplayName("identifies the server that differs, even if it reports before the quorum is complete")
-        void namesTheThird() {
+        void identifiesTheDivergedServer() {
             report(1, 8, RIGHT);
             assertThat(report(2, 8, WRONG)).hasValue(undecidable(8, Map.of(1L, RIGHT, 2L, WRONG)));
 
@@ -47,7 +47,7 @@ class DivergenceCheckTest extends DivergenceChecks {
 
         @Test
         @DisplayName("identifies a diverged server that reports late")
-        void namesALateOne() {
+        void identifiesALateReporter() {
             report(1, 8, RIGHT);
             report(2, 8, RIGHT);
             report(1, 16, RIGHT);
@@ -67,7 +67,7 @@ class DivergenceCheckTest extends DivergenceChecks {
 
         @Test
         @DisplayName("reports each diverged server once")
-        void namesOnce() {
+        void reportsADivergenceOnce() {
             for (long checkpoint = 8; checkpoint <= 24; checkpoint += 8) {
                 report(1, checkpoint, RIGHT + checkpoint);
                 report(3, checkpoint, WRONG + checkpoint);
@@ -111,7 +111,7 @@ class DivergenceCheckTest extends DivergenceChecks {
 
         @Test
         @DisplayName("identifies two of five in one verdict")
-        void namesTwo() {
+        void identifiesTwoServers() {
             check = new DivergenceCheck(voters(1, 2, 3, 4, 5), INTERVAL);
             report(1, 8, 1);
             report(2, 8, 2);
@@ -147,7 +147,7 @@ class DivergenceCheckTest extends DivergenceChecks {
 
         @Test
         @DisplayName("needs a majority of both halves of a joint membership")
-        void asksBothHalves() {
+        void needsBothMajorities() {
             check = new DivergenceCheck(joint(), INTERVAL);
             report(3, 8, RIGHT);
             assertThat(report(4, 8, RIGHT)).isEmpty();
@@ -158,7 +158,7 @@ class DivergenceCheckTest extends DivergenceChecks {
 
         @Test
         @DisplayName("checks a learner without counting it toward the quorum")
-        void namesLearners() {
+        void checksLearners() {
             check = new DivergenceCheck(withLearner(), INTERVAL);
             report(4, 8, WRONG);
             assertThat(report(1, 8, WRONG)).isEmpty();
@@ -232,7 +232,7 @@ class DivergenceCheckTest extends DivergenceChecks {
 
     @Nested
     @DisplayName("after a server's state was replaced")
-    class Renewed {
+    class StateReplaced {
 
         @Test
         @DisplayName("discards its earlier reports, and delayed ones for known checkpoints")
@@ -247,7 +247,7 @@ class DivergenceCheckTest extends DivergenceChecks {
 
         @Test
         @DisplayName("counts its reports immediately after a reset")
-        void startIncarnation() {
+        void countsReportsAfterAReset() {
             divergeAt(8);
             check.reset(NodeId.of(3));
             assertThat(check.diverged()).isEmpty();
@@ -260,7 +260,7 @@ class DivergenceCheckTest extends DivergenceChecks {
 
         @Test
         @DisplayName("detects a new divergence at a later checkpoint")
-        void namesItAgain() {
+        void detectsANewDivergence() {
             divergeAt(8);
             check.forget(NodeId.of(3));
             report(1, 16, RIGHT);

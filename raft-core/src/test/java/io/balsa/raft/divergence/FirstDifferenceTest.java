@@ -11,7 +11,7 @@ class FirstDifferenceTest extends DivergenceChecks {
 
     @Test
     @DisplayName("exactly, when both windows reach back to where the servers agreed")
-    void namesItExactly() {
+    void findsTheExactIndex() {
         agreeAt(8);
         divergeAt(16);
 
@@ -31,7 +31,7 @@ class FirstDifferenceTest extends DivergenceChecks {
 
     @Test
     @DisplayName("once")
-    void namesItOnce() {
+    void reportsItOnce() {
         divergeAt(8);
         sendSpan(1, span(1, 8, NEVER));
 
@@ -42,7 +42,7 @@ class FirstDifferenceTest extends DivergenceChecks {
 
     @Test
     @DisplayName("as a range, when a window no longer reaches back")
-    void namesARange() {
+    void findsARange() {
         agreeAt(8);
         divergeAt(24);
         sendSpan(1, span(17, 32, NEVER));
@@ -52,7 +52,7 @@ class FirstDifferenceTest extends DivergenceChecks {
 
     @Test
     @DisplayName("as the whole interval, when the windows have nothing in common")
-    void namesTheWholeRange() {
+    void fallsBackToTheWholeInterval() {
         agreeAt(8);
         divergeAt(16);
         sendSpan(1, span(40, 55, NEVER));
@@ -62,7 +62,7 @@ class FirstDifferenceTest extends DivergenceChecks {
 
     @Test
     @DisplayName("for each diverged server")
-    void namesItForEach() {
+    void findsItForEachServer() {
         check = new DivergenceCheck(voters(1, 2, 3, 4, 5), INTERVAL);
         report(1, 8, RIGHT);
         report(2, 8, RIGHT);
@@ -91,7 +91,7 @@ class FirstDifferenceTest extends DivergenceChecks {
 
     @Test
     @DisplayName("before an earlier checkpoint, if a late report differs there")
-    void goesBackWithALateReport() {
+    void usesALateReportOfAnEarlierCheckpoint() {
         report(1, 8, RIGHT);
         report(2, 8, RIGHT);
         divergeAt(16);

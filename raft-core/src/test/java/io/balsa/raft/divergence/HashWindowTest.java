@@ -74,18 +74,18 @@ class HashWindowTest {
     @DisplayName("continues identically after a snapshot is restored")
     @ValueSource(ints = {0, 1, 4, 7, 8, 9, 50})
     void survivesASnapshot(int entries) throws IOException {
-        HashWindow straight = windowAfter(entries);
-        HashWindow restored = read(written(straight), INTERVAL);
-        assertThat(restored.span()).isEqualTo(straight.span());
-        assertThat(restored.lastHash()).isEqualTo(straight.lastHash());
+        HashWindow original = windowAfter(entries);
+        HashWindow restored = read(written(original), INTERVAL);
+        assertThat(restored.span()).isEqualTo(original.span());
+        assertThat(restored.lastHash()).isEqualTo(original.lastHash());
 
         for (int index = entries + 1; index < entries + 10; index++) {
-            add(straight, index);
+            add(original, index);
             add(restored, index);
         }
 
-        assertThat(restored.span()).isEqualTo(straight.span());
-        assertThat(written(restored)).isEqualTo(written(straight));
+        assertThat(restored.span()).isEqualTo(original.span());
+        assertThat(written(restored)).isEqualTo(written(original));
     }
 
     @Test

@@ -92,13 +92,13 @@ class RollingHashTest {
     @DisplayName("never repeats over two long runs of equal entries that differ only in the first")
     void differencesPersist() {
         Set<Long> seen = new TreeSet<>();
-        long straight = RollingHash.START;
+        long one = RollingHash.START;
         long other = RollingHash.next(RollingHash.START, 1, 0, buffer("x"), bytes("2"));
-        straight = RollingHash.next(straight, 1, 0, buffer("x"), bytes("1"));
+        one = RollingHash.next(one, 1, 0, buffer("x"), bytes("1"));
         for (int index = 2; index < 100_000; index++) {
-            straight = RollingHash.next(straight, index, 0, buffer("x"), bytes("1"));
+            one = RollingHash.next(one, index, 0, buffer("x"), bytes("1"));
             other = RollingHash.next(other, index, 0, buffer("x"), bytes("1"));
-            assertThat(seen.add(straight)).isTrue();
+            assertThat(seen.add(one)).isTrue();
             assertThat(seen.add(other)).isTrue();
         }
     }

@@ -28,9 +28,10 @@ final class CanonicalText {
 
     /** Heartbeat rounds matter only for reads, which are not explored. */
     /** Fields that matter only for leases, membership changes and slow disks, which are not explored. */
-    private static final Set<String> UNUSED = Set.of("Lease", "CatchUp", "Candidacy", "StoreTracker", "DiskWatch");
+    private static final Set<String> IGNORED_CLASSES =
+            Set.of("Lease", "CatchUp", "Candidacy", "StoreTracker", "DiskWatch");
 
-    private static final Set<String> IRRELEVANT = Set.of("round", "confirmedRound");
+    private static final Set<String> IGNORED_FIELDS = Set.of("round", "confirmedRound");
 
     private static final Set<String> READY_NUMBERS = Set.of("lastNumber", "number", "ownVoteNumber");
 
@@ -46,10 +47,10 @@ final class CanonicalText {
      *
      * @param now the time on the server's clock
      * @param oldestNumber the number of the oldest Ready that waits for the disk, or else of the next Ready
-     * @param longAgo the age beyond which all timestamps are equivalent
+     * @param maxAge the age beyond which all timestamps are equivalent
      * @param ignoresSilence whether the time of the last contact with a peer is irrelevant
      */
-    record Frame(long now, long oldestNumber, long longAgo, boolean ignoresSilence) {}
+    record Frame(long now, long oldestNumber, long maxAge, boolean ignoresSilence) {}
 
     private final Renaming renaming;
     private final Frame frame;
@@ -99,17 +100,17 @@ final class CanonicalText {
             for (long index = run.firstIndex(); index <= run.lastIndex(); index++) {
                 text.append(',').append(new String(run.copyOfPayload(index), StandardCharsets.UTF_8));
             }
-        } else if (!isTheSameForAll(value)) {
+        } else if (!isIgnored(value)) {
             writeObject(value);
         }
     }
 
     /** Never changes within a scope. */
-    private static boolean isTheSameForAll(Object value) {
+    private static boolean isIgnored(Object value) {
         return value instanceof Membership
                 || value instanceof CoreSettings
                 || value instanceof RandomGenerator
-                || UNUSED.contains(value.getClass().getSimpleName());
+                || IGNORED_CLASSES.contains(value.getClass().getSimpleName());
     }
 
     private void writeElement(@Nullable Object value) {
@@ -154,7 +155,7 @@ final class CanonicalText {
         }
         try {
             if (field.getType() == long.class && name.endsWith("Nanos")) {
-                text.append(Math.max(-frame.longAgo, field.getLong(owner) - frame.now));
+                text.append(Math.max(-frame.maxAge, field.getLong(owner) - frame.now));
             } else if (name.equals("writes") && owner.getClass().getSimpleName().equals("RaftLog")) {
                 keysAreReadyNumbers = true;
                 write(field.get(owner));
@@ -174,10 +175,10 @@ final class CanonicalText {
         List<Field> fields = new ArrayList<>();
         for (Class<?> at = type; at != null && at != Object.class; at = at.getSuperclass()) {
             for (Field field : at.getDeclaredFields()) {
-                boolean counts = !Modifier.isStatic(field.getModifiers())
+                boolean included = !Modifier.isStatic(field.getModifiers())
                         && !field.isSynthetic()
-                        && !IRRELEVANT.contains(field.getName());
-                if (counts) {
+                        && !IGNORED_FIELDS.contains(field.getName());
+                if (included) {
                     field.setAccessible(true);
                     fields.add(field);
                 }

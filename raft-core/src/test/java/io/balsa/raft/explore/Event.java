@@ -57,7 +57,7 @@ final class Event {
         return event - MESSAGE;
     }
 
-    static String canonicalText(int event, Messages messages) {
+    static String describe(int event, Messages messages) {
         if (isArrival(event)) {
             return "receives " + messages.get(messageOf(event));
         }

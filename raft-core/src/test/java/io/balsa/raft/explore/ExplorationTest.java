@@ -84,12 +84,12 @@ class ExplorationTest {
 
     @Test
     @DisplayName("finds a committed entry on too few disks if replies are sent before the sync")
-    void findsEarlyReplies() {
+    void findsAnUndurableCommitAfterEarlyReplies() {
         Scope scope = Scope.of("early replies", 3)
                 .atMost(2, Budget.ELECTIONS)
                 .atMost(1, Budget.CRASHES)
                 .with(RuntimeBehaviour.SENDS_BEFORE_SYNC)
-                .deafToPromises();
+                .withoutAcknowledgementCheck();
 
         assertFinds(scope, "S7: ");
     }
@@ -100,7 +100,7 @@ class ExplorationTest {
         Scope scope = Scope.of("early belief", 2)
                 .atMost(1, Budget.ELECTIONS)
                 .with(RuntimeBehaviour.REPORTS_DURABLE_TOO_EARLY)
-                .deafToPromises();
+                .withoutAcknowledgementCheck();
 
         assertFinds(scope, "S7: ");
     }
@@ -112,7 +112,7 @@ class ExplorationTest {
                 .atMost(2, Budget.ELECTIONS)
                 .atMost(1, Budget.CRASHES)
                 .with(RuntimeBehaviour.FORGETS_VOTES)
-                .deafToPromises();
+                .withoutAcknowledgementCheck();
 
         assertFinds(scope, "S1: ");
     }
@@ -123,6 +123,6 @@ class ExplorationTest {
 
         assertThat(result.isComplete()).isFalse();
         assertThat(result.violation())
-                .hasValueSatisfying(story -> assertThat(story).contains("=> " + property));
+                .hasValueSatisfying(trace -> assertThat(trace).contains("=> " + property));
     }
 }

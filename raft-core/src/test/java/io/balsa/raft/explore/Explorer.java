@@ -68,15 +68,15 @@ final class Explorer {
     Result explore() {
         int depth = 0;
         int[] start = steps.start();
-        visited.putIfAbsent(steps.mark(start), ROOT);
+        visited.putIfAbsent(steps.hash(start), ROOT);
         frontier.add(start);
         while (!frontier.isEmpty() && visited.size() <= maxStates) {
             for (int[] state : frontier) {
-                long mark = steps.mark(state);
+                long hash = steps.hash(state);
                 try {
-                    steps.from(state, (next, nextMark) -> reach(next, nextMark, mark));
+                    steps.from(state, (next, nextHash) -> reach(next, nextHash, hash));
                 } catch (Violation violation) {
-                    return result(depth + 1, Optional.of(traceTo(mark)));
+                    return result(depth + 1, Optional.of(traceTo(hash)));
                 }
             }
             depth += nextFrontier.isEmpty() ? 0 : 1;
@@ -106,29 +106,29 @@ final class Explorer {
         return steps.confirmMerges();
     }
 
-    private void reach(int[] next, long mark, long from) {
+    private void reach(int[] next, long hash, long from) {
         transitions++;
-        if (visited.putIfAbsent(mark, from)) {
+        if (visited.putIfAbsent(hash, from)) {
             nextFrontier.add(next);
         }
     }
 
     /** Replays the path to a state, and then finds the step that causes the violation. */
     private String traceTo(long last) {
-        Deque<Long> way = new ArrayDeque<>();
-        for (long mark = last; mark != ROOT; mark = visited.get(mark)) {
-            way.push(mark);
+        Deque<Long> path = new ArrayDeque<>();
+        for (long hash = last; hash != ROOT; hash = visited.get(hash)) {
+            path.push(hash);
         }
-        way.pop(); // the initial state
+        path.pop(); // the initial state
         List<String> lines = new ArrayList<>();
         int[] state = steps.start();
-        while (!way.isEmpty()) {
-            state = follow(state, way.pop(), lines);
+        while (!path.isEmpty()) {
+            state = follow(state, path.pop(), lines);
         }
         try {
-            steps.from(state, (next, mark) -> {});
+            steps.from(state, (next, hash) -> {});
         } catch (Violation violation) {
-            lines.add(steps.lastInWords());
+            lines.add(steps.describeLastStep());
             lines.add("=> " + violation.getMessage());
         }
         return String.join("\n", lines);
@@ -136,10 +136,10 @@ final class Explorer {
 
     private int[] follow(int[] state, long wanted, List<String> lines) {
         List<int[]> found = new ArrayList<>();
-        steps.from(state, (next, mark) -> {
-            if (found.isEmpty() && mark == wanted) {
+        steps.from(state, (next, hash) -> {
+            if (found.isEmpty() && hash == wanted) {
                 found.add(next);
-                lines.add(steps.lastInWords() + "; now " + steps.lastServerInWords(next));
+                lines.add(steps.describeLastStep() + "; now " + steps.describeLastServer(next));
             }
         });
         return found.get(0);

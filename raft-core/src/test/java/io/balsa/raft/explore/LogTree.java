@@ -19,7 +19,7 @@ final class LogTree {
     static final int EMPTY = 0;
 
     /** An entry that follows the log {@code parent}; {@code text} describes the whole log. */
-    private record Node(int parent, long term, int length, String text, long mark) {}
+    private record Node(int parent, long term, int length, String text, long hash) {}
 
     private final List<Node> nodes = new ArrayList<>();
     private final Map<String, Integer> numbers = new HashMap<>();
@@ -48,7 +48,7 @@ final class LogTree {
         if (known != null) {
             return known;
         }
-        nodes.add(new Node(log, entry.term(), nodes.get(log).length + 1, text, Mixing.of(text)));
+        nodes.add(new Node(log, entry.term(), nodes.get(log).length + 1, text, Hashing.of(text)));
         return nodes.size() - 1;
     }
 
@@ -90,8 +90,8 @@ final class LogTree {
     }
 
     /** A number that two logs share only if they are equal. */
-    long mark(int log) {
-        return nodes.get(log).mark;
+    long hash(int log) {
+        return nodes.get(log).hash;
     }
 
     String text(int log) {

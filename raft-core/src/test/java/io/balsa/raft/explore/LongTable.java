@@ -51,7 +51,7 @@ final class LongTable {
 
     private static int slotOf(long[] slots, long key) {
         int mask = slots.length - 1;
-        int at = ((int) Mixing.of(key) << 1) & mask;
+        int at = ((int) Hashing.of(key) << 1) & mask;
         while (slots[at] != FREE && slots[at] != key) {
             at = (at + 2) & mask;
         }

@@ -16,12 +16,12 @@ import java.util.Map;
 final class Messages {
 
     private final List<Message> messages = new ArrayList<>();
-    private final Marks marks;
+    private final Hashes hashes;
     private final BitSet replies = new BitSet();
     private final Map<Message, Integer> numbers = new HashMap<>();
 
     Messages(List<Renaming> renamings) {
-        marks = new Marks(renamings);
+        hashes = new Hashes(renamings);
     }
 
     int size() {
@@ -33,8 +33,8 @@ final class Messages {
     }
 
     /** The hashes of all messages. */
-    Marks marks() {
-        return marks;
+    Hashes hashes() {
+        return hashes;
     }
 
     int numberOf(Message message) {
@@ -50,7 +50,7 @@ final class Messages {
                         || message instanceof AppendEntriesRejected
                         || message instanceof HeartbeatReply);
         messages.add(counted);
-        marks.add(renaming -> "message " + CanonicalText.of(counted, renaming));
+        hashes.add(renaming -> "message " + CanonicalText.of(counted, renaming));
         return messages.size() - 1;
     }
 

@@ -7,14 +7,14 @@ import io.balsa.raft.message.AppendEntriesAccepted;
 final class Properties {
 
     private final LogTree logs;
-    private final History history;
+    private final Histories histories;
     private final Messages messages;
     private final View[] views;
     private final boolean checksAcknowledgements;
 
-    Properties(Scope scope, LogTree logs, History history, Messages messages) {
+    Properties(Scope scope, LogTree logs, Histories histories, Messages messages) {
         this.logs = logs;
-        this.history = history;
+        this.histories = histories;
         this.messages = messages;
         views = new View[scope.servers()];
         checksAcknowledgements = scope.checksAcknowledgements();
@@ -30,98 +30,99 @@ final class Properties {
      *
      * @param server the server that took the step, counted from 0
      * @param before the server's state before the step
-     * @param past the number of the history before the step
+     * @param historyId the number of the history before the step
      * @return the number of the history after the step
      */
-    int check(int server, View before, int past) {
-        View now = views[server];
-        if (now.equals(before)) {
-            return past;
+    int check(int server, View before, int historyId) {
+        View after = views[server];
+        if (after.equals(before)) {
+            return historyId;
         }
-        int next = past;
-        if (now.leads()) {
-            next = leads(server, before, next);
+        int next = historyId;
+        if (after.leads()) {
+            next = checkLeader(server, before, next);
         }
-        if (now.written() != before.written() || now.durable() != before.durable()) {
-            logMatching(server);
+        if (after.written() != before.written() || after.durable() != before.durable()) {
+            checkLogMatching(server);
         }
-        History.Past known = history.get(next);
-        if (now.commit() > logs.length(known.committed())) {
-            next = commits(server, next);
-            known = history.get(next);
+        Histories.History known = histories.get(next);
+        if (after.commit() > logs.length(known.committed())) {
+            next = checkCommit(server, next);
+            known = histories.get(next);
         }
-        int ownCommitted = logs.upTo(now.written(), now.commit());
+        int ownCommitted = logs.upTo(after.written(), after.commit());
         if (!logs.isPrefix(ownCommitted, known.committed())) {
             throw new Violation("S6: n" + (server + 1) + " has committed " + logs.text(ownCommitted) + ", others "
                     + logs.text(known.committed()));
         }
-        if (now.durable() != before.durable()) {
-            committedIsDurable(known);
+        if (after.durable() != before.durable()) {
+            checkCommittedIsDurable(known);
         }
         return next;
     }
 
-    private int leads(int server, View before, int past) {
-        View now = views[server];
-        History.Past known = history.get(past);
-        if (before.leads(now.term())) {
-            if (!logs.isPrefix(before.written(), now.written())) {
+    private int checkLeader(int server, View before, int historyId) {
+        View after = views[server];
+        Histories.History known = histories.get(historyId);
+        if (before.leads(after.term())) {
+            if (!logs.isPrefix(before.written(), after.written())) {
                 throw new Violation("S2: leader n" + (server + 1) + " had " + logs.text(before.written()) + " and has "
-                        + logs.text(now.written()));
+                        + logs.text(after.written()));
             }
-            return past;
+            return historyId;
         }
-        int other = known.leaderOf(now.term());
+        int other = known.leaderOf(after.term());
         if (other != 0 && other != server + 1) {
-            throw new Violation("S1: n" + other + " and n" + (server + 1) + " both lead term " + now.term());
+            throw new Violation("S1: n" + other + " and n" + (server + 1) + " both lead term " + after.term());
         }
         int earlier = 0;
-        while (earlier < known.committedIn().size() && known.committedIn().get(earlier) < now.term()) {
+        while (earlier < known.committedIn().size() && known.committedIn().get(earlier) < after.term()) {
             earlier++;
         }
         int mustHave = logs.upTo(known.committed(), earlier);
-        if (!logs.isPrefix(mustHave, now.written())) {
-            throw new Violation("S4: n" + (server + 1) + " leads term " + now.term() + " with "
-                    + logs.text(now.written()) + " but " + logs.text(mustHave) + " was committed before");
+        if (!logs.isPrefix(mustHave, after.written())) {
+            throw new Violation("S4: n" + (server + 1) + " leads term " + after.term() + " with "
+                    + logs.text(after.written()) + " but " + logs.text(mustHave) + " was committed before");
         }
-        return history.numberOf(known.ledBy(server + 1, now.term()));
+        return histories.numberOf(known.withLeader(server + 1, after.term()));
     }
 
-    private void logMatching(int server) {
-        View now = views[server];
+    private void checkLogMatching(int server) {
+        View after = views[server];
         for (View other : views) {
-            boolean match = logs.match(now.written(), other.written())
-                    && logs.match(now.written(), other.durable())
-                    && logs.match(now.durable(), other.written())
-                    && logs.match(now.durable(), other.durable());
+            boolean match = logs.match(after.written(), other.written())
+                    && logs.match(after.written(), other.durable())
+                    && logs.match(after.durable(), other.written())
+                    && logs.match(after.durable(), other.durable());
             if (!match) {
                 throw new Violation("S3: two logs have the same position but not the same entries: "
-                        + logs.text(now.written()) + logs.text(now.durable()) + logs.text(other.written())
+                        + logs.text(after.written()) + logs.text(after.durable()) + logs.text(other.written())
                         + logs.text(other.durable()));
             }
         }
     }
 
-    private int commits(int server, int past) {
-        View now = views[server];
-        int committed = logs.upTo(now.written(), now.commit());
-        if (!now.leads()) {
+    private int checkCommit(int server, int historyId) {
+        View after = views[server];
+        int committed = logs.upTo(after.written(), after.commit());
+        if (!after.leads()) {
             throw new Violation("S7: n" + (server + 1) + " commits " + logs.text(committed) + ", which no leader did");
         }
-        History.Past next = history.get(past).committing(committed, logs.length(committed), now.term());
-        committedIsDurable(next);
-        return history.numberOf(next);
+        Histories.History next =
+                histories.get(historyId).withCommitted(committed, logs.length(committed), after.term());
+        checkCommittedIsDurable(next);
+        return histories.numberOf(next);
     }
 
     /** Every committed entry is on the disks of a quorum, from its commit onwards. */
-    private void committedIsDurable(History.Past past) {
+    private void checkCommittedIsDurable(Histories.History historyId) {
         int count = 0;
         for (View view : views) {
-            count += logs.isPrefix(past.committed(), view.durable()) ? 1 : 0;
+            count += logs.isPrefix(historyId.committed(), view.durable()) ? 1 : 0;
         }
         if (2 * count <= views.length) {
-            throw new Violation("S7: " + logs.text(past.committed()) + " is committed, and is on the disks of " + count
-                    + " servers");
+            throw new Violation("S7: " + logs.text(historyId.committed()) + " is committed, and is on the disks of "
+                    + count + " servers");
         }
     }
 
@@ -131,11 +132,12 @@ final class Properties {
             return;
         }
         View leader = views[(int) accepted.to().value() - 1];
-        int promised = logs.upTo(views[server].durable(), accepted.matchIndex());
-        boolean same = logs.length(promised) == accepted.matchIndex() && logs.isPrefix(promised, leader.written());
+        int acknowledged = logs.upTo(views[server].durable(), accepted.matchIndex());
+        boolean same =
+                logs.length(acknowledged) == accepted.matchIndex() && logs.isPrefix(acknowledged, leader.written());
         if (leader.leads(accepted.term()) && !same) {
             throw new Violation("D3: n" + (server + 1) + " sends " + accepted + " but its disk has "
-                    + logs.text(promised) + " and the leader " + logs.text(leader.written()));
+                    + logs.text(acknowledged) + " and the leader " + logs.text(leader.written()));
         }
     }
 }

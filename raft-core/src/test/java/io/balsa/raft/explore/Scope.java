@@ -31,17 +31,17 @@ final class Scope {
         /** Duplications: a message is delivered and also stays in flight. */
         DUPLICATES(3),
         /** Timeouts of leaders. */
-        TICKS(4);
+        LEADER_TIMEOUTS(4);
 
-        private final int place;
+        private final int position;
 
-        Budget(int place) {
-            this.place = place;
+        Budget(int position) {
+            this.position = position;
         }
 
         /** The position of this budget, from 0. */
-        int place() {
-            return place;
+        int position() {
+            return position;
         }
     }
 
@@ -73,8 +73,8 @@ final class Scope {
     }
 
     /** Sets the limit of a budget. */
-    Scope atMost(int times, Budget what) {
-        bounds[what.place()] = times;
+    Scope atMost(int times, Budget budget) {
+        bounds[budget.position()] = times;
         return this;
     }
 
@@ -104,7 +104,7 @@ final class Scope {
     }
 
     /** The next server starts with this term, and with entries of these terms. */
-    Scope starting(long currentTerm, long... entryTerms) {
+    Scope startingWith(long currentTerm, long... entryTerms) {
         TestDisk disk = new TestDisk(LogPosition.ZERO);
         disk.write(new HardState(currentTerm, Optional.empty()));
         for (int i = 0; i < entryTerms.length; i++) {
@@ -121,7 +121,7 @@ final class Scope {
     }
 
     /** Disables the check of acknowledgements against the disk, to expose the consequences of a false one. */
-    Scope deafToPromises() {
+    Scope withoutAcknowledgementCheck() {
         checksAcknowledgements = false;
         return this;
     }
@@ -134,8 +134,8 @@ final class Scope {
         return servers;
     }
 
-    int bound(Budget what) {
-        return bounds[what.place()];
+    int bound(Budget budget) {
+        return bounds[budget.position()];
     }
 
     long terms() {
@@ -193,12 +193,12 @@ final class Scope {
         StringBuilder text =
                 new StringBuilder(name).append(": ").append(servers).append(" servers, ");
         text.append(terms).append(" terms");
-        for (Budget what : Budget.values()) {
-            if (bound(what) > 0) {
+        for (Budget budget : Budget.values()) {
+            if (bound(budget) > 0) {
                 text.append(", ")
-                        .append(bound(what))
+                        .append(bound(budget))
                         .append(' ')
-                        .append(what.name().toLowerCase(Locale.ROOT));
+                        .append(budget.name().toLowerCase(Locale.ROOT));
             }
         }
         return text.toString();

@@ -3,8 +3,8 @@ package io.balsa.raft.explore;
 import static io.balsa.raft.explore.Scope.Budget.CRASHES;
 import static io.balsa.raft.explore.Scope.Budget.DUPLICATES;
 import static io.balsa.raft.explore.Scope.Budget.ELECTIONS;
+import static io.balsa.raft.explore.Scope.Budget.LEADER_TIMEOUTS;
 import static io.balsa.raft.explore.Scope.Budget.PROPOSALS;
-import static io.balsa.raft.explore.Scope.Budget.TICKS;
 
 import java.util.stream.Stream;
 
@@ -16,50 +16,59 @@ final class Scopes {
     /** Scopes that take seconds in total. */
     static Stream<Scope> small() {
         return Stream.of(
-                pair("two servers")
+                twoServers("two servers")
                         .terms(2)
                         .atMost(2, ELECTIONS)
                         .atMost(1, PROPOSALS)
                         .atMost(1, CRASHES)
                         .atMost(1, DUPLICATES),
-                pair("two servers, three terms")
+                twoServers("two servers, three terms")
                         .terms(3)
                         .atMost(3, ELECTIONS)
                         .atMost(1, CRASHES)
                         .atMost(1, DUPLICATES),
-                pair("Readies of two inputs")
+                twoServers("Readies of two inputs")
                         .batch(2)
                         .terms(2)
                         .atMost(2, ELECTIONS)
                         .atMost(1, PROPOSALS)
                         .atMost(1, CRASHES),
-                pair("heartbeats")
+                twoServers("heartbeats")
                         .withHeartbeats()
                         .atMost(2, ELECTIONS)
                         .atMost(1, PROPOSALS)
                         .atMost(1, CRASHES)
-                        .atMost(1, TICKS),
-                pair("PreVote and CheckQuorum")
+                        .atMost(1, LEADER_TIMEOUTS),
+                twoServers("PreVote and CheckQuorum")
                         .preVote()
                         .terms(2)
                         .atMost(2, ELECTIONS)
                         .atMost(1, CRASHES),
-                trio("a split vote").atMost(2, ELECTIONS).atMost(1, PROPOSALS).atMost(1, CRASHES),
-                trio("three servers").terms(2).atMost(2, ELECTIONS),
+                threeServers("a split vote")
+                        .atMost(2, ELECTIONS)
+                        .atMost(1, PROPOSALS)
+                        .atMost(1, CRASHES),
+                threeServers("three servers").terms(2).atMost(2, ELECTIONS),
                 figure3_7().atMost(1, ELECTIONS));
     }
 
     /** Scopes of up to 22 million states each, which take ten minutes in total and several gigabytes. */
     static Stream<Scope> large() {
         return Stream.of(
-                pair("two servers, two commands")
+                twoServers("two servers, two commands")
                         .terms(2)
                         .atMost(2, ELECTIONS)
                         .atMost(2, PROPOSALS)
                         .atMost(1, DUPLICATES),
-                trio("three servers, a crash").terms(2).atMost(2, ELECTIONS).atMost(1, CRASHES),
-                trio("three servers, a command").terms(2).atMost(2, ELECTIONS).atMost(1, PROPOSALS),
-                trio("three servers, PreVote and CheckQuorum")
+                threeServers("three servers, a crash")
+                        .terms(2)
+                        .atMost(2, ELECTIONS)
+                        .atMost(1, CRASHES),
+                threeServers("three servers, a command")
+                        .terms(2)
+                        .atMost(2, ELECTIONS)
+                        .atMost(1, PROPOSALS),
+                threeServers("three servers, PreVote and CheckQuorum")
                         .preVote()
                         .terms(1)
                         .atMost(2, ELECTIONS)
@@ -67,11 +76,11 @@ final class Scopes {
                 figure3_7().atMost(2, ELECTIONS));
     }
 
-    private static Scope pair(String name) {
+    private static Scope twoServers(String name) {
         return Scope.of(name, 2);
     }
 
-    private static Scope trio(String name) {
+    private static Scope threeServers(String name) {
         return Scope.of(name, 3);
     }
 
@@ -81,6 +90,10 @@ final class Scopes {
      * entry to a majority, where the second can still overwrite it in term 4.
      */
     private static Scope figure3_7() {
-        return trio("figure 3.7").starting(2, 1).starting(2, 2).starting(2).terms(4);
+        return threeServers("figure 3.7")
+                .startingWith(2, 1)
+                .startingWith(2, 2)
+                .startingWith(2)
+                .terms(4);
     }
 }

@@ -29,16 +29,16 @@ import java.util.random.RandomGenerator;
 final class Server {
 
     /** Removes randomness: all timeouts are equal, and the exploration chooses which one fires first. */
-    private static final RandomGenerator MIDDLE = () -> Long.MAX_VALUE / 2;
+    private static final RandomGenerator CONSTANT_RANDOM = () -> Long.MAX_VALUE / 2;
 
     /** All acknowledgements of a term, merged: the log that the server reported as durable. */
-    private record Promise(long term, int log) {}
+    private record Acknowledged(long term, int log) {}
 
     private final NodeId self;
     private final Scope scope;
     private final LogTree logs;
     private final TestDisk durable;
-    private final Deque<Ready> waiting = new ArrayDeque<>();
+    private final Deque<Ready> unsynced = new ArrayDeque<>();
     private final List<Message> sent = new ArrayList<>();
     private TestDisk written;
     private RaftCore core;
@@ -46,7 +46,7 @@ final class Server {
     private long appliedIndex;
     private long lastNumber;
     private int inputsSinceWork;
-    private Promise promise = new Promise(0, LogTree.EMPTY);
+    private Acknowledged acknowledged = new Acknowledged(0, LogTree.EMPTY);
 
     Server(int number, Scope scope, LogTree logs) {
         this.self = NodeId.of(number);
@@ -54,16 +54,16 @@ final class Server {
         this.logs = logs;
         durable = scope.disk(number - 1);
         written = durable.copy();
-        core = started();
+        core = newCore();
     }
 
-    private RaftCore started() {
-        return new RaftCore(self, scope.settings(), durable.stored(self, scope.membership()), MIDDLE, now);
+    private RaftCore newCore() {
+        return new RaftCore(self, scope.settings(), durable.stored(self, scope.membership()), CONSTANT_RANDOM, now);
     }
 
     // --- events ---
 
-    void happens(int event, Messages messages) {
+    void handle(int event, Messages messages) {
         switch (event) {
             case Event.CRASH -> restart();
             case Event.WORK -> work();
@@ -105,12 +105,12 @@ final class Server {
     }
 
     private void restart() {
-        waiting.clear();
+        unsynced.clear();
         written = durable.copy();
         appliedIndex = durable.baseIndex();
         lastNumber = 0;
         inputsSinceWork = 0;
-        core = started();
+        core = newCore();
     }
 
     // --- the simulated runtime ---
@@ -128,8 +128,8 @@ final class Server {
             if (scope.behaviour() == RuntimeBehaviour.SENDS_BEFORE_SYNC) {
                 ready.messagesAfterSync().forEach(this::checkAndSend);
             }
-            if (ready.mustSync() || !waiting.isEmpty()) {
-                waiting.add(ready);
+            if (ready.mustSync() || !unsynced.isEmpty()) {
+                unsynced.add(ready);
                 if (scope.behaviour() == RuntimeBehaviour.REPORTS_DURABLE_TOO_EARLY) {
                     step(new Input.Persisted(ready.number()));
                 }
@@ -185,19 +185,20 @@ final class Server {
     private void sync(int writes) {
         List<Ready> batch = new ArrayList<>();
         for (int i = 0; i < writes; i++) {
-            Ready ready = waiting.remove();
+            Ready ready = unsynced.remove();
             batch.add(ready);
             ready.hardState().ifPresent(this::persist);
             ready.entries().forEach(durable::write);
         }
-        if (durable.hardState().currentTerm() == promise.term && !logs.isPrefix(promise.log, logs.of(durable))) {
-            throw new Violation("D4: " + self + " acknowledged " + logs.text(promise.log) + " in term " + promise.term
-                    + " and overwrites it with " + logs.text(logs.of(durable)));
+        if (durable.hardState().currentTerm() == acknowledged.term
+                && !logs.isPrefix(acknowledged.log, logs.of(durable))) {
+            throw new Violation("D4: " + self + " acknowledged " + logs.text(acknowledged.log) + " in term "
+                    + acknowledged.term + " and overwrites it with " + logs.text(logs.of(durable)));
         }
         for (int i = 0; i < batch.size() && scope.behaviour() != RuntimeBehaviour.SENDS_BEFORE_SYNC; i++) {
             long overwrittenFrom = firstIndexOf(batch.subList(i + 1, batch.size()));
             for (AfterSync message : batch.get(i).messagesAfterSync()) {
-                if (isStillTrue(message, overwrittenFrom)) {
+                if (isStillValid(message, overwrittenFrom)) {
                     checkAndSend(message);
                 }
             }
@@ -205,7 +206,7 @@ final class Server {
         step(new Input.Persisted(batch.get(batch.size() - 1).number()));
     }
 
-    private boolean isStillTrue(AfterSync message, long overwrittenFrom) {
+    private boolean isStillValid(AfterSync message, long overwrittenFrom) {
         boolean overwritten =
                 message instanceof AppendEntriesAccepted accepted && accepted.matchIndex() >= overwrittenFrom;
         return !overwritten && message.term() >= durable.hardState().currentTerm();
@@ -237,27 +238,27 @@ final class Server {
     /** No message may report state that a crash could undo (section 3.8), however the core sends it. */
     private void checkAndSend(Message message) {
         HardState onDisk = durable.hardState();
-        boolean kept = !(message instanceof AfterSync) || message.term() <= onDisk.currentTerm();
+        boolean isDurable = !(message instanceof AfterSync) || message.term() <= onDisk.currentTerm();
         if (message instanceof RequestVoteReply reply && reply.granted()) {
-            kept = onDisk.equals(new HardState(reply.term(), Optional.of(reply.to())));
+            isDurable = onDisk.equals(new HardState(reply.term(), Optional.of(reply.to())));
         } else if (message instanceof RequestVote request) {
-            kept = onDisk.equals(new HardState(request.term(), Optional.of(self)));
+            isDurable = onDisk.equals(new HardState(request.term(), Optional.of(self)));
         } else if (message instanceof AppendEntriesAccepted accepted) {
-            kept = kept && accepted.matchIndex() <= durable.lastIndex();
-            promise(accepted);
+            isDurable = isDurable && accepted.matchIndex() <= durable.lastIndex();
+            recordAcknowledgement(accepted);
         }
-        if (!kept && scope.checksAcknowledgements()) {
+        if (!isDurable && scope.checksAcknowledgements()) {
             throw new Violation("D3: " + self + " sends " + message + " but its disk has " + onDisk + " "
                     + logs.text(logs.of(durable)));
         }
         sent.add(message);
     }
 
-    private void promise(AppendEntriesAccepted accepted) {
+    private void recordAcknowledgement(AppendEntriesAccepted accepted) {
         int log = logs.upTo(logs.of(durable), accepted.matchIndex());
-        boolean more = accepted.term() > promise.term || logs.length(log) > logs.length(promise.log);
-        if (accepted.term() >= promise.term && more) {
-            promise = new Promise(accepted.term(), log);
+        boolean more = accepted.term() > acknowledged.term || logs.length(log) > logs.length(acknowledged.log);
+        if (accepted.term() >= acknowledged.term && more) {
+            acknowledged = new Acknowledged(accepted.term(), log);
         }
     }
 
@@ -276,8 +277,8 @@ final class Server {
     }
 
     /** How many Readies wait for the disk. */
-    int writing() {
-        return waiting.size();
+    int pendingWrites() {
+        return unsynced.size();
     }
 
     /** Whether inputs were stepped whose Ready has not been processed yet. */
@@ -300,7 +301,7 @@ final class Server {
 
     /** Describes all state that determines the server's future behaviour and the checks on it. */
     String canonicalText(Renaming renaming) {
-        Ready oldest = waiting.peek();
+        Ready oldest = unsynced.peek();
         CanonicalText.Frame frame = new CanonicalText.Frame(
                 now,
                 oldest == null ? lastNumber + 1 : oldest.number(),
@@ -309,13 +310,13 @@ final class Server {
         StringBuilder text = new StringBuilder(CanonicalText.of(core, renaming, frame));
         text.append(CanonicalText.of(durable.hardState(), renaming)).append(logs.text(logs.of(durable)));
         text.append(CanonicalText.of(written.hardState(), renaming)).append(logs.text(logs.of(written)));
-        for (Ready ready : waiting) {
+        for (Ready ready : unsynced) {
             text.append(CanonicalText.of(ready.hardState(), renaming))
                     .append(CanonicalText.of(ready.entries(), renaming));
             text.append(CanonicalText.of(ready.messagesAfterSync(), renaming));
         }
         text.append(inputsSinceWork).append(' ').append(appliedIndex);
-        boolean binds = promise.term == durable.hardState().currentTerm();
-        return text.append(binds ? logs.text(promise.log) : "").toString();
+        boolean inCurrentTerm = acknowledged.term == durable.hardState().currentTerm();
+        return text.append(inCurrentTerm ? logs.text(acknowledged.log) : "").toString();
     }
 }

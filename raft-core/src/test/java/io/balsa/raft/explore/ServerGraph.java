@@ -58,27 +58,27 @@ final class ServerGraph {
         private final int parent;
         private final int event;
         private final View view;
-        private final int[] ownEvents;
+        private final int[] localEvents;
 
-        State(int parent, int event, View view, int[] ownEvents) {
+        State(int parent, int event, View view, int[] localEvents) {
             this.parent = parent;
             this.event = event;
             this.view = view;
-            this.ownEvents = ownEvents;
+            this.localEvents = localEvents;
         }
     }
 
     /** Another path to a known state. */
     private record Merge(int parent, int event, int known) {}
 
-    private static final int NOWHERE = -1;
+    private static final int NO_PARENT = -1;
 
     private final int number;
     private final Scope scope;
     private final LogTree logs;
     private final Messages messages;
-    private final Renaming ownNames;
-    private final Marks marks;
+    private final Renaming identity;
+    private final Hashes hashes;
     private final List<State> states = new ArrayList<>();
     private final Map<String, Integer> numbers = new HashMap<>();
     private final List<Transition> transitions = new ArrayList<>();
@@ -90,9 +90,9 @@ final class ServerGraph {
         this.scope = scope;
         this.logs = logs;
         this.messages = messages;
-        ownNames = renamings.get(0);
-        marks = new Marks(renamings);
-        numberOf(new Server(number, scope, logs), NOWHERE, 0);
+        identity = renamings.get(0);
+        hashes = new Hashes(renamings);
+        numberOf(new Server(number, scope, logs), NO_PARENT, 0);
     }
 
     int size() {
@@ -104,13 +104,13 @@ final class ServerGraph {
     }
 
     /** The events that are possible without a message. */
-    int[] ownEvents(int state) {
-        return states.get(state).ownEvents;
+    int[] localEvents(int state) {
+        return states.get(state).localEvents;
     }
 
     /** The hashes of all states. */
-    Marks marks() {
-        return marks;
+    Hashes hashes() {
+        return hashes;
     }
 
     /**
@@ -124,21 +124,21 @@ final class ServerGraph {
         if (known != LongTable.NONE) {
             return transitions.get((int) known);
         }
-        Transition made = happen(state, event);
+        Transition computed = computeTransition(state, event);
         transitionOf.putIfAbsent(key, transitions.size());
-        transitions.add(made);
-        return made;
+        transitions.add(computed);
+        return computed;
     }
 
-    private Transition happen(int state, int event) {
-        Server server = serverIn(state);
-        int[] sent = happens(server, event);
+    private Transition computeTransition(int state, int event) {
+        Server server = replay(state);
+        int[] sent = handle(server, event);
         return new Transition(numberOf(server, state, event), sent);
     }
 
-    private int[] happens(Server server, int event) {
+    private int[] handle(Server server, int event) {
         try {
-            server.happens(event, messages);
+            server.handle(event, messages);
         } catch (RuntimeException | AssertionError e) {
             throw e instanceof Violation violation ? violation : new Violation("the core fails: " + e, e);
         }
@@ -160,8 +160,8 @@ final class ServerGraph {
             for (int event : eventsOf(merge.known)) {
                 String expected = effectOn(merge.known, event);
                 if (!effectOn(merge, event).equals(expected)) {
-                    throw new Violation("n" + number + " " + Event.canonicalText(event, messages)
-                            + ": the effect depends on how it came to " + canonicalText(merge.known));
+                    throw new Violation("n" + number + " " + Event.describe(event, messages)
+                            + ": the effect depends on how it came to " + describe(merge.known));
                 }
                 compared++;
             }
@@ -171,12 +171,12 @@ final class ServerGraph {
 
     /** Describes an effect. A failure counts as an effect, because the message may be impossible in this state. */
     private String effectOn(Merge merge, int event) {
-        Server server = serverIn(merge.parent);
-        server.happens(merge.event, messages);
+        Server server = replay(merge.parent);
+        server.handle(merge.event, messages);
         server.takeSent();
         try {
-            int[] sent = happens(server, event);
-            return Arrays.toString(sent) + numbers.get(server.canonicalText(ownNames));
+            int[] sent = handle(server, event);
+            return Arrays.toString(sent) + numbers.get(server.canonicalText(identity));
         } catch (Violation violation) {
             return violation.toString();
         }
@@ -193,32 +193,32 @@ final class ServerGraph {
 
     private int[] eventsOf(int state) {
         return IntStream.concat(
-                        Arrays.stream(ownEvents(state)),
+                        Arrays.stream(localEvents(state)),
                         IntStream.range(0, messages.size())
                                 .filter(message -> messages.get(message).to().value() == number)
                                 .map(Event::arrival))
                 .toArray();
     }
 
-    private Server serverIn(int state) {
+    private Server replay(int state) {
         Deque<Integer> path = new ArrayDeque<>();
-        for (int at = state; states.get(at).parent != NOWHERE; at = states.get(at).parent) {
+        for (int at = state; states.get(at).parent != NO_PARENT; at = states.get(at).parent) {
             path.push(states.get(at).event);
         }
         Server server = new Server(number, scope, logs);
-        path.forEach(event -> server.happens(event, messages));
+        path.forEach(event -> server.handle(event, messages));
         server.takeSent();
         return server;
     }
 
     private int numberOf(Server server, int parent, int event) {
-        String text = server.canonicalText(ownNames);
+        String text = server.canonicalText(identity);
         Integer known = numbers.putIfAbsent(text, states.size());
         if (known != null) {
             merges.add(new Merge(parent, event, known));
             return known;
         }
-        marks.add(renaming -> "server " + server.canonicalText(renaming));
+        hashes.add(renaming -> "server " + server.canonicalText(renaming));
         View view = new View(
                 server.core().role(),
                 server.core().currentTerm(),
@@ -226,13 +226,13 @@ final class ServerGraph {
                 logs.of(server.written()),
                 logs.of(server.durable()),
                 server.durable().hardState().currentTerm());
-        states.add(new State(parent, event, view, ownEventsOf(server)));
+        states.add(new State(parent, event, view, localEventsOf(server)));
         return states.size() - 1;
     }
 
-    private int[] ownEventsOf(Server server) {
+    private int[] localEventsOf(Server server) {
         List<Integer> events = new ArrayList<>();
-        for (int writes = 1; writes <= server.writing(); writes++) {
+        for (int writes = 1; writes <= server.pendingWrites(); writes++) {
             events.add(Event.sync(writes));
         }
         if (server.hasWork()) {
@@ -253,8 +253,8 @@ final class ServerGraph {
     }
 
     /** Summarizes a state. */
-    String canonicalText(int state) {
-        Server server = serverIn(state);
+    String describe(int state) {
+        Server server = replay(state);
         View view = view(state);
         HardState onDisk = server.durable().hardState();
         return "n" + number + " " + view.role + " of term " + view.term + " " + logs.text(view.written) + " committed "

@@ -20,32 +20,32 @@ final class Steps {
 
     /** Receives a successor state and its hash. */
     interface Visitor {
-        void visit(int[] next, long mark);
+        void visit(int[] next, long hash);
     }
 
-    private static final int BITS_OF_A_BUDGET = 4;
-    private static final int STAYS = -1;
+    private static final int BITS_PER_BUDGET = 4;
+    private static final int REMOVE_NO_MESSAGE = -1;
 
     private final Scope scope;
     private final int servers;
     private final LogTree logs = new LogTree();
     private final List<Renaming> renamings;
     private final Messages messages;
-    private final History history;
+    private final Histories histories;
     private final Properties properties;
     private final ServerGraph[] graphs;
     private final long[] sums;
     private int server;
     private int event;
-    private boolean repeated;
+    private boolean duplicated;
 
     Steps(Scope scope) {
         this.scope = scope;
         servers = scope.servers();
         renamings = scope.isSymmetric() ? Renaming.all(servers) : List.of(Renaming.none(servers));
         messages = new Messages(renamings);
-        history = new History(logs, renamings);
-        properties = new Properties(scope, logs, history, messages);
+        histories = new Histories(logs, renamings);
+        properties = new Properties(scope, logs, histories, messages);
         graphs = new ServerGraph[servers];
         for (int i = 0; i < servers; i++) {
             graphs[i] = new ServerGraph(i + 1, scope, logs, messages, renamings);
@@ -70,12 +70,12 @@ final class Steps {
 
     /** The highest number of committed entries in any state. */
     int mostCommitted() {
-        return history.mostCommitted();
+        return histories.mostCommitted();
     }
 
     /** The highest number of terms with a leader in any state. */
     int mostLeaders() {
-        return history.mostLeaders();
+        return histories.mostLeaders();
     }
 
     /** How many different messages there are. */
@@ -95,13 +95,14 @@ final class Steps {
         for (server = 0; server < servers; server++) {
             ServerGraph graph = graphs[server];
             boolean leads = graph.view(state[server]).leads();
-            for (int own : graph.ownEvents(state[server])) {
-                event = own;
-                repeated = false;
-                Budget budget = budgetOf(own, leads);
-                boolean isNext = !Event.isProposal(own) || Event.proposalOf(own) == used(state, Budget.PROPOSALS) + 1;
+            for (int local : graph.localEvents(state[server])) {
+                event = local;
+                duplicated = false;
+                Budget budget = budgetOf(local, leads);
+                boolean isNext =
+                        !Event.isProposal(local) || Event.proposalOf(local) == used(state, Budget.PROPOSALS) + 1;
                 if (isNext && (budget == null || used(state, budget) < scope.bound(budget))) {
-                    step(state, STAYS, budget, visitor);
+                    step(state, REMOVE_NO_MESSAGE, budget, visitor);
                 }
             }
         }
@@ -109,11 +110,11 @@ final class Steps {
             if (at == servers + 2 || state[at] != state[at - 1]) {
                 server = (int) messages.get(state[at]).to().value() - 1;
                 event = Event.arrival(state[at]);
-                repeated = false;
+                duplicated = false;
                 step(state, at, null, visitor);
                 if (used(state, Budget.DUPLICATES) < scope.bound(Budget.DUPLICATES)) {
-                    repeated = true;
-                    step(state, STAYS, Budget.DUPLICATES, visitor);
+                    duplicated = true;
+                    step(state, REMOVE_NO_MESSAGE, Budget.DUPLICATES, visitor);
                 }
             }
         }
@@ -125,13 +126,13 @@ final class Steps {
         }
         return switch (event) {
             case Event.CRASH -> Budget.CRASHES;
-            case Event.TIMEOUT -> leads ? Budget.TICKS : Budget.ELECTIONS;
+            case Event.TIMEOUT -> leads ? Budget.LEADER_TIMEOUTS : Budget.ELECTIONS;
             default -> null;
         };
     }
 
     private int used(int[] state, Budget budget) {
-        return (state[servers + 1] >>> (BITS_OF_A_BUDGET * budget.place())) & ((1 << BITS_OF_A_BUDGET) - 1);
+        return (state[servers + 1] >>> (BITS_PER_BUDGET * budget.position())) & ((1 << BITS_PER_BUDGET) - 1);
     }
 
     private void step(int[] state, int removedAt, @Nullable Budget budget, Visitor visitor) {
@@ -143,7 +144,7 @@ final class Steps {
         View before = graph.view(state[server]);
         View after = graph.view(transition.target());
         properties.set(server, after);
-        int past = properties.check(server, before, state[servers]);
+        int historyId = properties.check(server, before, state[servers]);
         for (int message : transition.sent()) {
             properties.checkSent(server, message);
         }
@@ -152,60 +153,63 @@ final class Steps {
         int[] next = new int[state.length + transition.sent().length];
         System.arraycopy(state, 0, next, 0, servers + 2);
         next[server] = transition.target();
-        next[servers] = past;
-        next[servers + 1] += budget == null ? 0 : 1 << (BITS_OF_A_BUDGET * budget.place());
+        next[servers] = historyId;
+        next[servers + 1] += budget == null ? 0 : 1 << (BITS_PER_BUDGET * budget.position());
         int size = servers + 2;
         boolean newTerm = after.durableTerm() > before.durableTerm();
         for (int at = servers + 2; at < state.length; at++) {
-            if (at != removedAt && !(newTerm && isOver(state[at], next))) {
+            if (at != removedAt && !(newTerm && isObsoleteReply(state[at], next))) {
                 next[size++] = state[at];
             }
         }
         for (int message : transition.sent()) {
-            if (!isOver(message, next)) {
+            if (!isObsoleteReply(message, next)) {
                 next[size++] = message;
             }
         }
         Arrays.sort(next, servers + 2, size);
         int[] reached = size == next.length ? next : Arrays.copyOf(next, size);
-        visitor.visit(reached, mark(reached));
+        visitor.visit(reached, hash(reached));
     }
 
     /** Whether a message is a reply from a term that its receiver has durably left, and has no effect there. */
-    private boolean isOver(int message, int[] state) {
+    private boolean isObsoleteReply(int message, int[] state) {
         int receiver = (int) messages.get(message).to().value() - 1;
-        int of = state[receiver];
+        int receiverState = state[receiver];
         return messages.isReply(message)
-                && messages.get(message).term() < graphs[receiver].view(of).durableTerm()
-                && graphs[receiver].transition(of, Event.arrival(message)).changesNothing(of);
+                && messages.get(message).term()
+                        < graphs[receiver].view(receiverState).durableTerm()
+                && graphs[receiver]
+                        .transition(receiverState, Event.arrival(message))
+                        .changesNothing(receiverState);
     }
 
     /** The hash of a state, which is invariant under permutations of servers that started in the same state. */
-    long mark(int[] state) {
+    long hash(int[] state) {
         Arrays.fill(sums, 0);
-        history.marks().addTo(sums, state[servers]);
+        histories.hashes().addTo(sums, state[servers]);
         for (int i = 0; i < servers; i++) {
-            graphs[i].marks().addTo(sums, state[i]);
+            graphs[i].hashes().addTo(sums, state[i]);
         }
         for (int at = servers + 2; at < state.length; at++) {
-            messages.marks().addTo(sums, state[at]);
+            messages.hashes().addTo(sums, state[at]);
         }
-        long used = Mixing.of(state[servers + 1]);
+        long used = Hashing.of(state[servers + 1]);
         long least = Long.MAX_VALUE;
         for (long sum : sums) {
-            least = Math.min(least, Mixing.of(sum + used));
+            least = Math.min(least, Hashing.of(sum + used));
         }
         return least;
     }
 
     /** Describes the last step that was taken or attempted. */
-    String lastInWords() {
-        return "n" + (server + 1) + " " + Event.canonicalText(event, messages)
-                + (repeated ? ", which stays on its way" : "");
+    String describeLastStep() {
+        return "n" + (server + 1) + " " + Event.describe(event, messages)
+                + (duplicated ? ", which stays on its way" : "");
     }
 
     /** Describes the server that took the last step, in the given state. */
-    String lastServerInWords(int[] state) {
-        return graphs[server].canonicalText(state[server]);
+    String describeLastServer(int[] state) {
+        return graphs[server].describe(state[server]);
     }
 }

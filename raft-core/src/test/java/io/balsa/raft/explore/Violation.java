@@ -7,11 +7,11 @@ final class Violation extends RuntimeException {
 
     private static final long serialVersionUID = 1L;
 
-    Violation(String what) {
-        this(what, null);
+    Violation(String message) {
+        this(message, null);
     }
 
-    Violation(String what, @Nullable Throwable cause) {
-        super(what, cause);
+    Violation(String message, @Nullable Throwable cause) {
+        super(message, cause);
     }
 }

@@ -222,22 +222,23 @@ class MessageCodecTest {
         int malformed = 0;
 
         for (int i = 0; i < 200_000; i++) {
-            byte[] damaged = corrupt(messages.get(random.nextInt(messages.size())), random);
-            malformed += isMessage(damaged) ? 0 : 1;
+            byte[] corrupted = corrupt(messages.get(random.nextInt(messages.size())), random);
+            malformed += isMessage(corrupted) ? 0 : 1;
         }
 
         assertThat(malformed).isBetween(50_000, 199_000);
     }
 
     private static byte[] corrupt(byte[] bytes, Random random) {
-        byte[] damaged = Arrays.copyOf(bytes, random.nextInt(4) == 0 ? random.nextInt(2 * bytes.length) : bytes.length);
+        byte[] corrupted =
+                Arrays.copyOf(bytes, random.nextInt(4) == 0 ? random.nextInt(2 * bytes.length) : bytes.length);
         int changes = 1 + random.nextInt(4);
-        for (int i = 0; i < changes && damaged.length > 0; i++) {
-            int at = random.nextInt(damaged.length);
-            damaged[at] =
-                    random.nextBoolean() ? (byte) random.nextInt() : (byte) (damaged[at] ^ 1 << random.nextInt(8));
+        for (int i = 0; i < changes && corrupted.length > 0; i++) {
+            int at = random.nextInt(corrupted.length);
+            corrupted[at] =
+                    random.nextBoolean() ? (byte) random.nextInt() : (byte) (corrupted[at] ^ 1 << random.nextInt(8));
         }
-        return damaged;
+        return corrupted;
     }
 
     /** Whether the bytes are a message; any other exception than the one for malformed bytes fails the test. */

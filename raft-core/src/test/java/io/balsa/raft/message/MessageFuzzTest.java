@@ -27,7 +27,7 @@ class MessageFuzzTest {
     /** The allocation limit: a few objects per input byte, plus an exception with its stack trace. */
     private static final int BYTES_PER_BYTE = 64;
 
-    private static final int BYTES_FOR_ANY = 32 << 10;
+    private static final int BASE_BYTES = 32 << 10;
 
     /** Boundary values. */
     private static final long[] NUMBERS = {
@@ -59,9 +59,9 @@ class MessageFuzzTest {
         for (int i = 0; i < MESSAGES; i++) {
             byte[] bytes = mutated(messages.get(random.nextInt(messages.size())));
             decoded += isMessage(bytes) ? 1 : 0;
-            long limit = BYTES_FOR_ANY + (long) BYTES_PER_BYTE * bytes.length;
+            long limit = BASE_BYTES + (long) BYTES_PER_BYTE * bytes.length;
             long taken = allocatedFor(bytes);
-            for (int chance = 0; taken > limit && chance < 3; chance++) {
+            for (int retry = 0; taken > limit && retry < 3; retry++) {
                 taken = allocatedFor(bytes); // class loading may have inflated the first measurement
             }
             worstBytes = Math.max(worstBytes, taken);

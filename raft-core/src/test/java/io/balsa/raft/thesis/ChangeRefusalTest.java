@@ -2,17 +2,17 @@ package io.balsa.raft.thesis;
 
 import static io.balsa.raft.core.Setup.ELECTION_TIMEOUT;
 import static io.balsa.raft.core.Setup.acknowledge;
-import static io.balsa.raft.thesis.Operator.begin;
-import static io.balsa.raft.thesis.Operator.change;
-import static io.balsa.raft.thesis.Operator.commits;
-import static io.balsa.raft.thesis.Operator.heard;
-import static io.balsa.raft.thesis.Operator.id;
-import static io.balsa.raft.thesis.Operator.learners;
-import static io.balsa.raft.thesis.Operator.member;
-import static io.balsa.raft.thesis.Operator.refusal;
-import static io.balsa.raft.thesis.Operator.transfer;
-import static io.balsa.raft.thesis.Operator.transferToAnyVoter;
-import static io.balsa.raft.thesis.Operator.voters;
+import static io.balsa.raft.thesis.Actions.begin;
+import static io.balsa.raft.thesis.Actions.change;
+import static io.balsa.raft.thesis.Actions.id;
+import static io.balsa.raft.thesis.Actions.learners;
+import static io.balsa.raft.thesis.Actions.member;
+import static io.balsa.raft.thesis.Actions.refusal;
+import static io.balsa.raft.thesis.Actions.replyToHeartbeat;
+import static io.balsa.raft.thesis.Actions.syncAndAcknowledge;
+import static io.balsa.raft.thesis.Actions.transfer;
+import static io.balsa.raft.thesis.Actions.transferToAnyVoter;
+import static io.balsa.raft.thesis.Actions.voters;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.cluster.ChangeRefusal;
@@ -39,7 +39,7 @@ class ChangeRefusalTest {
                 .leader(1);
     }
 
-    private static void refuses(TestServer server, Consumer<TestServer> request, ChangeRefusal reason) {
+    private static void assertRefused(TestServer server, Consumer<TestServer> request, ChangeRefusal reason) {
         long last = server.core().lastIndex();
         Membership before = server.core().membership();
         server.takeNotices();
@@ -51,24 +51,24 @@ class ChangeRefusalTest {
         assertThat(server.core().membership()).isEqualTo(before);
     }
 
-    private static void refuses(MembershipChange change, ChangeRefusal reason) {
-        refuses(leader(), server -> change(server, change), reason);
+    private static void assertRefused(MembershipChange change, ChangeRefusal reason) {
+        assertRefused(leader(), server -> change(server, change), reason);
     }
 
     @Test
     @DisplayName("by a server that does not lead")
     void notLeader() {
-        refuses(
+        assertRefused(
                 Setup.cluster(3).server(2),
                 server -> change(server, begin().addLearner(member(4))),
                 ChangeRefusal.NOT_LEADER);
-        refuses(Setup.cluster(3).server(2), server -> transfer(server, 2), ChangeRefusal.NOT_LEADER);
+        assertRefused(Setup.cluster(3).server(2), server -> transfer(server, 2), ChangeRefusal.NOT_LEADER);
     }
 
     @Test
     @DisplayName("by a leader that has committed nothing in its term")
     void notReady() {
-        refuses(
+        assertRefused(
                 Setup.cluster(3).elected(1),
                 server -> change(server, begin().addLearner(member(4))),
                 ChangeRefusal.NOT_READY);
@@ -80,8 +80,9 @@ class ChangeRefusalTest {
         TestServer leader = leader();
         change(leader, begin().demote(id(3)));
 
-        refuses(leader, server -> change(server, begin().addLearner(member(5))), ChangeRefusal.CHANGE_IN_PROGRESS);
-        refuses(leader, server -> transfer(server, 2), ChangeRefusal.CHANGE_IN_PROGRESS);
+        assertRefused(
+                leader, server -> change(server, begin().addLearner(member(5))), ChangeRefusal.CHANGE_IN_PROGRESS);
+        assertRefused(leader, server -> transfer(server, 2), ChangeRefusal.CHANGE_IN_PROGRESS);
     }
 
     @Test
@@ -89,9 +90,9 @@ class ChangeRefusalTest {
     void changeInProgressWhileCatchingUp() {
         TestServer leader = leader();
         change(leader, begin().addVoter(member(5)));
-        commits(leader, 2, 3);
+        syncAndAcknowledge(leader, 2, 3);
 
-        refuses(leader, server -> change(server, begin().addVoter(member(5))), ChangeRefusal.CHANGE_IN_PROGRESS);
+        assertRefused(leader, server -> change(server, begin().addVoter(member(5))), ChangeRefusal.CHANGE_IN_PROGRESS);
     }
 
     @Test
@@ -100,7 +101,7 @@ class ChangeRefusalTest {
         TestServer leader = Setup.of(Setup.membership(Set.of(1L, 2L, 3L), Set.of(3L, 4L, 5L), Set.of()))
                 .elected(1);
 
-        refuses(leader, server -> change(server, begin().demote(id(3))), ChangeRefusal.CHANGE_IN_PROGRESS);
+        assertRefused(leader, server -> change(server, begin().demote(id(3))), ChangeRefusal.CHANGE_IN_PROGRESS);
     }
 
     @Test
@@ -109,14 +110,14 @@ class ChangeRefusalTest {
         TestServer leader = leader();
         transfer(leader, 2);
 
-        refuses(leader, server -> change(server, begin().demote(id(3))), ChangeRefusal.TRANSFER_IN_PROGRESS);
-        refuses(leader, server -> transfer(server, 3), ChangeRefusal.TRANSFER_IN_PROGRESS);
+        assertRefused(leader, server -> change(server, begin().demote(id(3))), ChangeRefusal.TRANSFER_IN_PROGRESS);
+        assertRefused(leader, server -> transfer(server, 3), ChangeRefusal.TRANSFER_IN_PROGRESS);
     }
 
     @Test
     @DisplayName("if the membership is not the one that was expected")
     void membershipHasChanged() {
-        refuses(begin().demote(id(3)).onlyIfAt(1), ChangeRefusal.MEMBERSHIP_HAS_CHANGED);
+        assertRefused(begin().demote(id(3)).onlyIfAt(1), ChangeRefusal.MEMBERSHIP_HAS_CHANGED);
 
         TestServer leader = leader();
         change(leader, begin().demote(id(3)).onlyIfAt(0));
@@ -126,41 +127,41 @@ class ChangeRefusalTest {
     @Test
     @DisplayName("if it adds an existing member")
     void alreadyAMember() {
-        refuses(begin().addVoter(member(3)), ChangeRefusal.ALREADY_A_MEMBER);
-        refuses(begin().addLearner(member(4)), ChangeRefusal.ALREADY_A_MEMBER);
-        refuses(begin().addLearner(member(5)).addVoter(member(5)), ChangeRefusal.ALREADY_A_MEMBER);
-        refuses(begin().remove(id(3)).addVoter(member(3)), ChangeRefusal.ALREADY_A_MEMBER);
+        assertRefused(begin().addVoter(member(3)), ChangeRefusal.ALREADY_A_MEMBER);
+        assertRefused(begin().addLearner(member(4)), ChangeRefusal.ALREADY_A_MEMBER);
+        assertRefused(begin().addLearner(member(5)).addVoter(member(5)), ChangeRefusal.ALREADY_A_MEMBER);
+        assertRefused(begin().remove(id(3)).addVoter(member(3)), ChangeRefusal.ALREADY_A_MEMBER);
     }
 
     @Test
     @DisplayName("if it names a non-member")
     void notAMember() {
-        refuses(begin().promote(id(9)), ChangeRefusal.NOT_A_MEMBER);
-        refuses(begin().demote(id(9)), ChangeRefusal.NOT_A_MEMBER);
-        refuses(begin().remove(id(9)), ChangeRefusal.NOT_A_MEMBER);
-        refuses(begin().alter(member(9)), ChangeRefusal.NOT_A_MEMBER);
-        refuses(begin().remove(id(3)).demote(id(3)), ChangeRefusal.NOT_A_MEMBER);
-        refuses(leader(), server -> transfer(server, 9), ChangeRefusal.NOT_A_MEMBER);
+        assertRefused(begin().promote(id(9)), ChangeRefusal.NOT_A_MEMBER);
+        assertRefused(begin().demote(id(9)), ChangeRefusal.NOT_A_MEMBER);
+        assertRefused(begin().remove(id(9)), ChangeRefusal.NOT_A_MEMBER);
+        assertRefused(begin().alter(member(9)), ChangeRefusal.NOT_A_MEMBER);
+        assertRefused(begin().remove(id(3)).demote(id(3)), ChangeRefusal.NOT_A_MEMBER);
+        assertRefused(leader(), server -> transfer(server, 9), ChangeRefusal.NOT_A_MEMBER);
     }
 
     @Test
     @DisplayName("if it promotes a voter")
     void alreadyAVoter() {
-        refuses(begin().promote(id(3)), ChangeRefusal.ALREADY_A_VOTER);
+        assertRefused(begin().promote(id(3)), ChangeRefusal.ALREADY_A_VOTER);
     }
 
     @Test
     @DisplayName("if it demotes a learner, or transfers leadership to one")
     void notAVoter() {
-        refuses(begin().demote(id(4)), ChangeRefusal.NOT_A_VOTER);
-        refuses(leader(), server -> transfer(server, 4), ChangeRefusal.NOT_A_VOTER);
+        assertRefused(begin().demote(id(4)), ChangeRefusal.NOT_A_VOTER);
+        assertRefused(leader(), server -> transfer(server, 4), ChangeRefusal.NOT_A_VOTER);
     }
 
     @Test
     @DisplayName("if it uses the address of another member")
     void addressInUse() {
-        refuses(begin().addLearner(Member.of(5, "n3")), ChangeRefusal.ADDRESS_IN_USE);
-        refuses(begin().alter(Member.of(4, "n3")), ChangeRefusal.ADDRESS_IN_USE);
+        assertRefused(begin().addLearner(Member.of(5, "n3")), ChangeRefusal.ADDRESS_IN_USE);
+        assertRefused(begin().alter(Member.of(4, "n3")), ChangeRefusal.ADDRESS_IN_USE);
     }
 
     @Test
@@ -168,8 +169,8 @@ class ChangeRefusalTest {
     void keepsASharedAddress() {
         TestServer leader = Setup.cluster(1).catchUp(ELECTION_TIMEOUT).leader(1);
         change(leader, begin().alter(Member.of(1, "new")).addVoter(Member.of(2, "n1")));
-        commits(leader);
-        leader.waits(ELECTION_TIMEOUT);
+        syncAndAcknowledge(leader);
+        leader.advanceTime(ELECTION_TIMEOUT);
         assertThat(refusal(leader)).contains(ChangeRefusal.CATCH_UP_TIMED_OUT);
 
         change(leader, begin().alter(member(1).withPriority(3)));
@@ -181,8 +182,8 @@ class ChangeRefusalTest {
     @Test
     @DisplayName("if it leaves no voter")
     void lastVoter() {
-        refuses(begin().remove(id(1)).remove(id(2)).remove(id(3)), ChangeRefusal.LAST_VOTER);
-        refuses(begin().demote(id(1)).remove(id(2)).demote(id(3)), ChangeRefusal.LAST_VOTER);
+        assertRefused(begin().remove(id(1)).remove(id(2)).remove(id(3)), ChangeRefusal.LAST_VOTER);
+        assertRefused(begin().demote(id(1)).remove(id(2)).demote(id(3)), ChangeRefusal.LAST_VOTER);
     }
 
     @Test
@@ -194,12 +195,13 @@ class ChangeRefusalTest {
                 LongStream.rangeClosed(2, Membership.MAX_MEMBERS).boxed().collect(Collectors.toSet()));
         TestServer leader = Setup.of(full).leader(1);
 
-        refuses(leader, server -> change(server, begin().addLearner(member(5_000))), ChangeRefusal.TOO_MANY_MEMBERS);
-        refuses(
+        assertRefused(
+                leader, server -> change(server, begin().addLearner(member(5_000))), ChangeRefusal.TOO_MANY_MEMBERS);
+        assertRefused(
                 leader,
                 server -> change(server, begin().remove(id(9)).addVoter(member(5_000))),
                 ChangeRefusal.TOO_MANY_MEMBERS);
-        refuses(
+        assertRefused(
                 leader,
                 server -> change(server, begin().remove(id(1)).promote(id(9)).addLearner(member(5_000))),
                 ChangeRefusal.TOO_MANY_MEMBERS);
@@ -208,9 +210,9 @@ class ChangeRefusalTest {
     @Test
     @DisplayName("if it changes nothing")
     void nothingToChange() {
-        refuses(begin(), ChangeRefusal.NOTHING_TO_CHANGE);
-        refuses(begin().demote(id(3)).promote(id(3)), ChangeRefusal.NOTHING_TO_CHANGE);
-        refuses(begin().alter(member(3)), ChangeRefusal.NOTHING_TO_CHANGE);
+        assertRefused(begin(), ChangeRefusal.NOTHING_TO_CHANGE);
+        assertRefused(begin().demote(id(3)).promote(id(3)), ChangeRefusal.NOTHING_TO_CHANGE);
+        assertRefused(begin().alter(member(3)), ChangeRefusal.NOTHING_TO_CHANGE);
     }
 
     @Test
@@ -220,7 +222,7 @@ class ChangeRefusalTest {
                 .log(1, 1)
                 .elected(1);
 
-        refuses(leader, server -> change(server, begin().promote(id(4))), ChangeRefusal.LAGS);
+        assertRefused(leader, server -> change(server, begin().promote(id(4))), ChangeRefusal.LAGS);
     }
 
     @Test
@@ -228,11 +230,11 @@ class ChangeRefusalTest {
     void lagsByBeingSilent() {
         TestServer leader = leader();
         for (int i = 0; i < 5; i++) {
-            leader.waits(ELECTION_TIMEOUT / 4);
-            heard(leader, 2, 1, 0);
+            leader.advanceTime(ELECTION_TIMEOUT / 4);
+            replyToHeartbeat(leader, 2, 1, 0);
         }
 
-        refuses(leader, server -> change(server, begin().promote(id(4))), ChangeRefusal.LAGS);
+        assertRefused(leader, server -> change(server, begin().promote(id(4))), ChangeRefusal.LAGS);
     }
 
     @Test
@@ -240,11 +242,11 @@ class ChangeRefusalTest {
     void catchUpTimedOut() {
         TestServer leader = Setup.cluster(1).catchUp(3 * ELECTION_TIMEOUT).leader(1);
         change(leader, begin().addVoter(member(2)));
-        commits(leader);
-        leader.waits(3 * ELECTION_TIMEOUT - 1);
+        syncAndAcknowledge(leader);
+        leader.advanceTime(3 * ELECTION_TIMEOUT - 1);
         assertThat(refusal(leader)).isEmpty();
 
-        refuses(leader, server -> server.waits(1), ChangeRefusal.CATCH_UP_TIMED_OUT);
+        assertRefused(leader, server -> server.advanceTime(1), ChangeRefusal.CATCH_UP_TIMED_OUT);
 
         assertThat(voters(leader)).containsExactly(1L);
         assertThat(learners(leader)).containsExactly(2L);
@@ -253,17 +255,17 @@ class ChangeRefusalTest {
     @Test
     @DisplayName("if it transfers leadership to the leader")
     void alreadyLeads() {
-        refuses(leader(), server -> transfer(server, 1), ChangeRefusal.ALREADY_LEADS);
+        assertRefused(leader(), server -> transfer(server, 1), ChangeRefusal.ALREADY_LEADS);
     }
 
     @Test
     @DisplayName("if it transfers leadership and no server is eligible")
     void noSuccessor() {
-        refuses(Setup.cluster(1).leader(1), Operator::transferToAnyVoter, ChangeRefusal.NO_SUCCESSOR);
+        assertRefused(Setup.cluster(1).leader(1), Actions::transferToAnyVoter, ChangeRefusal.NO_SUCCESSOR);
 
         TestServer leader = Setup.cluster(3).withoutCheckQuorum().leader(1);
-        leader.waits(ELECTION_TIMEOUT);
-        refuses(leader, server -> transferToAnyVoter(server), ChangeRefusal.NO_SUCCESSOR);
+        leader.advanceTime(ELECTION_TIMEOUT);
+        assertRefused(leader, server -> transferToAnyVoter(server), ChangeRefusal.NO_SUCCESSOR);
     }
 
     @Test
@@ -271,11 +273,11 @@ class ChangeRefusalTest {
     void transferTimedOut() {
         TestServer leader = leader();
         transfer(leader, 2);
-        leader.waits(ELECTION_TIMEOUT / 2);
+        leader.advanceTime(ELECTION_TIMEOUT / 2);
         acknowledge(leader, 3, leader.core().lastIndex());
-        heard(leader, 3, 1, 0);
+        replyToHeartbeat(leader, 3, 1, 0);
 
-        refuses(leader, server -> server.waits(ELECTION_TIMEOUT / 2), ChangeRefusal.TRANSFER_TIMED_OUT);
+        assertRefused(leader, server -> server.advanceTime(ELECTION_TIMEOUT / 2), ChangeRefusal.TRANSFER_TIMED_OUT);
 
         long last = leader.core().lastIndex();
         Setup.propose(leader, "x");

@@ -7,8 +7,8 @@ import static io.balsa.raft.core.Setup.append;
 import static io.balsa.raft.core.Setup.at;
 import static io.balsa.raft.core.Setup.propose;
 import static io.balsa.raft.core.Setup.run;
-import static io.balsa.raft.thesis.Operator.heard;
-import static io.balsa.raft.thesis.Operator.notices;
+import static io.balsa.raft.thesis.Actions.notices;
+import static io.balsa.raft.thesis.Actions.replyToHeartbeat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.cluster.NodeId;
@@ -40,12 +40,12 @@ class FullDiskTest {
     private static final NodeId TWO = NodeId.of(2);
     private static final NodeId THREE = NodeId.of(3);
 
-    private static void fills(TestServer server) {
-        server.happens(new Input.DiskSpaceChanged(false));
+    private static void fillDisk(TestServer server) {
+        server.handle(new Input.DiskSpaceChanged(false));
     }
 
-    private static void clears(TestServer server) {
-        server.happens(new Input.DiskSpaceChanged(true));
+    private static void freeDisk(TestServer server) {
+        server.handle(new Input.DiskSpaceChanged(true));
     }
 
     private static List<Notice.Refusal> refusals(TestServer server) {
@@ -58,14 +58,14 @@ class FullDiskTest {
     @DisplayName("refuses commands as a leader, and accepts them again when space is free")
     void refusesCommands() {
         TestServer leader = Setup.cluster(3).leader(1);
-        fills(leader);
+        fillDisk(leader);
         long last = leader.core().lastIndex();
 
         propose(leader, "x");
         assertThat(refusals(leader)).containsExactly(Notice.Refusal.DISK_FULL);
         assertThat(leader.core().lastIndex()).isEqualTo(last);
 
-        clears(leader);
+        freeDisk(leader);
         propose(leader, "y");
         assertThat(refusals(leader)).isEmpty();
         assertThat(leader.core().lastIndex()).isEqualTo(last + 1);
@@ -75,18 +75,18 @@ class FullDiskTest {
     @DisplayName("offers leadership to each up-to-date voter in turn, because their free space is unknown")
     void transfersLeadership() {
         TestServer leader = Setup.cluster(3).leader(1);
-        leader.persists();
+        leader.sync();
         acknowledge(leader, 2, leader.core().lastIndex());
         acknowledge(leader, 3, leader.core().lastIndex());
         leader.takeSent();
-        leader.waits(HEARTBEAT);
+        leader.advanceTime(HEARTBEAT);
         assertThat(leader.takeSent(TimeoutNow.class)).isEmpty();
-        fills(leader);
+        fillDisk(leader);
 
         for (int i = 0; i < 3; i++) {
-            leader.waits(HEARTBEAT);
-            heard(leader, 2, 1, 0);
-            heard(leader, 3, 1, 0);
+            leader.advanceTime(HEARTBEAT);
+            replyToHeartbeat(leader, 2, 1, 0);
+            replyToHeartbeat(leader, 3, 1, 0);
         }
 
         assertThat(leader.takeSent(TimeoutNow.class)).extracting(TimeoutNow::to).containsExactly(TWO, THREE, TWO);
@@ -97,13 +97,13 @@ class FullDiskTest {
     @DisplayName("sends a read to the leader if it cannot store the entries that the read needs")
     void refusesAReadThatItCannotServe() {
         TestServer follower = Setup.cluster(3).log(1, 1).currentTerm(1).server(2);
-        follower.receives(new Heartbeat(1, ONE, TWO, 2, 1));
-        fills(follower);
+        follower.receive(new Heartbeat(1, ONE, TWO, 2, 1));
+        fillDisk(follower);
 
         for (long readIndex = 2; readIndex <= 3; readIndex++) {
-            follower.happens(new Input.ReadRequested(readIndex, false));
+            follower.handle(new Input.ReadRequested(readIndex, false));
             long id = follower.takeSent(ReadRequest.class).get(0).id();
-            follower.receives(new ReadReply(1, ONE, TWO, id, readIndex));
+            follower.receive(new ReadReply(1, ONE, TWO, id, readIndex));
         }
 
         assertThat(follower.takeNotices())
@@ -114,16 +114,16 @@ class FullDiskTest {
     @DisplayName("does not offer leadership to a voter that lags")
     void skipsLaggingVoters() {
         TestServer leader = Setup.cluster(3).leader(1);
-        leader.persists();
+        leader.sync();
         propose(leader, "x");
         acknowledge(leader, 2, leader.core().lastIndex() - 1);
-        fills(leader);
+        fillDisk(leader);
 
-        leader.waits(HEARTBEAT);
+        leader.advanceTime(HEARTBEAT);
         assertThat(leader.takeSent(TimeoutNow.class)).isEmpty();
 
         acknowledge(leader, 2, leader.core().lastIndex());
-        leader.waits(HEARTBEAT);
+        leader.advanceTime(HEARTBEAT);
         assertThat(leader.takeSent(TimeoutNow.class)).extracting(TimeoutNow::to).containsExactly(TWO);
     }
 
@@ -131,19 +131,19 @@ class FullDiskTest {
     @DisplayName("neither stores nor acknowledges commands as a follower until space is free")
     void takesNoCommands() {
         TestServer follower = Setup.cluster(3).server(2);
-        follower.receives(append(1, LogPosition.ZERO, 0, run(1, 1, "x")));
-        follower.persists();
+        follower.receive(append(1, LogPosition.ZERO, 0, run(1, 1, "x")));
+        follower.sync();
         follower.takeSent();
-        fills(follower);
+        fillDisk(follower);
 
-        follower.receives(append(1, at(1, 1), 1, run(2, 1, "y")));
-        follower.persists();
+        follower.receive(append(1, at(1, 1), 1, run(2, 1, "y")));
+        follower.sync();
         assertThat(follower.takeSent(AppendEntriesAccepted.class)).isEmpty();
         assertThat(follower.core().lastIndex()).isEqualTo(1);
 
-        clears(follower);
-        follower.receives(append(1, at(1, 1), 1, run(2, 1, "y")));
-        follower.persists();
+        freeDisk(follower);
+        follower.receive(append(1, at(1, 1), 1, run(2, 1, "y")));
+        follower.sync();
         assertThat(follower.takeSent(AppendEntriesAccepted.class))
                 .extracting(AppendEntriesAccepted::matchIndex)
                 .containsExactly(2L);
@@ -153,15 +153,15 @@ class FullDiskTest {
     @DisplayName("still reports its log position, and stores a leader's no-op in the reserved space")
     void storesANoOp() {
         TestServer follower = Setup.cluster(3).server(2);
-        follower.receives(append(1, LogPosition.ZERO, 0, run(1, 1, "x")));
-        follower.persists();
+        follower.receive(append(1, LogPosition.ZERO, 0, run(1, 1, "x")));
+        follower.sync();
         follower.takeSent();
-        fills(follower);
+        fillDisk(follower);
 
-        follower.receives(append(1, LogPosition.ZERO, 0, run(1, 1, "x")));
-        EntryRun blank = EntryRun.of(2, 1, EntryKind.NO_OP, List.of(new byte[0]));
-        follower.receives(append(1, at(1, 1), 1, blank));
-        follower.persists();
+        follower.receive(append(1, LogPosition.ZERO, 0, run(1, 1, "x")));
+        EntryRun noOp = EntryRun.of(2, 1, EntryKind.NO_OP, List.of(new byte[0]));
+        follower.receive(append(1, at(1, 1), 1, noOp));
+        follower.sync();
 
         assertThat(follower.takeSent(AppendEntriesAccepted.class))
                 .extracting(AppendEntriesAccepted::matchIndex)
@@ -172,22 +172,22 @@ class FullDiskTest {
     @DisplayName("lets others campaign first and declines a leadership transfer, but still votes")
     void defersToOtherCandidates() {
         TestServer server = Setup.cluster(3).server(2);
-        server.receives(append(1, LogPosition.ZERO, 0, run(1, 1, "x")));
-        server.persists();
+        server.receive(append(1, LogPosition.ZERO, 0, run(1, 1, "x")));
+        server.sync();
         server.takeSent();
-        fills(server);
+        fillDisk(server);
 
-        server.receives(new TimeoutNow(1, ONE, TWO));
-        server.waits(2 * ELECTION_TIMEOUT - 1);
+        server.receive(new TimeoutNow(1, ONE, TWO));
+        server.advanceTime(2 * ELECTION_TIMEOUT - 1);
         assertThat(server.takeSent()).isEmpty();
-        server.receives(new RequestVote(2, THREE, TWO, at(1, 1)));
-        server.persists();
+        server.receive(new RequestVote(2, THREE, TWO, at(1, 1)));
+        server.sync();
         assertThat(server.takeSent(RequestVoteReply.class))
                 .extracting(RequestVoteReply::granted)
                 .containsExactly(true);
 
-        clears(server);
-        server.waits(10 * ELECTION_TIMEOUT);
+        freeDisk(server);
+        server.advanceTime(10 * ELECTION_TIMEOUT);
         assertThat(server.takeSent(PreVote.class)).isNotEmpty();
     }
 
@@ -195,11 +195,11 @@ class FullDiskTest {
     @DisplayName("still leads if it is the only voter, so that clients can read")
     void theOnlyVoterLeads() {
         TestServer server = Setup.cluster(1).server(1);
-        fills(server);
+        fillDisk(server);
 
-        server.waits(10 * ELECTION_TIMEOUT);
-        server.persists();
-        server.persists();
+        server.advanceTime(10 * ELECTION_TIMEOUT);
+        server.sync();
+        server.sync();
 
         assertThat(server.core().role()).isEqualTo(RaftRole.LEADER);
     }
@@ -208,9 +208,9 @@ class FullDiskTest {
     @DisplayName("campaigns if no other server takes over")
     void campaignsLast() {
         TestServer server = Setup.cluster(3).server(2);
-        fills(server);
+        fillDisk(server);
 
-        server.waits(4 * ELECTION_TIMEOUT);
+        server.advanceTime(4 * ELECTION_TIMEOUT);
 
         assertThat(server.takeSent(PreVote.class)).isNotEmpty();
     }
@@ -219,19 +219,19 @@ class FullDiskTest {
     @DisplayName("steps down if it cannot commit in its term, and lets others try")
     void stepsDownIfItCannotCommit() {
         TestServer leader = Setup.cluster(3).leader(1);
-        leader.persists();
-        fills(leader);
+        leader.sync();
+        fillDisk(leader);
 
         for (long waited = 0; waited < 3 * ELECTION_TIMEOUT; waited += HEARTBEAT) {
             assertThat(leader.core().role()).isEqualTo(RaftRole.LEADER);
-            heard(leader, 2, 1, 0);
-            leader.waits(HEARTBEAT);
+            replyToHeartbeat(leader, 2, 1, 0);
+            leader.advanceTime(HEARTBEAT);
         }
-        leader.waits(15 * ELECTION_TIMEOUT);
+        leader.advanceTime(15 * ELECTION_TIMEOUT);
 
         assertThat(leader.core().role()).isEqualTo(RaftRole.FOLLOWER);
         assertThat(leader.takeSent(PreVote.class)).isEmpty();
-        leader.waits(3 * ELECTION_TIMEOUT);
+        leader.advanceTime(3 * ELECTION_TIMEOUT);
         assertThat(leader.takeSent(PreVote.class)).isNotEmpty();
     }
 }

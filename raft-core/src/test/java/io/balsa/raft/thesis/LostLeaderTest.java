@@ -39,15 +39,15 @@ class LostLeaderTest {
     /** Server 2, which has just heard from server 1, the leader of term 1. */
     private static TestServer follower(Setup setup) {
         TestServer server = setup.server(2);
-        server.waits(ELECTION_TIMEOUT / 2);
-        server.receives(new Heartbeat(1, ONE, TWO, 0, 1));
+        server.advanceTime(ELECTION_TIMEOUT / 2);
+        server.receive(new Heartbeat(1, ONE, TWO, 0, 1));
         server.takeSent();
         return server;
     }
 
     private static TestServer followerOfADeadLeader(Setup setup) {
         TestServer server = follower(setup);
-        server.happens(new Input.PeerGone(ONE));
+        server.handle(new Input.PeerGone(ONE));
         return server;
     }
 
@@ -62,7 +62,7 @@ class LostLeaderTest {
     void startsAPreVoteSoon() {
         TestServer server = followerOfADeadLeader(cluster());
 
-        server.waits(SOON);
+        server.advanceTime(SOON);
 
         assertThat(server.takeSent())
                 .containsExactly(new PreVote(1, TWO, ONE, at(2, 1)), new PreVote(1, TWO, THREE, at(2, 1)));
@@ -76,8 +76,8 @@ class LostLeaderTest {
 
         for (long id = 2; id <= 9; id++) {
             TestServer server = Setup.cluster(9).server(id);
-            server.receives(new Heartbeat(1, ONE, server.self(), 0, 1));
-            server.happens(new Input.PeerGone(ONE));
+            server.receive(new Heartbeat(1, ONE, server.self(), 0, 1));
+            server.handle(new Input.PeerGone(ONE));
             deadlines.add(server.core().nextDeadlineNanos());
         }
 
@@ -86,10 +86,10 @@ class LostLeaderTest {
 
     @Test
     @DisplayName("the pre-vote runs even with PreVote disabled, because the leader may be alive")
-    void asksWithoutPreVote() {
+    void preVotesEvenIfPreVoteIsOff() {
         TestServer server = followerOfADeadLeader(cluster().withoutPreVote());
 
-        server.waits(SOON);
+        server.advanceTime(SOON);
 
         assertThat(server.core().currentTerm()).isEqualTo(1);
         assertThat(server.takeSent(PreVote.class)).hasSize(2);
@@ -100,9 +100,9 @@ class LostLeaderTest {
     void grantsAPreVote() {
         TestServer server = followerOfADeadLeader(cluster());
 
-        server.receives(new PreVote(1, THREE, TWO, at(2, 1)));
-        server.receives(new RequestVote(2, THREE, TWO, at(2, 1)));
-        server.persists();
+        server.receive(new PreVote(1, THREE, TWO, at(2, 1)));
+        server.receive(new RequestVote(2, THREE, TWO, at(2, 1)));
+        server.sync();
 
         assertThat(server.takeSent())
                 .containsExactly(new PreVoteReply(1, TWO, THREE, 1, true), new RequestVoteReply(2, TWO, THREE, true));
@@ -111,34 +111,34 @@ class LostLeaderTest {
     @Test
     @DisplayName("a follower that still hears from the leader rejects the pre-vote")
     void oneVotersEvidenceIsNotEnough() {
-        TestServer asker = followerOfADeadLeader(cluster());
+        TestServer suspecting = followerOfADeadLeader(cluster());
         TestServer other = cluster().server(3);
-        other.receives(new Heartbeat(1, ONE, THREE, 0, 1));
+        other.receive(new Heartbeat(1, ONE, THREE, 0, 1));
         other.takeSent();
-        asker.waits(SOON);
+        suspecting.advanceTime(SOON);
 
-        asker.takeSent(PreVote.class).stream()
-                .filter(question -> question.to().equals(THREE))
-                .forEach(other::receives);
-        List<PreVoteReply> answers = other.takeSent(PreVoteReply.class);
-        answers.forEach(asker::receives);
-        asker.receives(refusal(ONE));
+        suspecting.takeSent(PreVote.class).stream()
+                .filter(request -> request.to().equals(THREE))
+                .forEach(other::receive);
+        List<PreVoteReply> replies = other.takeSent(PreVoteReply.class);
+        replies.forEach(suspecting::receive);
+        suspecting.receive(refusal(ONE));
 
-        assertThat(answers).singleElement().matches(answer -> !answer.granted());
-        assertThat(asker.core().role()).isEqualTo(RaftRole.FOLLOWER);
-        assertThat(asker.core().currentTerm()).isEqualTo(1);
+        assertThat(replies).singleElement().matches(reply -> !reply.granted());
+        assertThat(suspecting.core().role()).isEqualTo(RaftRole.FOLLOWER);
+        assertThat(suspecting.core().currentTerm()).isEqualTo(1);
     }
 
     @Test
     @DisplayName("a server that a majority rejected retries soon, because the others may notice later")
     void retriesThePreVote() {
         TestServer server = followerOfADeadLeader(cluster());
-        server.waits(SOON);
-        server.receives(refusal(ONE));
-        server.receives(refusal(THREE));
+        server.advanceTime(SOON);
+        server.receive(refusal(ONE));
+        server.receive(refusal(THREE));
         server.takeSent();
 
-        server.waits(SOON);
+        server.advanceTime(SOON);
 
         assertThat(server.takeSent(PreVote.class)).hasSize(2);
     }
@@ -148,10 +148,10 @@ class LostLeaderTest {
     void aHeartbeatRestoresTheLeader() {
         TestServer server = followerOfADeadLeader(cluster());
 
-        server.receives(new Heartbeat(1, ONE, TWO, 0, 2));
+        server.receive(new Heartbeat(1, ONE, TWO, 0, 2));
         server.takeSent();
-        server.receives(new PreVote(1, THREE, TWO, at(2, 1)));
-        server.waits(ELECTION_TIMEOUT - 1);
+        server.receive(new PreVote(1, THREE, TWO, at(2, 1)));
+        server.advanceTime(ELECTION_TIMEOUT - 1);
 
         assertThat(server.takeSent()).containsExactly(new PreVoteReply(1, TWO, THREE, 1, false));
     }
@@ -161,9 +161,9 @@ class LostLeaderTest {
     void onlyTheLeaderMatters() {
         TestServer server = follower(cluster());
 
-        server.happens(new Input.PeerGone(THREE));
-        server.receives(new PreVote(1, THREE, TWO, at(2, 1)));
-        server.waits(ELECTION_TIMEOUT - 1);
+        server.handle(new Input.PeerGone(THREE));
+        server.receive(new PreVote(1, THREE, TWO, at(2, 1)));
+        server.advanceTime(ELECTION_TIMEOUT - 1);
 
         assertThat(server.takeSent()).containsExactly(new PreVoteReply(1, TWO, THREE, 1, false));
     }
@@ -173,11 +173,11 @@ class LostLeaderTest {
     void anotherTerm() {
         TestServer server = followerOfADeadLeader(cluster());
 
-        server.receives(new Heartbeat(2, THREE, TWO, 0, 1));
+        server.receive(new Heartbeat(2, THREE, TWO, 0, 1));
         server.takeSent();
-        server.happens(new Input.PeerGone(ONE));
-        server.receives(new PreVote(2, ONE, TWO, at(2, 1)));
-        server.waits(ELECTION_TIMEOUT - 1);
+        server.handle(new Input.PeerGone(ONE));
+        server.receive(new PreVote(2, ONE, TWO, at(2, 1)));
+        server.advanceTime(ELECTION_TIMEOUT - 1);
 
         assertThat(server.takeSent()).containsExactly(new PreVoteReply(2, TWO, ONE, 2, false));
     }
@@ -187,9 +187,9 @@ class LostLeaderTest {
     void leavesAnElectionAlone() {
         TestServer server = follower(cluster());
         long deadline = server.core().nextDeadlineNanos();
-        server.happens(new Input.PeerGone(ONE));
+        server.handle(new Input.PeerGone(ONE));
 
-        server.receives(new RequestVote(2, THREE, TWO, at(1, 1))); // a candidate whose log is behind
+        server.receive(new RequestVote(2, THREE, TWO, at(1, 1))); // a candidate whose log is behind
 
         assertThat(server.core().currentTerm()).isEqualTo(2);
         assertThat(server.core().nextDeadlineNanos()).isEqualTo(deadline);
@@ -201,12 +201,12 @@ class LostLeaderTest {
         TestServer learner = Setup.of(Setup.membership(Set.of(1L, 3L), Set.of(), Set.of(2L)))
                 .log(1, 1)
                 .server(2);
-        learner.receives(new Heartbeat(1, ONE, TWO, 0, 1));
+        learner.receive(new Heartbeat(1, ONE, TWO, 0, 1));
         learner.takeSent();
 
-        learner.happens(new Input.PeerGone(ONE));
-        learner.waits(ELECTION_TIMEOUT - 1);
-        learner.receives(new PreVote(1, THREE, TWO, at(2, 1)));
+        learner.handle(new Input.PeerGone(ONE));
+        learner.advanceTime(ELECTION_TIMEOUT - 1);
+        learner.receive(new PreVote(1, THREE, TWO, at(2, 1)));
 
         assertThat(learner.takeSent()).containsExactly(new PreVoteReply(1, TWO, THREE, 1, true));
         assertThat(learner.core().leader()).contains(ONE);
@@ -219,9 +219,9 @@ class LostLeaderTest {
     void leasesBind() {
         TestServer server = followerOfADeadLeader(cluster().leases(ELECTION_TIMEOUT / 2));
 
-        server.waits(ELECTION_TIMEOUT - 1);
-        server.receives(new PreVote(1, THREE, TWO, at(2, 1)));
-        server.receives(new RequestVote(2, THREE, TWO, at(2, 1)));
+        server.advanceTime(ELECTION_TIMEOUT - 1);
+        server.receive(new PreVote(1, THREE, TWO, at(2, 1)));
+        server.receive(new RequestVote(2, THREE, TWO, at(2, 1)));
 
         assertThat(server.takeSent()).containsExactly(new PreVoteReply(1, TWO, THREE, 1, false));
         assertThat(server.core().currentTerm()).isEqualTo(1);
@@ -229,10 +229,10 @@ class LostLeaderTest {
 
     @Test
     @DisplayName("a follower starts its pre-vote as soon as the lease has expired")
-    void asksAfterTheLease() {
+    void preVotesAfterTheLease() {
         TestServer server = followerOfADeadLeader(cluster().leases(ELECTION_TIMEOUT / 2));
 
-        server.waits(ELECTION_TIMEOUT + SOON);
+        server.advanceTime(ELECTION_TIMEOUT + SOON);
 
         assertThat(server.takeSent(PreVote.class)).hasSize(2);
     }
@@ -241,11 +241,11 @@ class LostLeaderTest {
 
     @Test
     @DisplayName("a server that has just started soon starts a pre-vote")
-    void asksAfterItsStart() {
+    void preVotesAfterAStart() {
         TestServer server = cluster().withoutPreVote().server(2);
 
-        server.happens(new Input.Started());
-        server.waits(SOON);
+        server.handle(new Input.Started());
+        server.advanceTime(SOON);
 
         assertThat(server.takeSent())
                 .containsExactly(new PreVote(1, TWO, ONE, at(2, 1)), new PreVote(1, TWO, THREE, at(2, 1)));
@@ -257,16 +257,16 @@ class LostLeaderTest {
     void campaignsAtItsNormalTimeout() {
         TestServer server = cluster().withoutPreVote().server(2);
         long deadline = server.core().nextDeadlineNanos();
-        server.happens(new Input.Started());
+        server.handle(new Input.Started());
 
-        int questions = 0;
+        int preVoteRounds = 0;
         while (server.core().currentTerm() == 1) {
-            server.waitsForDeadline();
-            questions += server.takeSent(PreVote.class).size() / 2;
+            server.advanceToDeadline();
+            preVoteRounds += server.takeSent(PreVote.class).size() / 2;
         }
 
         assertThat(server.nowNanos()).isEqualTo(deadline);
-        assertThat(questions).isBetween(4, 32);
+        assertThat(preVoteRounds).isBetween(4, 32);
     }
 
     @Test
@@ -274,11 +274,11 @@ class LostLeaderTest {
     void waitsForLeasesAfterItsStart() {
         TestServer server = cluster().leases(ELECTION_TIMEOUT / 2).server(2);
 
-        server.happens(new Input.Started());
-        server.waits(ELECTION_TIMEOUT - 1);
-        server.receives(new PreVote(1, THREE, TWO, at(2, 1)));
+        server.handle(new Input.Started());
+        server.advanceTime(ELECTION_TIMEOUT - 1);
+        server.receive(new PreVote(1, THREE, TWO, at(2, 1)));
         List<PreVoteReply> bound = server.takeSent(PreVoteReply.class);
-        server.waits(SOON);
+        server.advanceTime(SOON);
 
         assertThat(bound).containsExactly(new PreVoteReply(1, TWO, THREE, 1, false));
         assertThat(server.takeSent(PreVote.class)).hasSize(2);
@@ -286,12 +286,12 @@ class LostLeaderTest {
 
     @Test
     @DisplayName("a learner that has just started sends no pre-vote")
-    void learnersDoNotAskAfterTheirStart() {
+    void learnersSendNoPreVote() {
         TestServer learner =
                 Setup.of(Setup.membership(Set.of(1L, 3L), Set.of(), Set.of(2L))).server(2);
 
-        learner.happens(new Input.Started());
-        learner.waits(4 * ELECTION_TIMEOUT);
+        learner.handle(new Input.Started());
+        learner.advanceTime(4 * ELECTION_TIMEOUT);
 
         assertThat(learner.takeSent()).isEmpty();
     }
@@ -301,27 +301,27 @@ class LostLeaderTest {
     /** Server 2, to which both others have refused their votes in term 2. */
     private static TestServer defeated(Setup setup) {
         TestServer server = setup.server(2);
-        server.happens(new Input.Started());
-        server.waits(SOON);
-        server.receives(new PreVoteReply(1, THREE, TWO, 1, true));
-        server.persists();
+        server.handle(new Input.Started());
+        server.advanceTime(SOON);
+        server.receive(new PreVoteReply(1, THREE, TWO, 1, true));
+        server.sync();
         refuseVotes(server);
         return server;
     }
 
     private static void refuseVotes(TestServer server) {
         long term = server.core().currentTerm();
-        server.receives(new RequestVoteReply(term, ONE, TWO, false));
-        server.receives(new RequestVoteReply(term, THREE, TWO, false));
+        server.receive(new RequestVoteReply(term, ONE, TWO, false));
+        server.receive(new RequestVoteReply(term, THREE, TWO, false));
         server.takeSent();
     }
 
     @Test
     @DisplayName("a candidate that a majority rejected soon starts a pre-vote, without raising its term")
-    void asksAfterADefeat() {
+    void preVotesAfterADefeat() {
         TestServer server = defeated(cluster());
 
-        server.waits(SOON);
+        server.advanceTime(SOON);
 
         assertThat(server.takeSent(PreVote.class)).hasSize(2);
         assertThat(server.core().currentTerm()).isEqualTo(2);
@@ -330,9 +330,9 @@ class LostLeaderTest {
     /** Server 2, which asks for votes in term 2, because the leader is gone and server 3 agreed. */
     private static TestServer candidateAfterADeadLeader() {
         TestServer server = followerOfADeadLeader(cluster());
-        server.waits(SOON);
-        server.receives(new PreVoteReply(1, THREE, TWO, 1, true));
-        server.persists();
+        server.advanceTime(SOON);
+        server.receive(new PreVoteReply(1, THREE, TWO, 1, true));
+        server.sync();
         server.takeSent();
         return server;
     }
@@ -342,8 +342,8 @@ class LostLeaderTest {
     void detectsASplitVoteWithoutTheLostLeader() {
         TestServer server = candidateAfterADeadLeader();
 
-        server.receives(new RequestVoteReply(2, THREE, TWO, false));
-        server.waits(SOON);
+        server.receive(new RequestVoteReply(2, THREE, TWO, false));
+        server.advanceTime(SOON);
 
         assertThat(server.takeSent(PreVote.class)).hasSize(2);
         assertThat(server.core().currentTerm()).isEqualTo(2);
@@ -354,7 +354,7 @@ class LostLeaderTest {
     void countsTheVoteOfALeaderPresumedGone() {
         TestServer server = candidateAfterADeadLeader();
 
-        server.receives(new RequestVoteReply(2, ONE, TWO, true));
+        server.receive(new RequestVoteReply(2, ONE, TWO, true));
 
         assertThat(server.core().role()).isEqualTo(RaftRole.LEADER);
     }
@@ -364,9 +364,9 @@ class LostLeaderTest {
     void followsTheWinner() {
         TestServer server = defeated(cluster());
 
-        server.receives(new Heartbeat(2, THREE, TWO, 0, 1));
+        server.receive(new Heartbeat(2, THREE, TWO, 0, 1));
         server.takeSent();
-        server.waits(ELECTION_TIMEOUT - 1);
+        server.advanceTime(ELECTION_TIMEOUT - 1);
 
         assertThat(server.takeSent()).isEmpty();
     }
@@ -379,10 +379,10 @@ class LostLeaderTest {
         long pause = 0;
         for (int defeats = 1; defeats <= 5; defeats++) {
             pause = server.core().nextDeadlineNanos() - server.nowNanos();
-            server.waitsForDeadline();
-            server.receives(new PreVoteReply(
+            server.advanceToDeadline();
+            server.receive(new PreVoteReply(
                     server.core().currentTerm(), THREE, TWO, server.core().currentTerm(), true));
-            server.persists();
+            server.sync();
             refuseVotes(server);
         }
 

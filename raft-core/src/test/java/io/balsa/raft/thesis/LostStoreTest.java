@@ -2,16 +2,16 @@ package io.balsa.raft.thesis;
 
 import static io.balsa.raft.core.Setup.HEARTBEAT;
 import static io.balsa.raft.core.Setup.storeOf;
-import static io.balsa.raft.thesis.Operator.begin;
-import static io.balsa.raft.thesis.Operator.change;
-import static io.balsa.raft.thesis.Operator.commits;
-import static io.balsa.raft.thesis.Operator.heard;
-import static io.balsa.raft.thesis.Operator.id;
-import static io.balsa.raft.thesis.Operator.learners;
-import static io.balsa.raft.thesis.Operator.member;
-import static io.balsa.raft.thesis.Operator.nextRound;
-import static io.balsa.raft.thesis.Operator.notices;
-import static io.balsa.raft.thesis.Operator.voters;
+import static io.balsa.raft.thesis.Actions.begin;
+import static io.balsa.raft.thesis.Actions.change;
+import static io.balsa.raft.thesis.Actions.id;
+import static io.balsa.raft.thesis.Actions.learners;
+import static io.balsa.raft.thesis.Actions.member;
+import static io.balsa.raft.thesis.Actions.nextRound;
+import static io.balsa.raft.thesis.Actions.notices;
+import static io.balsa.raft.thesis.Actions.replyToHeartbeat;
+import static io.balsa.raft.thesis.Actions.syncAndAcknowledge;
+import static io.balsa.raft.thesis.Actions.voters;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.cluster.Membership;
@@ -38,87 +38,91 @@ class LostStoreTest {
     private static final long NEW_STORE = 999;
 
     /** A leader whose membership records no store ids. */
-    private static TestServer ignorantLeader() {
+    private static TestServer leaderWithoutStoreIds() {
         return Setup.cluster(3).log(1, 1).leader(1);
     }
 
     /** Server 3 answers. */
-    private static void answers(TestServer leader, long round, long store) {
-        heard(leader, 3, round, store);
+    private static void replyFromThree(TestServer leader, long round, long store) {
+        replyToHeartbeat(leader, 3, round, store);
     }
 
-    private static void acknowledges(TestServer leader, long index, long store) {
-        leader.receives(new AppendEntriesAccepted(leader.core().currentTerm(), THREE, leader.self(), index, store));
+    private static void acknowledgeFromThree(TestServer leader, long index, long store) {
+        leader.receive(new AppendEntriesAccepted(leader.core().currentTerm(), THREE, leader.self(), index, store));
     }
 
     /** Whether an acknowledgement of server 3 from this store, and the leader's own, commit an entry. */
-    private static boolean counts(TestServer leader, long store) {
+    private static boolean countsForCommit(TestServer leader, long store) {
         Setup.propose(leader, "x");
-        leader.persists();
+        leader.sync();
         long last = leader.core().lastIndex();
-        acknowledges(leader, last, store);
+        acknowledgeFromThree(leader, last, store);
         return leader.core().commitIndex() == last;
     }
 
     @Test
     @DisplayName("counts with its new store despite a late reply from the lost one, if the membership records neither")
     void theNewStoreCounts() {
-        TestServer leader = ignorantLeader();
+        TestServer leader = leaderWithoutStoreIds();
         long round = nextRound(leader);
-        answers(leader, round, NEW_STORE);
+        replyFromThree(leader, round, NEW_STORE);
 
-        answers(leader, round, OLD_STORE);
-        acknowledges(leader, 2, OLD_STORE);
+        replyFromThree(leader, round, OLD_STORE);
+        acknowledgeFromThree(leader, 2, OLD_STORE);
 
-        assertThat(counts(leader, NEW_STORE)).isTrue();
+        assertThat(countsForCommit(leader, NEW_STORE)).isTrue();
     }
 
     @Test
     @DisplayName("does not count with its lost store, even if that replied to a later heartbeat than the new store")
     void theLostStoreDoesNotCountDespiteALaterRound() {
-        TestServer leader = ignorantLeader();
+        TestServer leader = leaderWithoutStoreIds();
         long delayed = nextRound(leader);
         long later = nextRound(leader);
-        answers(leader, delayed, NEW_STORE);
+        replyFromThree(leader, delayed, NEW_STORE);
 
-        answers(leader, later, OLD_STORE);
+        replyFromThree(leader, later, OLD_STORE);
 
-        assertThat(counts(leader, OLD_STORE)).isFalse();
-        assertThat(counts(leader, NEW_STORE)).isTrue();
+        assertThat(countsForCommit(leader, OLD_STORE)).isFalse();
+        assertThat(countsForCommit(leader, NEW_STORE)).isTrue();
     }
 
     @Test
     @DisplayName("counts with its new store once that replies to a heartbeat sent after the lost store's last reply")
     void theNewStoreCountsAfterAFreshHeartbeat() {
-        TestServer leader = ignorantLeader();
+        TestServer leader = leaderWithoutStoreIds();
         long before = nextRound(leader);
-        answers(leader, before, OLD_STORE);
-        assertThat(counts(leader, OLD_STORE)).isTrue();
+        replyFromThree(leader, before, OLD_STORE);
+        assertThat(countsForCommit(leader, OLD_STORE)).isTrue();
 
-        answers(leader, before, NEW_STORE);
-        assertThat(counts(leader, NEW_STORE)).as("it may be older still").isFalse();
-        answers(leader, nextRound(leader), NEW_STORE);
+        replyFromThree(leader, before, NEW_STORE);
+        assertThat(countsForCommit(leader, NEW_STORE))
+                .as("it may be older still")
+                .isFalse();
+        replyFromThree(leader, nextRound(leader), NEW_STORE);
 
-        assertThat(counts(leader, OLD_STORE)).as("a late acknowledgement").isFalse();
-        assertThat(counts(leader, NEW_STORE)).isTrue();
+        assertThat(countsForCommit(leader, OLD_STORE))
+                .as("a late acknowledgement")
+                .isFalse();
+        assertThat(countsForCommit(leader, NEW_STORE)).isTrue();
     }
 
     @Test
     @DisplayName("is not promoted by what its lost store acknowledged, if it is added again right after its removal")
     void startsOverWhenAddedAgain() {
-        TestServer leader = ignorantLeader();
-        commits(leader, 2);
-        answers(leader, nextRound(leader), OLD_STORE);
+        TestServer leader = leaderWithoutStoreIds();
+        syncAndAcknowledge(leader, 2);
+        replyFromThree(leader, nextRound(leader), OLD_STORE);
         change(leader, begin().remove(THREE));
-        commits(leader, 2);
-        acknowledges(leader, leader.core().lastIndex(), OLD_STORE);
+        syncAndAcknowledge(leader, 2);
+        acknowledgeFromThree(leader, leader.core().lastIndex(), OLD_STORE);
         change(leader, begin().addVoter(member(3)));
-        commits(leader, 2);
+        syncAndAcknowledge(leader, 2);
 
-        acknowledges(leader, leader.core().lastIndex(), OLD_STORE);
+        acknowledgeFromThree(leader, leader.core().lastIndex(), OLD_STORE);
         assertThat(voters(leader)).as("after a late acknowledgement").containsExactly(1L, 2L);
 
-        acknowledges(leader, leader.core().lastIndex(), NEW_STORE);
+        acknowledgeFromThree(leader, leader.core().lastIndex(), NEW_STORE);
         assertThat(voters(leader)).containsExactly(1L, 2L, 3L);
         assertThat(leader.core().membership().storeOf(THREE)).isEqualTo(NEW_STORE);
     }
@@ -126,16 +130,16 @@ class LostStoreTest {
     @Test
     @DisplayName("confirms no read with a reply from its lost store")
     void confirmsNoRead() {
-        TestServer leader = ignorantLeader();
-        answers(leader, nextRound(leader), OLD_STORE);
-        answers(leader, nextRound(leader), NEW_STORE);
-        leader.happens(new Input.ReadRequested(1));
+        TestServer leader = leaderWithoutStoreIds();
+        replyFromThree(leader, nextRound(leader), OLD_STORE);
+        replyFromThree(leader, nextRound(leader), NEW_STORE);
+        leader.handle(new Input.ReadRequested(1));
         leader.takeNotices();
         long round = leader.takeSent(Heartbeat.class).get(0).round();
 
-        answers(leader, round - 1, OLD_STORE);
+        replyFromThree(leader, round - 1, OLD_STORE);
         assertThat(notices(leader, Notice.ReadReady.class)).isEmpty();
-        answers(leader, round, NEW_STORE);
+        replyFromThree(leader, round, NEW_STORE);
 
         assertThat(notices(leader, Notice.ReadReady.class)).hasSize(1);
     }
@@ -146,12 +150,12 @@ class LostStoreTest {
         TestServer leader = Setup.cluster(3).stores().log(1, 1).leader(1);
         leader.takeNotices();
 
-        answers(leader, 1, NEW_STORE);
-        answers(leader, 1, storeOf(3)); // late
+        replyFromThree(leader, 1, NEW_STORE);
+        replyFromThree(leader, 1, storeOf(3)); // late
 
         assertThat(notices(leader, Notice.StoreLost.class)).hasSize(1);
-        assertThat(counts(leader, storeOf(3))).isFalse();
-        assertThat(counts(leader, NEW_STORE)).isFalse();
+        assertThat(countsForCommit(leader, storeOf(3))).isFalse();
+        assertThat(countsForCommit(leader, NEW_STORE)).isFalse();
     }
 
     // --- its vote ---
@@ -159,8 +163,8 @@ class LostStoreTest {
     /** The leader of three servers, of which the third was demoted to a learner with its new store id. */
     private static TestServer successor() {
         TestServer predecessor = Setup.cluster(3).stores().log(1, 1).leader(1);
-        answers(predecessor, 1, NEW_STORE);
-        predecessor.waits(HEARTBEAT);
+        replyFromThree(predecessor, 1, NEW_STORE);
+        predecessor.advanceTime(HEARTBEAT);
         Membership demoted = predecessor.core().membership();
         assertThat(demoted.isLearner(THREE)).isTrue();
         return Setup.of(demoted).log(1, 1).leader(1);
@@ -170,22 +174,22 @@ class LostStoreTest {
     @DisplayName("is promoted again even if another leader demoted it")
     void getsItsVoteBackFromASuccessor() {
         TestServer leader = successor();
-        commits(leader, 2);
+        syncAndAcknowledge(leader, 2);
 
-        answers(leader, nextRound(leader), NEW_STORE);
-        acknowledges(leader, leader.core().lastIndex(), NEW_STORE);
-        answers(leader, nextRound(leader), NEW_STORE);
+        replyFromThree(leader, nextRound(leader), NEW_STORE);
+        acknowledgeFromThree(leader, leader.core().lastIndex(), NEW_STORE);
+        replyFromThree(leader, nextRound(leader), NEW_STORE);
         nextRound(leader);
 
         assertThat(voters(leader)).containsExactly(1L, 2L, 3L);
         assertThat(leader.core().membership().storeOf(THREE)).isEqualTo(NEW_STORE);
     }
 
-    private static void hasEverything(TestServer leader, long follower) {
+    private static void catchUp(TestServer leader, long follower) {
         for (int i = 0; i < 5; i++) {
-            heard(leader, 2, nextRound(leader), storeOf(2));
-            heard(leader, follower, nextRound(leader), storeOf(follower));
-            leader.persists();
+            replyToHeartbeat(leader, 2, nextRound(leader), storeOf(2));
+            replyToHeartbeat(leader, follower, nextRound(leader), storeOf(follower));
+            leader.sync();
             Setup.acknowledge(leader, 2, leader.core().lastIndex());
             Setup.acknowledge(leader, follower, leader.core().lastIndex());
         }
@@ -197,12 +201,12 @@ class LostStoreTest {
         TestServer leader = Setup.cluster(3).stores().log(1, 1).leader(1);
         change(leader, begin().demote(id(3)));
         assertThat(leader.core().membership().storeOf(THREE)).isZero();
-        commits(leader, 2);
-        hasEverything(leader, 3);
+        syncAndAcknowledge(leader, 2);
+        catchUp(leader, 3);
         change(leader, begin().addLearner(member(4).withStore(storeOf(4))));
         assertThat(leader.core().membership().storeOf(id(4))).isZero();
-        commits(leader, 2);
-        hasEverything(leader, 4);
+        syncAndAcknowledge(leader, 2);
+        catchUp(leader, 4);
 
         assertThat(voters(leader)).containsExactly(1L, 2L);
         assertThat(learners(leader)).containsExactly(3L, 4L);
@@ -217,7 +221,7 @@ class LostStoreTest {
 
         change(leader, begin().demote(id(4)).demote(id(5)));
         Membership joint = leader.core().membership();
-        commits(leader, 2, 3, 4, 5);
+        syncAndAcknowledge(leader, 2, 3, 4, 5);
         Membership after = leader.core().membership();
 
         assertThat(joint.isJoint()).isTrue();

@@ -29,31 +29,31 @@ class RepairBoundTest {
             Setup.cluster(3).withoutPreVote().log(1, 2, 2).currentTerm(2).server(2);
 
     RepairBoundTest() {
-        server.losesUnknownTail(3, 7);
+        server.restartWithUnknownLoss(3, 7);
     }
 
-    private long ask() {
-        server.receives(new Heartbeat(2, ONE, TWO, 0, 1));
+    private long triggerRequest() {
+        server.receive(new Heartbeat(2, ONE, TWO, 0, 1));
         return server.takeSent(RepairRequest.class).get(0).id();
     }
 
     private void receiveLostEntry() {
-        server.receives(append(2, at(2, 2), 0, run(3, 2, "x")));
+        server.receive(append(2, at(2, 2), 0, run(3, 2, "x")));
     }
 
     private boolean grantsVote() {
-        server.receives(new RequestVote(3, THREE, TWO, at(3, 2), true));
-        server.persists();
+        server.receive(new RequestVote(3, THREE, TWO, at(3, 2), true));
+        server.sync();
         return server.takeSent(RequestVoteReply.class).get(0).granted();
     }
 
     @Test
     void votesAgainOnceItsLogReachesTheLeadersLastEntry() {
-        server.receives(new RepairReply(2, ONE, TWO, ask(), 3));
+        server.receive(new RepairReply(2, ONE, TWO, triggerRequest(), 3));
         assertThat(server.core().isUnderRepair()).isTrue();
 
         receiveLostEntry();
-        server.persists();
+        server.sync();
 
         assertThat(grantsVote()).isTrue();
     }
@@ -61,18 +61,18 @@ class RepairBoundTest {
     @Test
     void staysRepairedAfterARestartWithoutALeader() {
         receiveLostEntry();
-        server.persists();
-        server.receives(new RepairReply(2, ONE, TWO, ask(), 3));
-        server.persists();
+        server.sync();
+        server.receive(new RepairReply(2, ONE, TWO, triggerRequest(), 3));
+        server.sync();
 
-        server.restarts(8);
+        server.restart(8);
 
         assertThat(grantsVote()).isTrue();
     }
 
     @Test
     void waitsUntilTheEntriesAreDurable() {
-        server.receives(new RepairReply(2, ONE, TWO, ask(), 3));
+        server.receive(new RepairReply(2, ONE, TWO, triggerRequest(), 3));
 
         receiveLostEntry();
 
@@ -81,29 +81,29 @@ class RepairBoundTest {
 
     @Test
     void ignoresAReplyToAnEarlierIncarnation() {
-        long earlier = ask();
-        server.restarts(8);
-        ask();
+        long earlier = triggerRequest();
+        server.restart(8);
+        triggerRequest();
 
-        server.receives(new RepairReply(2, ONE, TWO, earlier, 2));
+        server.receive(new RepairReply(2, ONE, TWO, earlier, 2));
 
         assertThat(grantsVote()).isFalse();
     }
 
     @Test
     void doesNotAskWithEveryHeartbeat() {
-        ask();
+        triggerRequest();
 
-        server.receives(new Heartbeat(2, ONE, TWO, 0, 2));
+        server.receive(new Heartbeat(2, ONE, TWO, 0, 2));
 
         assertThat(server.takeSent(RepairRequest.class)).isEmpty();
     }
 
     @Test
     void aLaterTermEndsTheRepairWithoutAReply() {
-        ask();
+        triggerRequest();
 
-        server.receives(append(3, at(2, 2), 0, run(3, 3, "x")));
+        server.receive(append(3, at(2, 2), 0, run(3, 3, "x")));
 
         assertThat(server.core().isUnderRepair()).isFalse();
     }

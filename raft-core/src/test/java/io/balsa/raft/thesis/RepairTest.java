@@ -3,10 +3,10 @@ package io.balsa.raft.thesis;
 import static io.balsa.raft.core.Setup.append;
 import static io.balsa.raft.core.Setup.at;
 import static io.balsa.raft.core.Setup.run;
-import static io.balsa.raft.thesis.Operator.begin;
-import static io.balsa.raft.thesis.Operator.change;
-import static io.balsa.raft.thesis.Operator.commits;
-import static io.balsa.raft.thesis.Operator.refusal;
+import static io.balsa.raft.thesis.Actions.begin;
+import static io.balsa.raft.thesis.Actions.change;
+import static io.balsa.raft.thesis.Actions.refusal;
+import static io.balsa.raft.thesis.Actions.syncAndAcknowledge;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.cluster.ChangeRefusal;
@@ -42,17 +42,17 @@ class RepairTest {
     private static final NodeId THREE = NodeId.of(3);
 
     /** A server in term 2 that had entries 1 and 2 of term 1 and entry 3 of term 2, and lost them from an index on. */
-    private static TestServer damaged(long fromIndex) {
+    private static TestServer corrupted(long fromIndex) {
         TestServer server =
                 Setup.cluster(3).withoutPreVote().log(1, 1, 2).currentTerm(2).server(2);
-        server.isDamaged(fromIndex, 7);
+        server.restartCorrupted(fromIndex, 7);
         return server;
     }
 
     private static boolean votesFor(TestServer server, long term, LogPosition last) {
-        server.receives(new RequestVote(
+        server.receive(new RequestVote(
                 term, THREE, TWO, last, true)); // it may have heard from a leader just before the restart
-        server.persists();
+        server.sync();
         return server.takeSent(RequestVoteReply.class).get(0).granted();
     }
 
@@ -63,7 +63,7 @@ class RepairTest {
         @Test
         @DisplayName("it grants no vote, even to a candidate with a longer log than it ever had")
         void grantsNoVote() {
-            TestServer server = damaged(2);
+            TestServer server = corrupted(2);
 
             assertThat(votesFor(server, 3, at(1, 1))).isFalse();
             assertThat(votesFor(server, 4, at(9, 3))).isFalse();
@@ -73,9 +73,9 @@ class RepairTest {
         @Test
         @DisplayName("it grants no pre-vote")
         void grantsNoPreVote() {
-            TestServer server = damaged(2);
+            TestServer server = corrupted(2);
 
-            server.receives(new PreVote(3, THREE, TWO, at(9, 3)));
+            server.receive(new PreVote(3, THREE, TWO, at(9, 3)));
 
             assertThat(server.takeSent(PreVoteReply.class).get(0).granted()).isFalse();
         }
@@ -83,12 +83,12 @@ class RepairTest {
         @Test
         @DisplayName("it does not campaign, even on TimeoutNow")
         void doesNotCampaign() {
-            TestServer server = damaged(2);
-            server.waitsForDeadline();
-            server.receives(new Heartbeat(2, ONE, TWO, 0, 1));
-            server.receives(new TimeoutNow(2, ONE, TWO));
-            server.waitsForDeadline();
-            server.persists();
+            TestServer server = corrupted(2);
+            server.advanceToDeadline();
+            server.receive(new Heartbeat(2, ONE, TWO, 0, 1));
+            server.receive(new TimeoutNow(2, ONE, TWO));
+            server.advanceToDeadline();
+            server.sync();
 
             assertThat(server.takeSent(RequestVote.class)).isEmpty();
             assertThat(server.core().role()).isEqualTo(RaftRole.FOLLOWER);
@@ -98,11 +98,11 @@ class RepairTest {
         @DisplayName("it does not campaign even as the only voter, because committed entries would be lost")
         void doesNotCampaignAsTheOnlyVoter() {
             TestServer server = Setup.cluster(1).log(1, 1, 2).currentTerm(2).server(1);
-            server.isDamaged(2, 7);
+            server.restartCorrupted(2, 7);
 
-            server.waitsForDeadline();
-            server.waitsForDeadline();
-            server.persists();
+            server.advanceToDeadline();
+            server.advanceToDeadline();
+            server.sync();
 
             assertThat(server.core().role()).isEqualTo(RaftRole.FOLLOWER);
         }
@@ -110,17 +110,17 @@ class RepairTest {
 
     @Nested
     @DisplayName("is repaired")
-    class WholeAgain {
+    class Repaired {
 
         @Test
         @DisplayName("when a leader has resent the lost entries, and not before")
         void endsWhenEntriesAreResent() {
-            TestServer server = damaged(2);
+            TestServer server = corrupted(2);
 
-            server.receives(append(2, at(1, 1), 0, run(2, 1, "x")));
+            server.receive(append(2, at(1, 1), 0, run(2, 1, "x")));
             assertThat(votesFor(server, 3, at(9, 2))).as("entry 3 is missing").isFalse();
-            server.receives(append(3, at(2, 1), 0, run(3, 2, "y")));
-            server.persists();
+            server.receive(append(3, at(2, 1), 0, run(3, 2, "y")));
+            server.sync();
 
             assertThat(votesFor(server, 4, at(9, 3))).isTrue();
         }
@@ -128,10 +128,10 @@ class RepairTest {
         @Test
         @DisplayName("when a leader of a later term has sent a shorter log, which would have replaced the lost entries")
         void endsWhenEntriesAreReplaced() {
-            TestServer server = damaged(2);
+            TestServer server = corrupted(2);
 
-            server.receives(append(3, at(1, 1), 0, run(2, 3, "z")));
-            server.persists();
+            server.receive(append(3, at(1, 1), 0, run(2, 3, "z")));
+            server.sync();
 
             assertThat(votesFor(server, 4, at(2, 3))).isTrue();
         }
@@ -139,15 +139,15 @@ class RepairTest {
         @Test
         @DisplayName("no earlier if it restarts during the repair")
         void restartedInBetween() {
-            TestServer server = damaged(2);
-            server.receives(append(2, at(1, 1), 0, run(2, 1, "x")));
-            server.persists();
+            TestServer server = corrupted(2);
+            server.receive(append(2, at(1, 1), 0, run(2, 1, "x")));
+            server.sync();
 
-            server.restarts(8);
+            server.restart(8);
             assertThat(votesFor(server, 3, at(9, 2))).isFalse();
-            server.receives(append(3, at(2, 1), 0, run(3, 2, "y")));
-            server.persists();
-            server.restarts(9);
+            server.receive(append(3, at(2, 1), 0, run(3, 2, "y")));
+            server.sync();
+            server.restart(9);
 
             assertThat(votesFor(server, 4, at(9, 3))).isTrue();
         }
@@ -155,16 +155,16 @@ class RepairTest {
 
     @Nested
     @DisplayName("reports to the leader")
-    class Telling {
+    class Reporting {
 
         @Test
         @DisplayName("its remaining log, in rejections and heartbeat replies")
         void reportsItsRemainingLog() {
-            TestServer server = damaged(2);
+            TestServer server = corrupted(2);
 
-            server.receives(append(2, at(3, 2), 0));
-            server.receives(new Heartbeat(2, ONE, TWO, 0, 1));
-            server.persists();
+            server.receive(append(2, at(3, 2), 0));
+            server.receive(new Heartbeat(2, ONE, TWO, 0, 1));
+            server.sync();
 
             assertThat(server.takeSent(AppendEntriesRejected.class))
                     .containsExactly(
@@ -175,13 +175,13 @@ class RepairTest {
         @Test
         @DisplayName("no loss once it is repaired")
         void reportsNoLossAfterTheRepair() {
-            TestServer server = damaged(3);
-            server.receives(append(2, at(2, 1), 0, run(3, 2, "y")));
-            server.persists();
+            TestServer server = corrupted(3);
+            server.receive(append(2, at(2, 1), 0, run(3, 2, "y")));
+            server.sync();
             server.takeSent();
 
-            server.receives(new Heartbeat(2, ONE, TWO, 0, 1));
-            server.persists();
+            server.receive(new Heartbeat(2, ONE, TWO, 0, 1));
+            server.sync();
 
             assertThat(server.takeSent(AppendEntriesRejected.class)).isEmpty();
         }
@@ -189,10 +189,10 @@ class RepairTest {
         @Test
         @DisplayName("only the entries that are on its disk as acknowledged")
         void acknowledges() {
-            TestServer server = damaged(2);
+            TestServer server = corrupted(2);
 
-            server.receives(append(2, at(1, 1), 0, run(2, 1, "x")));
-            server.persists();
+            server.receive(append(2, at(1, 1), 0, run(2, 1, "x")));
+            server.sync();
 
             assertThat(server.takeSent(AppendEntriesAccepted.class))
                     .extracting(AppendEntriesAccepted::matchIndex)
@@ -214,12 +214,12 @@ class RepairTest {
             leader.takeSent();
         }
 
-        private void receivesLossReport(LogPosition hint) {
-            leader.receives(new AppendEntriesRejected(term, TWO, ONE, hint.index() + 1, hint, true));
+        private void reportLoss(LogPosition hint) {
+            leader.receive(new AppendEntriesRejected(term, TWO, ONE, hint.index() + 1, hint, true));
         }
 
         private List<AppendEntries> sentTo(NodeId follower) {
-            leader.work();
+            leader.processReadies();
             return leader.takeSent(AppendEntries.class).stream()
                     .filter(sent -> sent.to().equals(follower))
                     .toList();
@@ -228,7 +228,7 @@ class RepairTest {
         @Test
         @DisplayName("resends the lost entries, although they were acknowledged and there are no new ones")
         void sendsAgain() {
-            receivesLossReport(at(1, 1));
+            reportLoss(at(1, 1));
 
             assertThat(sentTo(TWO)).extracting(AppendEntries::previous).containsExactly(at(1, 1));
         }
@@ -236,10 +236,10 @@ class RepairTest {
         @Test
         @DisplayName("does not restart replication at each report of the loss")
         void sendsOnce() {
-            receivesLossReport(at(1, 1));
+            reportLoss(at(1, 1));
             sentTo(TWO);
 
-            receivesLossReport(at(1, 1));
+            reportLoss(at(1, 1));
 
             assertThat(sentTo(TWO)).isEmpty();
         }
@@ -248,10 +248,10 @@ class RepairTest {
         @DisplayName("does not count the lost entries towards a commit")
         void doesNotCount() {
             Setup.propose(leader, "x");
-            leader.receives(new AppendEntriesAccepted(term, TWO, ONE, last + 1));
-            receivesLossReport(at(1, 1));
+            leader.receive(new AppendEntriesAccepted(term, TWO, ONE, last + 1));
+            reportLoss(at(1, 1));
 
-            leader.persists();
+            leader.sync();
 
             assertThat(leader.core().commitIndex()).isEqualTo(last);
             Setup.acknowledge(leader, 3, last + 1);
@@ -261,17 +261,17 @@ class RepairTest {
         @Test
         @DisplayName("does not promote it before it has caught up again")
         void doesNotPromoteIt() {
-            TestServer learning = Setup.of(Setup.membership(Set.of(1L), Set.of(), Set.of(2L)))
+            TestServer withLearner = Setup.of(Setup.membership(Set.of(1L), Set.of(), Set.of(2L)))
                     .log(1, 1, 1)
                     .leader(1);
-            commits(learning, 2);
-            long inTerm = learning.core().currentTerm();
-            learning.receives(new AppendEntriesRejected(inTerm, TWO, ONE, 2, at(1, 1), true));
-            learning.receives(new AppendEntriesAccepted(inTerm, TWO, ONE, 2));
+            syncAndAcknowledge(withLearner, 2);
+            long inTerm = withLearner.core().currentTerm();
+            withLearner.receive(new AppendEntriesRejected(inTerm, TWO, ONE, 2, at(1, 1), true));
+            withLearner.receive(new AppendEntriesAccepted(inTerm, TWO, ONE, 2));
 
-            change(learning, begin().promote(TWO));
+            change(withLearner, begin().promote(TWO));
 
-            assertThat(refusal(learning)).contains(ChangeRefusal.LAGS);
+            assertThat(refusal(withLearner)).contains(ChangeRefusal.LAGS);
         }
     }
 }

@@ -2,13 +2,13 @@ package io.balsa.raft.thesis;
 
 import static io.balsa.raft.core.Setup.ELECTION_TIMEOUT;
 import static io.balsa.raft.core.Setup.HEARTBEAT;
-import static io.balsa.raft.thesis.Operator.begin;
-import static io.balsa.raft.thesis.Operator.commits;
-import static io.balsa.raft.thesis.Operator.heard;
-import static io.balsa.raft.thesis.Operator.id;
-import static io.balsa.raft.thesis.Operator.learners;
-import static io.balsa.raft.thesis.Operator.member;
-import static io.balsa.raft.thesis.Operator.voters;
+import static io.balsa.raft.thesis.Actions.begin;
+import static io.balsa.raft.thesis.Actions.id;
+import static io.balsa.raft.thesis.Actions.learners;
+import static io.balsa.raft.thesis.Actions.member;
+import static io.balsa.raft.thesis.Actions.replyToHeartbeat;
+import static io.balsa.raft.thesis.Actions.syncAndAcknowledge;
+import static io.balsa.raft.thesis.Actions.voters;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.cluster.Member;
@@ -39,24 +39,24 @@ class RepeatedChangeTest {
     private long requests;
 
     private void change(MembershipChange change) {
-        leader.happens(new Input.ChangeRequested(++requests, change));
+        leader.handle(new Input.ChangeRequested(++requests, change));
     }
 
-    private void ensure(MembershipChange change) {
-        leader.happens(new Input.ChangeRequested(++requests, change, true));
+    private void changeRepeatably(MembershipChange change) {
+        leader.handle(new Input.ChangeRequested(++requests, change, true));
     }
 
     /** Leaves a change waiting for node 4, which is a committed learner. */
-    private void waitsForLearner(MembershipChange change) {
+    private void startAndAwaitLearner(MembershipChange change) {
         change(change);
-        commits(leader, 2, 3);
+        syncAndAcknowledge(leader, 2, 3);
     }
 
     /** These followers reply to the next heartbeats. */
     private void confirm(long... followers) {
-        long round = Operator.nextRound(leader);
+        long round = Actions.nextRound(leader);
         for (long follower : followers) {
-            heard(leader, follower, round, 0);
+            replyToHeartbeat(leader, follower, round, 0);
         }
     }
 
@@ -64,7 +64,7 @@ class RepeatedChangeTest {
     private void settle(long... followers) {
         for (long last = -1; last != leader.core().lastIndex(); ) {
             last = leader.core().lastIndex();
-            commits(leader, followers);
+            syncAndAcknowledge(leader, followers);
         }
     }
 
@@ -82,8 +82,8 @@ class RepeatedChangeTest {
         return replies;
     }
 
-    private void isDeposed() {
-        leader.receives(new Heartbeat(leader.core().currentTerm() + 1, id(2), id(1), 0, 1));
+    private void deposeLeader() {
+        leader.receive(new Heartbeat(leader.core().currentTerm() + 1, id(2), id(1), 0, 1));
     }
 
     @Nested
@@ -93,7 +93,7 @@ class RepeatedChangeTest {
         @Test
         @DisplayName("is withdrawn by removing the learner")
         void removed() {
-            waitsForLearner(ADD);
+            startAndAwaitLearner(ADD);
 
             change(begin().remove(id(4)));
             settle(2, 3);
@@ -105,7 +105,7 @@ class RepeatedChangeTest {
         @Test
         @DisplayName("is withdrawn by changing the learner's address, and the learner is not promoted")
         void readdressed() {
-            waitsForLearner(REPLACE);
+            startAndAwaitLearner(REPLACE);
 
             change(begin().alter(Member.of(4, "corrected")));
             settle(2, 3, 4);
@@ -117,9 +117,9 @@ class RepeatedChangeTest {
         @Test
         @DisplayName("is withdrawn by a request to keep the server a learner")
         void keptALearner() {
-            waitsForLearner(ADD);
+            startAndAwaitLearner(ADD);
 
-            ensure(begin().demote(id(4)));
+            changeRepeatably(begin().demote(id(4)));
             settle(2, 3, 4);
             confirm(2);
 
@@ -130,9 +130,9 @@ class RepeatedChangeTest {
         @Test
         @DisplayName("is withdrawn by a corrected request, so that one new server never replaces two voters")
         void corrected() {
-            waitsForLearner(begin().remove(id(2)).addVoter(member(4)));
+            startAndAwaitLearner(begin().remove(id(2)).addVoter(member(4)));
 
-            ensure(REPLACE);
+            changeRepeatably(REPLACE);
             settle(2, 3, 4);
 
             assertThat(replies()).containsExactly("1 SUPERSEDED", "2 done");
@@ -142,9 +142,9 @@ class RepeatedChangeTest {
         @Test
         @DisplayName("is not withdrawn by a request that is refused")
         void refusedRequest() {
-            waitsForLearner(ADD);
+            startAndAwaitLearner(ADD);
 
-            ensure(begin().addVoter(Member.of(4, "elsewhere")));
+            changeRepeatably(begin().addVoter(Member.of(4, "elsewhere")));
             settle(2, 3, 4);
 
             assertThat(replies()).containsExactly("2 ALREADY_A_MEMBER", "1 done");
@@ -153,7 +153,7 @@ class RepeatedChangeTest {
         @Test
         @DisplayName("lets other changes overtake it, and does not undo them")
         void isOvertaken() {
-            waitsForLearner(ADD);
+            startAndAwaitLearner(ADD);
 
             change(begin().remove(id(3)).alter(member(4).withPriority(7)));
             settle(2);
@@ -167,7 +167,7 @@ class RepeatedChangeTest {
         @Test
         @DisplayName("lets the addition of another server overtake it")
         void isOvertakenByAnotherAddition() {
-            waitsForLearner(ADD);
+            startAndAwaitLearner(ADD);
 
             change(begin().addVoter(member(5)));
             settle(2, 3, 5);
@@ -179,7 +179,7 @@ class RepeatedChangeTest {
         @Test
         @DisplayName("goes on when the voter that it replaces is removed first")
         void oldRemoved() {
-            waitsForLearner(REPLACE);
+            startAndAwaitLearner(REPLACE);
 
             change(begin().remove(id(3)));
             settle(2);
@@ -192,7 +192,7 @@ class RepeatedChangeTest {
         @Test
         @DisplayName("ends when another change overtakes it, if it is conditional")
         void conditional() {
-            waitsForLearner(ADD.onlyIfAt(0));
+            startAndAwaitLearner(ADD.onlyIfAt(0));
 
             change(begin().remove(id(3)));
             settle(2, 4);
@@ -203,12 +203,12 @@ class RepeatedChangeTest {
         @Test
         @DisplayName("lets the leadership be transferred, and then has an unknown outcome")
         void transfer() {
-            waitsForLearner(ADD);
+            startAndAwaitLearner(ADD);
 
-            Operator.transfer(leader, 2);
-            Operator.answer(leader, 2);
+            Actions.transfer(leader, 2);
+            Actions.confirmLatestRound(leader, 2);
             assertThat(leader.takeSent(TimeoutNow.class)).hasSize(1);
-            isDeposed();
+            deposeLeader();
 
             assertThat(replies()).containsExactly("1 unknown");
         }
@@ -216,14 +216,14 @@ class RepeatedChangeTest {
         @Test
         @DisplayName("does not keep a wiped voter from losing its vote and getting it back")
         void wipedVoter() {
-            waitsForLearner(ADD);
+            startAndAwaitLearner(ADD);
             recordStores();
 
-            heard(leader, 3, Operator.nextRound(leader), 99);
-            leader.waits(HEARTBEAT);
+            replyToHeartbeat(leader, 3, Actions.nextRound(leader), 99);
+            leader.advanceTime(HEARTBEAT);
             assertThat(voters(leader)).containsExactly(1L, 2L);
             settle(2, 3);
-            leader.waits(HEARTBEAT);
+            leader.advanceTime(HEARTBEAT);
             settle(2, 3);
 
             assertThat(voters(leader)).containsExactly(1L, 2L, 3L);
@@ -233,9 +233,9 @@ class RepeatedChangeTest {
 
     private void recordStores() {
         for (long waited = 0; waited <= 2 * ELECTION_TIMEOUT; waited += HEARTBEAT) {
-            long round = Operator.nextRound(leader);
-            heard(leader, 2, round, 22);
-            heard(leader, 3, round, 33);
+            long round = Actions.nextRound(leader);
+            replyToHeartbeat(leader, 2, round, 22);
+            replyToHeartbeat(leader, 3, round, 33);
         }
         settle(2, 3);
         assertThat(leader.core().membership().storeOf(id(3))).isEqualTo(33);
@@ -252,7 +252,7 @@ class RepeatedChangeTest {
                     .log(1, 1)
                     .elected(1);
 
-            ensure(REPLACE);
+            changeRepeatably(REPLACE);
             settle(2, 3);
             assertThat(learners(leader)).containsExactly(4L);
             settle(2, 4);
@@ -265,9 +265,9 @@ class RepeatedChangeTest {
         @DisplayName("joins the attempt that still waits, even one that removes the leader")
         void joins() {
             MembershipChange replaceLeader = begin().remove(id(1)).addVoter(member(4));
-            waitsForLearner(replaceLeader);
+            startAndAwaitLearner(replaceLeader);
 
-            ensure(replaceLeader);
+            changeRepeatably(replaceLeader);
             settle(2, 3, 4);
 
             assertThat(replies()).containsExactly("1 done", "2 done");
@@ -276,10 +276,10 @@ class RepeatedChangeTest {
         @Test
         @DisplayName("takes the place of its oldest attempt when too many wait")
         void bounded() {
-            waitsForLearner(ADD);
+            startAndAwaitLearner(ADD);
 
             for (int i = 0; i < 9; i++) {
-                ensure(ADD);
+                changeRepeatably(ADD);
             }
 
             assertThat(replies()).containsExactly("1 unknown", "2 unknown");
@@ -291,7 +291,7 @@ class RepeatedChangeTest {
             leader = Setup.of(Setup.membership(Set.of(1L, 2L, 4L), Set.of(1L, 2L, 3L), Set.of()))
                     .elected(1);
 
-            ensure(REPLACE);
+            changeRepeatably(REPLACE);
             settle(2, 4);
             confirm(2, 4);
 
@@ -303,7 +303,7 @@ class RepeatedChangeTest {
         void deferralEnds() {
             change(begin().demote(id(3)));
 
-            ensure(ADD);
+            changeRepeatably(ADD);
             for (long waited = 0; waited < 2 * ELECTION_TIMEOUT; waited += HEARTBEAT) {
                 confirm(2);
             }
@@ -316,9 +316,9 @@ class RepeatedChangeTest {
         void isAlreadyInEffect() {
             long last = leader.core().lastIndex();
 
-            ensure(begin().addVoter(member(3)));
-            ensure(begin().alter(member(2)));
-            ensure(begin().promote(id(1)));
+            changeRepeatably(begin().addVoter(member(3)));
+            changeRepeatably(begin().alter(member(2)));
+            changeRepeatably(begin().promote(id(1)));
             assertThat(replies()).isEmpty();
             confirm(3);
 
@@ -329,9 +329,9 @@ class RepeatedChangeTest {
         @Test
         @DisplayName("is redirected by a leader that turns out to be deposed")
         void deposed() {
-            ensure(begin().addVoter(member(3)));
+            changeRepeatably(begin().addVoter(member(3)));
 
-            isDeposed();
+            deposeLeader();
 
             assertThat(replies()).containsExactly("1 NOT_LEADER");
         }
@@ -341,9 +341,9 @@ class RepeatedChangeTest {
         void wiped() {
             recordStores();
 
-            ensure(begin().addVoter(member(3)));
+            changeRepeatably(begin().addVoter(member(3)));
             confirm(2);
-            heard(leader, 3, Operator.nextRound(leader), 99);
+            replyToHeartbeat(leader, 3, Actions.nextRound(leader), 99);
             confirm(2, 3);
             settle(2);
             assertThat(replies()).isEmpty();
@@ -360,8 +360,8 @@ class RepeatedChangeTest {
             change(begin().remove(id(3)));
             settle(2);
 
-            ensure(begin().remove(id(3)));
-            ensure(begin().remove(id(33)));
+            changeRepeatably(begin().remove(id(3)));
+            changeRepeatably(begin().remove(id(33)));
             confirm(2);
 
             assertThat(replies()).containsExactly("1 done", "3 NOT_A_MEMBER", "2 done");
@@ -373,11 +373,11 @@ class RepeatedChangeTest {
             change(begin().addLearner(member(4)));
             settle(2, 3, 4);
 
-            ensure(begin().addVoter(Member.of(3, "elsewhere")));
-            ensure(begin().addLearner(member(3)));
-            ensure(begin().remove(id(2)).addVoter(member(3)));
-            ensure(begin().remove(id(33)).addVoter(member(4)));
-            ensure(begin().remove(id(33)).addVoter(member(5)));
+            changeRepeatably(begin().addVoter(Member.of(3, "elsewhere")));
+            changeRepeatably(begin().addLearner(member(3)));
+            changeRepeatably(begin().remove(id(2)).addVoter(member(3)));
+            changeRepeatably(begin().remove(id(33)).addVoter(member(4)));
+            changeRepeatably(begin().remove(id(33)).addVoter(member(5)));
 
             assertThat(replies())
                     .containsExactly(

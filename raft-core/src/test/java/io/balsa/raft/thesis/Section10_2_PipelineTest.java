@@ -38,13 +38,13 @@ class Section10_2_PipelineTest {
 
     /** One heartbeat interval in which server 2 answers. */
     private static void heartbeat(TestServer leader) {
-        leader.waits(Setup.HEARTBEAT);
+        leader.advanceTime(Setup.HEARTBEAT);
         Heartbeat last = leader.takeSent(Heartbeat.class).get(0);
-        leader.receives(new HeartbeatReply(last.term(), TWO, ONE, last.round()));
+        leader.receive(new HeartbeatReply(last.term(), TWO, ONE, last.round()));
     }
 
-    private static void refuse(TestServer leader, long index, LogPosition hint) {
-        leader.receives(new AppendEntriesRejected(leader.core().currentTerm(), TWO, ONE, index, hint));
+    private static void reject(TestServer leader, long index, LogPosition hint) {
+        leader.receive(new AppendEntriesRejected(leader.core().currentTerm(), TWO, ONE, index, hint));
     }
 
     @Test
@@ -52,7 +52,7 @@ class Section10_2_PipelineTest {
     void probes() {
         TestServer leader = Setup.cluster(3).log(1).candidate(1);
         leader.takeSent();
-        leader.receives(new io.balsa.raft.message.RequestVoteReply(2, TWO, ONE, true));
+        leader.receive(new io.balsa.raft.message.RequestVoteReply(2, TWO, ONE, true));
 
         propose(leader, "x");
         propose(leader, "y");
@@ -120,11 +120,11 @@ class Section10_2_PipelineTest {
                 .elected(1);
         leader.takeSent();
 
-        refuse(leader, 5, at(1, 1));
-        List<Load> asked = leader.loads();
-        leader.reads();
+        reject(leader, 5, at(1, 1));
+        List<Load> loads = leader.loads();
+        leader.completeLoads();
 
-        assertThat(asked).containsExactly(new Load.Entries(TWO, 2, 3, 1 << 10));
+        assertThat(loads).containsExactly(new Load.Entries(TWO, 2, 3, 1 << 10));
         assertThat(sentToTwo(leader)).extracting(AppendEntries::lastIndex).containsExactly(3L);
     }
 
@@ -166,7 +166,7 @@ class Section10_2_PipelineTest {
         propose(leader, "y");
         leader.takeSent();
 
-        leader.happens(new Input.WindowChanged(new SendWindow(2, 100, 1 << 20)));
+        leader.handle(new Input.WindowChanged(new SendWindow(2, 100, 1 << 20)));
 
         assertThat(sentToTwo(leader)).extracting(AppendEntries::lastIndex).containsExactly(3L);
     }
@@ -179,7 +179,7 @@ class Section10_2_PipelineTest {
         propose(leader, "x");
         leader.takeSent();
 
-        leader.happens(new Input.WindowChanged(new SendWindow(1, 100, 1 << 20)));
+        leader.handle(new Input.WindowChanged(new SendWindow(1, 100, 1 << 20)));
         propose(leader, "y");
         acknowledge(leader, 2, 2);
         List<AppendEntries> early = sentToTwo(leader);
@@ -214,10 +214,10 @@ class Section10_2_PipelineTest {
         heartbeat(leader);
         leader.takeSent();
         heartbeat(leader);
-        AppendEntries question = sentToTwo(leader).get(0);
-        refuse(leader, question.previous().index(), at(1, 2));
+        AppendEntries probe = sentToTwo(leader).get(0);
+        reject(leader, probe.previous().index(), at(1, 2));
 
-        assertThat(question.runs()).isEmpty();
+        assertThat(probe.runs()).isEmpty();
         assertThat(sentToTwo(leader)).extracting(AppendEntries::runs).containsExactly(List.of(run(2, 2, "x")));
     }
 
@@ -227,15 +227,15 @@ class Section10_2_PipelineTest {
         TestServer leader = Setup.cluster(3).leader(1);
         TestServer follower = Setup.cluster(3).log(2).server(2);
         propose(leader, "x");
-        leader.persists();
-        follower.receives(append(2, at(1, 2), 1, run(2, 2, "x")));
-        follower.persists();
+        leader.sync();
+        follower.receive(append(2, at(1, 2), 1, run(2, 2, "x")));
+        follower.sync();
         follower.takeSent();
 
         heartbeat(leader);
         heartbeat(leader);
-        sentToTwo(leader).forEach(follower::receives);
-        follower.takeSent().forEach(leader::receives);
+        sentToTwo(leader).forEach(follower::receive);
+        follower.takeSent().forEach(leader::receive);
 
         assertThat(leader.core().commitIndex()).isEqualTo(2);
     }
@@ -268,8 +268,8 @@ class Section10_2_PipelineTest {
         TestServer leader = Setup.cluster(3).log(1, 1, 1, 4, 4, 5, 5, 6, 6, 6).elected(1);
         leader.takeSent();
 
-        refuse(leader, 10, at(10, 3));
-        leader.reads();
+        reject(leader, 10, at(10, 3));
+        leader.completeLoads();
 
         assertThat(sentToTwo(leader)).extracting(AppendEntries::previous).containsExactly(at(3, 1));
     }
@@ -278,10 +278,10 @@ class Section10_2_PipelineTest {
     @DisplayName("ignores a stale rejection")
     void ignoresAnOldRefusal() {
         TestServer leader = Setup.cluster(3).log(1, 1, 1).elected(1);
-        refuse(leader, 3, at(2, 1));
+        reject(leader, 3, at(2, 1));
         leader.takeSent();
 
-        refuse(leader, 3, at(2, 1));
+        reject(leader, 3, at(2, 1));
 
         assertThat(sentToTwo(leader)).isEmpty();
     }
@@ -293,7 +293,7 @@ class Section10_2_PipelineTest {
         propose(leader, "x");
         leader.takeSent();
 
-        refuse(leader, 5, LogPosition.ZERO);
+        reject(leader, 5, LogPosition.ZERO);
 
         assertThat(sentToTwo(leader)).extracting(AppendEntries::previous).containsExactly(at(4, 2));
     }
@@ -306,7 +306,7 @@ class Section10_2_PipelineTest {
         propose(leader, "y");
         leader.takeSent();
 
-        leader.happens(new Input.Unreachable(TWO));
+        leader.handle(new Input.Unreachable(TWO));
 
         assertThat(sentToTwo(leader)).extracting(AppendEntries::previous).containsExactly(at(1, 2));
     }
@@ -317,11 +317,11 @@ class Section10_2_PipelineTest {
         TestServer leader = Setup.cluster(3).log(1, 1, 1).elected(1);
         leader.takeSent();
 
-        refuse(leader, 3, at(1, 1));
-        List<Load> asked = leader.loads();
-        leader.reads();
+        reject(leader, 3, at(1, 1));
+        List<Load> loads = leader.loads();
+        leader.completeLoads();
 
-        assertThat(asked).containsExactly(new Load.Entries(TWO, 2, 4, 1 << 10));
+        assertThat(loads).containsExactly(new Load.Entries(TWO, 2, 4, 1 << 10));
         assertThat(sentToTwo(leader)).extracting(AppendEntries::previous).containsExactly(at(1, 1));
     }
 
@@ -330,7 +330,7 @@ class Section10_2_PipelineTest {
     void loadsOnce() {
         TestServer leader = Setup.cluster(3).log(1, 1, 1).elected(1);
         leader.takeSent();
-        refuse(leader, 3, at(1, 1));
+        reject(leader, 3, at(1, 1));
 
         heartbeat(leader);
         propose(leader, "x");
@@ -342,11 +342,11 @@ class Section10_2_PipelineTest {
     @DisplayName("ignores loaded entries that arrive after it has stepped down")
     void loadedTooLate() {
         TestServer leader = Setup.cluster(3).log(1, 1, 1).elected(1);
-        refuse(leader, 3, at(1, 1));
-        leader.receives(new Heartbeat(9, TWO, ONE, 0, 1));
+        reject(leader, 3, at(1, 1));
+        leader.receive(new Heartbeat(9, TWO, ONE, 0, 1));
         leader.takeSent();
 
-        leader.reads();
+        leader.completeLoads();
 
         assertThat(leader.core().role()).isEqualTo(RaftRole.FOLLOWER);
         assertThat(leader.takeSent()).isEmpty();
@@ -356,26 +356,26 @@ class Section10_2_PipelineTest {
     @DisplayName("tries again with the next heartbeat, not at once, when old entries could not be read")
     void delaysTheRetryOfAFailedRead() {
         TestServer leader = Setup.cluster(3).log(1, 1, 1).elected(1);
-        refuse(leader, 3, at(1, 1));
-        int asked = leader.loads().size();
+        reject(leader, 3, at(1, 1));
+        int loads = leader.loads().size();
 
-        leader.happens(new Input.Loaded(TWO, List.of()));
-        int atOnce = leader.loads().size() - asked;
+        leader.handle(new Input.Loaded(TWO, List.of()));
+        int atOnce = leader.loads().size() - loads;
         heartbeat(leader);
 
         assertThat(atOnce).isZero();
-        assertThat(leader.loads()).hasSize(asked + 1);
+        assertThat(leader.loads()).hasSize(loads + 1);
     }
 
     @Test
     @DisplayName("drops loaded entries that the follower no longer needs, and loads those it needs")
     void dropsUnneededLoadedEntries() {
         TestServer leader = Setup.cluster(3).log(1, 1, 1).elected(1);
-        refuse(leader, 3, at(1, 1));
+        reject(leader, 3, at(1, 1));
         leader.takeSent();
         acknowledge(leader, 2, 2);
 
-        leader.reads();
+        leader.completeLoads();
 
         assertThat(sentToTwo(leader)).isEmpty();
         assertThat(leader.loads())
@@ -389,8 +389,8 @@ class Section10_2_PipelineTest {
         TestServer leader = Setup.cluster(3).base(5, 1).log(1).elected(1);
         leader.takeSent();
 
-        refuse(leader, 6, at(3, 1));
-        refuse(leader, 5, at(3, 1));
+        reject(leader, 6, at(3, 1));
+        reject(leader, 5, at(3, 1));
         propose(leader, "x");
         heartbeat(leader);
 
@@ -401,8 +401,8 @@ class Section10_2_PipelineTest {
     @DisplayName("resumes replication when a follower turns out to have the last compacted entry")
     void needsNoSnapshotAnyMore() {
         TestServer leader = Setup.cluster(3).base(5, 1).log(1).elected(1);
-        refuse(leader, 6, at(3, 1));
-        refuse(leader, 5, at(3, 1));
+        reject(leader, 6, at(3, 1));
+        reject(leader, 5, at(3, 1));
         leader.takeSent();
 
         acknowledge(leader, 2, 6);

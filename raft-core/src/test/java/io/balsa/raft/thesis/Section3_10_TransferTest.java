@@ -6,13 +6,13 @@ import static io.balsa.raft.core.Setup.acknowledge;
 import static io.balsa.raft.core.Setup.append;
 import static io.balsa.raft.core.Setup.propose;
 import static io.balsa.raft.core.Setup.run;
-import static io.balsa.raft.thesis.Operator.answer;
-import static io.balsa.raft.thesis.Operator.heard;
-import static io.balsa.raft.thesis.Operator.member;
-import static io.balsa.raft.thesis.Operator.notices;
-import static io.balsa.raft.thesis.Operator.refusal;
-import static io.balsa.raft.thesis.Operator.transfer;
-import static io.balsa.raft.thesis.Operator.transferToAnyVoter;
+import static io.balsa.raft.thesis.Actions.confirmLatestRound;
+import static io.balsa.raft.thesis.Actions.member;
+import static io.balsa.raft.thesis.Actions.notices;
+import static io.balsa.raft.thesis.Actions.refusal;
+import static io.balsa.raft.thesis.Actions.replyToHeartbeat;
+import static io.balsa.raft.thesis.Actions.transfer;
+import static io.balsa.raft.thesis.Actions.transferToAnyVoter;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.cluster.ChangeRefusal;
@@ -47,13 +47,13 @@ class Section3_10_TransferTest {
 
     private static TestServer follower() {
         TestServer follower = Setup.cluster(3).server(2);
-        follower.receives(append(1, LogPosition.ZERO, 0, run(1, 1, "x")));
-        follower.persists();
+        follower.receive(append(1, LogPosition.ZERO, 0, run(1, 1, "x")));
+        follower.sync();
         follower.takeSent();
         return follower;
     }
 
-    private static List<TimeoutNow> asked(TestServer leader) {
+    private static List<TimeoutNow> timeoutNowSent(TestServer leader) {
         return leader.takeSent(TimeoutNow.class);
     }
 
@@ -65,9 +65,9 @@ class Section3_10_TransferTest {
         TestServer leader = leader();
 
         transfer(leader, 2);
-        answer(leader, 2);
+        confirmLatestRound(leader, 2);
 
-        assertThat(asked(leader)).containsExactly(new TimeoutNow(2, ONE, TWO));
+        assertThat(timeoutNowSent(leader)).containsExactly(new TimeoutNow(2, ONE, TWO));
     }
 
     @Test
@@ -77,11 +77,11 @@ class Section3_10_TransferTest {
         propose(leader, "x");
 
         transfer(leader, 2);
-        answer(leader, 2);
-        assertThat(asked(leader)).isEmpty();
+        confirmLatestRound(leader, 2);
+        assertThat(timeoutNowSent(leader)).isEmpty();
         acknowledge(leader, 2, leader.core().lastIndex());
 
-        assertThat(asked(leader)).hasSize(1);
+        assertThat(timeoutNowSent(leader)).hasSize(1);
     }
 
     @Test
@@ -90,7 +90,7 @@ class Section3_10_TransferTest {
         TestServer leader = leader();
         long last = leader.core().lastIndex();
         transfer(leader, 2);
-        answer(leader, 2);
+        confirmLatestRound(leader, 2);
         leader.takeNotices();
 
         propose(leader, "x");
@@ -106,12 +106,12 @@ class Section3_10_TransferTest {
     void repeatsTimeoutNow() {
         TestServer leader = leader();
         transfer(leader, 2);
-        answer(leader, 2);
+        confirmLatestRound(leader, 2);
         leader.takeSent();
 
-        leader.waits(HEARTBEAT);
+        leader.advanceTime(HEARTBEAT);
 
-        assertThat(asked(leader)).hasSize(1);
+        assertThat(timeoutNowSent(leader)).hasSize(1);
     }
 
     @Test
@@ -119,16 +119,16 @@ class Section3_10_TransferTest {
     void givesUp() {
         TestServer leader = leader();
         transfer(leader, 2);
-        answer(leader, 2);
-        leader.waits(ELECTION_TIMEOUT / 2);
-        heard(leader, 3, 1, 0);
-        leader.waits(ELECTION_TIMEOUT / 2);
+        confirmLatestRound(leader, 2);
+        leader.advanceTime(ELECTION_TIMEOUT / 2);
+        replyToHeartbeat(leader, 3, 1, 0);
+        leader.advanceTime(ELECTION_TIMEOUT / 2);
         assertThat(refusal(leader)).contains(ChangeRefusal.TRANSFER_TIMED_OUT);
         leader.takeSent();
 
-        leader.waits(HEARTBEAT);
+        leader.advanceTime(HEARTBEAT);
 
-        assertThat(asked(leader)).isEmpty();
+        assertThat(timeoutNowSent(leader)).isEmpty();
         assertThat(leader.core().role()).isEqualTo(RaftRole.LEADER);
     }
 
@@ -138,11 +138,11 @@ class Section3_10_TransferTest {
         TestServer leader = leader();
         long due = leader.nowNanos() + ELECTION_TIMEOUT;
         transfer(leader, 2);
-        answer(leader, 2);
+        confirmLatestRound(leader, 2);
 
         for (int i = 0; i < 20 && leader.core().role() == RaftRole.LEADER; i++) {
-            heard(leader, 3, 1, 0);
-            leader.waitsForDeadline();
+            replyToHeartbeat(leader, 3, 1, 0);
+            leader.advanceToDeadline();
             if (refusal(leader).isPresent()) {
                 assertThat(leader.nowNanos()).isEqualTo(due);
                 return;
@@ -157,14 +157,14 @@ class Section3_10_TransferTest {
     void isDone() {
         TestServer leader = leader();
         transfer(leader, 2);
-        answer(leader, 2);
-        leader.receives(new RequestVote(3, TWO, ONE, new LogPosition(3, 2), true));
+        confirmLatestRound(leader, 2);
+        leader.receive(new RequestVote(3, TWO, ONE, new LogPosition(3, 2), true));
         assertThat(notices(leader, Notice.TransferDone.class)).isEmpty();
 
-        leader.receives(new Heartbeat(4, THREE, ONE, 0, 1));
+        leader.receive(new Heartbeat(4, THREE, ONE, 0, 1));
 
         assertThat(notices(leader, Notice.TransferDone.class))
-                .containsExactly(new Notice.TransferDone(Operator.REQUEST, THREE));
+                .containsExactly(new Notice.TransferDone(Actions.REQUEST, THREE));
     }
 
     @Test
@@ -172,18 +172,18 @@ class Section3_10_TransferTest {
     void hasFailed() {
         TestServer leader = leader();
         transfer(leader, 2);
-        answer(leader, 2);
-        leader.receives(new RequestVote(3, TWO, ONE, new LogPosition(3, 2), true));
+        confirmLatestRound(leader, 2);
+        leader.receive(new RequestVote(3, TWO, ONE, new LogPosition(3, 2), true));
         leader.takeNotices();
 
-        leader.waits(2 * ELECTION_TIMEOUT);
+        leader.advanceTime(2 * ELECTION_TIMEOUT);
 
         assertThat(refusal(leader)).contains(ChangeRefusal.TRANSFER_TIMED_OUT);
     }
 
     @Test
     @DisplayName("goes to the voter with the highest priority, and among these to the one that has most of the log")
-    void choosesTheFittest() {
+    void choosesByPriorityThenByLog() {
         Membership membership = Membership.ofVoters(List.of(
                 member(1),
                 member(2).withPriority(1),
@@ -195,9 +195,9 @@ class Section3_10_TransferTest {
         acknowledge(leader, 4, leader.core().lastIndex());
 
         transferToAnyVoter(leader);
-        answer(leader, 2, 3, 4);
+        confirmLatestRound(leader, 2, 3, 4);
 
-        assertThat(asked(leader)).extracting(TimeoutNow::to).containsExactly(NodeId.of(4));
+        assertThat(timeoutNowSent(leader)).extracting(TimeoutNow::to).containsExactly(NodeId.of(4));
     }
 
     @Test
@@ -206,16 +206,16 @@ class Section3_10_TransferTest {
         TestServer leader = Setup.of(Setup.membership(Set.of(1L, 2L, 3L), Set.of(), Set.of(4L)))
                 .leader(1);
         for (int i = 0; i < 4; i++) {
-            leader.waits(ELECTION_TIMEOUT / 4);
-            heard(leader, 3, 1, 0);
-            heard(leader, 4, 1, 0);
+            leader.advanceTime(ELECTION_TIMEOUT / 4);
+            replyToHeartbeat(leader, 3, 1, 0);
+            replyToHeartbeat(leader, 4, 1, 0);
         }
         leader.takeSent();
 
         transferToAnyVoter(leader);
-        answer(leader, 4, 3);
+        confirmLatestRound(leader, 4, 3);
 
-        assertThat(asked(leader)).extracting(TimeoutNow::to).containsExactly(THREE);
+        assertThat(timeoutNowSent(leader)).extracting(TimeoutNow::to).containsExactly(THREE);
     }
 
     // --- the target ---
@@ -225,9 +225,9 @@ class Section3_10_TransferTest {
     void beginsAtOnce() {
         TestServer follower = follower();
 
-        follower.receives(new TimeoutNow(1, ONE, TWO));
+        follower.receive(new TimeoutNow(1, ONE, TWO));
         assertThat(follower.takeSent(PreVote.class)).isEmpty();
-        follower.persists();
+        follower.sync();
 
         assertThat(follower.takeSent(RequestVote.class))
                 .containsExactly(
@@ -240,8 +240,8 @@ class Section3_10_TransferTest {
     void isVotedForInSpiteOfTheLeader() {
         TestServer follower = follower();
 
-        follower.receives(new RequestVote(2, THREE, TWO, new LogPosition(1, 1), true));
-        follower.persists();
+        follower.receive(new RequestVote(2, THREE, TWO, new LogPosition(1, 1), true));
+        follower.sync();
 
         assertThat(follower.takeSent(RequestVoteReply.class)).allMatch(RequestVoteReply::granted);
     }
@@ -250,11 +250,11 @@ class Section3_10_TransferTest {
     @DisplayName("the target's next election is an ordinary one")
     void theNextElectionIsOrdinary() {
         TestServer follower = follower();
-        follower.receives(new TimeoutNow(1, ONE, TWO));
-        follower.persists();
+        follower.receive(new TimeoutNow(1, ONE, TWO));
+        follower.sync();
         follower.takeSent();
 
-        follower.waitsForDeadline();
+        follower.advanceToDeadline();
 
         assertThat(follower.core().role()).isEqualTo(RaftRole.PRE_CANDIDATE);
     }
@@ -264,8 +264,8 @@ class Section3_10_TransferTest {
     void listensToTheLeaderOnly() {
         TestServer follower = follower();
 
-        follower.receives(new TimeoutNow(1, THREE, TWO));
-        follower.receives(new TimeoutNow(0, ONE, TWO));
+        follower.receive(new TimeoutNow(1, THREE, TWO));
+        follower.receive(new TimeoutNow(0, ONE, TWO));
 
         assertThat(follower.core().role()).isEqualTo(RaftRole.FOLLOWER);
         assertThat(follower.core().currentTerm()).isEqualTo(1);
@@ -276,13 +276,13 @@ class Section3_10_TransferTest {
     void ineligibleServersIgnoreTimeoutNow() {
         TestServer learner =
                 Setup.of(Setup.membership(Set.of(1L), Set.of(), Set.of(2L))).server(2);
-        learner.receives(new Heartbeat(1, ONE, TWO, 0, 1));
-        TestServer stalled = Setup.cluster(3).longestSync(50_000_000).server(2);
-        stalled.receives(append(1, LogPosition.ZERO, 0, run(1, 1, "x")));
-        stalled.waits(50_000_000);
+        learner.receive(new Heartbeat(1, ONE, TWO, 0, 1));
+        TestServer stalled = Setup.cluster(3).maxSync(50_000_000).server(2);
+        stalled.receive(append(1, LogPosition.ZERO, 0, run(1, 1, "x")));
+        stalled.advanceTime(50_000_000);
 
-        learner.receives(new TimeoutNow(1, ONE, TWO));
-        stalled.receives(new TimeoutNow(1, ONE, TWO));
+        learner.receive(new TimeoutNow(1, ONE, TWO));
+        stalled.receive(new TimeoutNow(1, ONE, TWO));
 
         assertThat(learner.core().role()).isEqualTo(RaftRole.LEARNER);
         assertThat(stalled.core().role()).isEqualTo(RaftRole.FOLLOWER);

@@ -51,8 +51,8 @@ class Section3_3_BasicsTest {
     void takesALaterTerm() {
         TestServer server = Setup.cluster(3).currentTerm(4).server(2);
 
-        server.receives(new Heartbeat(5, ONE, TWO, 0, 1));
-        server.persists();
+        server.receive(new Heartbeat(5, ONE, TWO, 0, 1));
+        server.sync();
 
         assertThat(server.durable().hardState()).isEqualTo(new HardState(5, Optional.empty()));
         assertThat(server.core().leader()).contains(ONE);
@@ -72,7 +72,7 @@ class Section3_3_BasicsTest {
     void leaderStepsDown(Message reply) {
         TestServer server = Setup.cluster(3).leader(2);
 
-        server.receives(reply);
+        server.receive(reply);
 
         assertThat(server.core().role()).isEqualTo(RaftRole.FOLLOWER);
         assertThat(server.core().currentTerm()).isEqualTo(9);
@@ -84,7 +84,7 @@ class Section3_3_BasicsTest {
     void candidateStepsDown(Message reply) {
         TestServer server = Setup.cluster(3).candidate(2);
 
-        server.receives(reply);
+        server.receive(reply);
 
         assertThat(server.core().role()).isEqualTo(RaftRole.FOLLOWER);
         assertThat(server.core().currentTerm()).isEqualTo(9);
@@ -95,7 +95,7 @@ class Section3_3_BasicsTest {
     void rejectsStaleAppendEntries() {
         TestServer server = Setup.cluster(3).log(1, 1).currentTerm(5).server(2);
 
-        server.receives(append(4, at(1, 1), 2, run(2, 4, "x")));
+        server.receive(append(4, at(1, 1), 2, run(2, 4, "x")));
 
         assertThat(server.takeSent())
                 .containsExactly(
@@ -109,7 +109,7 @@ class Section3_3_BasicsTest {
     void rejectsStaleRequestVote() {
         TestServer server = Setup.cluster(3).currentTerm(5).server(2);
 
-        server.receives(new RequestVote(4, ONE, TWO, at(9, 4)));
+        server.receive(new RequestVote(4, ONE, TWO, at(9, 4)));
 
         assertThat(server.takeSent()).containsExactly(new PreVoteReply(5, TWO, ONE, 4, false));
     }
@@ -119,7 +119,7 @@ class Section3_3_BasicsTest {
     void rejectsStaleHeartbeat() {
         TestServer server = Setup.cluster(3).currentTerm(5).server(2);
 
-        server.receives(new Heartbeat(4, ONE, TWO, 0, 3));
+        server.receive(new Heartbeat(4, ONE, TWO, 0, 3));
 
         assertThat(server.takeSent()).containsExactly(new HeartbeatReply(5, TWO, ONE, HeartbeatReply.STALE_TERM));
         assertThat(server.core().leader()).isEmpty();
@@ -130,7 +130,7 @@ class Section3_3_BasicsTest {
     void dropsAStaleReply() {
         TestServer leader = Setup.cluster(3).log(1, 1).elected(1);
 
-        leader.receives(new AppendEntriesAccepted(1, TWO, ONE, 3));
+        leader.receive(new AppendEntriesAccepted(1, TWO, ONE, 3));
 
         assertThat(leader.core().commitIndex()).isZero();
     }
@@ -140,7 +140,7 @@ class Section3_3_BasicsTest {
     void ignoresMisaddressedMessages() {
         TestServer server = Setup.cluster(3).server(2);
 
-        server.receives(new Heartbeat(5, ONE, NodeId.of(3), 0, 1));
+        server.receive(new Heartbeat(5, ONE, NodeId.of(3), 0, 1));
 
         assertThat(server.core().currentTerm()).isEqualTo(1);
         assertThat(server.takeSent()).isEmpty();
@@ -150,9 +150,9 @@ class Section3_3_BasicsTest {
     @DisplayName("stops when it sees two leaders of one term")
     void seesTwoLeaders() {
         TestServer server = Setup.cluster(3).server(2);
-        server.receives(new Heartbeat(5, ONE, TWO, 0, 1));
+        server.receive(new Heartbeat(5, ONE, TWO, 0, 1));
 
-        assertThatThrownBy(() -> server.receives(new Heartbeat(5, NodeId.of(3), TWO, 0, 1)))
+        assertThatThrownBy(() -> server.receive(new Heartbeat(5, NodeId.of(3), TWO, 0, 1)))
                 .isInstanceOf(SafetyViolation.class);
     }
 
@@ -160,9 +160,9 @@ class Section3_3_BasicsTest {
     @DisplayName("that leads stops when another leads the same term")
     void seesAnotherLeader() {
         TestServer leader = Setup.cluster(3).leader(1);
-        Message usurper = new Heartbeat(leader.core().currentTerm(), TWO, ONE, 0, 1);
+        Message fromSecondLeader = new Heartbeat(leader.core().currentTerm(), TWO, ONE, 0, 1);
 
-        assertThatThrownBy(() -> leader.receives(usurper)).isInstanceOf(SafetyViolation.class);
+        assertThatThrownBy(() -> leader.receive(fromSecondLeader)).isInstanceOf(SafetyViolation.class);
     }
 
     @Test
@@ -176,8 +176,8 @@ class Section3_3_BasicsTest {
     }
 
     private static List<Message> electionOf(TestServer server) {
-        server.waitsForDeadline();
-        server.waitsForDeadline();
+        server.advanceToDeadline();
+        server.advanceToDeadline();
         return server.takeSent();
     }
 }

@@ -43,8 +43,8 @@ class Section3_4_ElectionTest {
     void beginsAnElection() {
         TestServer server = Setup.cluster(3).log(1, 2).withoutPreVote().server(2);
 
-        server.waitsForDeadline();
-        server.persists();
+        server.advanceToDeadline();
+        server.sync();
 
         assertThat(server.core().role()).isEqualTo(RaftRole.CANDIDATE);
         assertThat(server.durable().hardState().votedFor()).contains(TWO);
@@ -80,8 +80,8 @@ class Section3_4_ElectionTest {
         TestServer server = Setup.cluster(3).server(2);
 
         for (int i = 0; i < 50; i++) {
-            server.waits(ELECTION_TIMEOUT - 1);
-            server.receives(new Heartbeat(1, ONE, TWO, 0, i));
+            server.advanceTime(ELECTION_TIMEOUT - 1);
+            server.receive(new Heartbeat(1, ONE, TWO, 0, i));
         }
 
         assertThat(server.takeSent(PreVote.class)).isEmpty();
@@ -93,8 +93,8 @@ class Section3_4_ElectionTest {
         TestServer server = Setup.cluster(3).server(2);
 
         for (int i = 0; i < 50; i++) {
-            server.waits(ELECTION_TIMEOUT - 1);
-            server.receives(append(1, at(9, 1), 0));
+            server.advanceTime(ELECTION_TIMEOUT - 1);
+            server.receive(append(1, at(9, 1), 0));
         }
 
         assertThat(server.takeSent(PreVote.class)).isEmpty();
@@ -105,8 +105,8 @@ class Section3_4_ElectionTest {
     void aGrantedVotePostponesTheOwnElection() {
         TestServer server = Setup.cluster(3).server(2);
 
-        server.waits(ELECTION_TIMEOUT - 1);
-        server.receives(new RequestVote(2, ONE, TWO, LogPosition.ZERO));
+        server.advanceTime(ELECTION_TIMEOUT - 1);
+        server.receive(new RequestVote(2, ONE, TWO, LogPosition.ZERO));
 
         assertThat(server.core().nextDeadlineNanos() - server.nowNanos()).isGreaterThanOrEqualTo(ELECTION_TIMEOUT);
     }
@@ -117,8 +117,8 @@ class Section3_4_ElectionTest {
         TestServer server = Setup.cluster(3).log(1).server(2);
         long deadline = server.core().nextDeadlineNanos();
 
-        server.waits(ELECTION_TIMEOUT - 1);
-        server.receives(new RequestVote(2, ONE, TWO, LogPosition.ZERO));
+        server.advanceTime(ELECTION_TIMEOUT - 1);
+        server.receive(new RequestVote(2, ONE, TWO, LogPosition.ZERO));
 
         assertThat(server.core().nextDeadlineNanos()).isEqualTo(deadline);
     }
@@ -128,9 +128,9 @@ class Section3_4_ElectionTest {
     void winsWithAMajority() {
         TestServer server = Setup.cluster(5).candidate(2);
 
-        server.receives(vote(2, ONE, TWO));
+        server.receive(vote(2, ONE, TWO));
         RaftRole withTwoVotes = server.core().role();
-        server.receives(vote(2, THREE, TWO));
+        server.receive(vote(2, THREE, TWO));
 
         assertThat(withTwoVotes).isEqualTo(RaftRole.CANDIDATE);
         assertThat(server.core().role()).isEqualTo(RaftRole.LEADER);
@@ -141,9 +141,9 @@ class Section3_4_ElectionTest {
     void countsEachVoterOnce() {
         TestServer server = Setup.cluster(5).candidate(2);
 
-        server.receives(vote(2, ONE, TWO));
-        server.receives(vote(2, ONE, TWO));
-        server.receives(vote(2, ONE, TWO));
+        server.receive(vote(2, ONE, TWO));
+        server.receive(vote(2, ONE, TWO));
+        server.receive(vote(2, ONE, TWO));
 
         assertThat(server.core().role()).isEqualTo(RaftRole.CANDIDATE);
     }
@@ -152,10 +152,10 @@ class Section3_4_ElectionTest {
     @DisplayName("a vote of an earlier term does not count")
     void dropsAnOldVote() {
         TestServer server = Setup.cluster(3).withoutPreVote().candidate(2);
-        server.waitsForDeadline();
-        server.persists();
+        server.advanceToDeadline();
+        server.sync();
 
-        server.receives(vote(2, ONE, TWO));
+        server.receive(vote(2, ONE, TWO));
 
         assertThat(server.core().role()).isEqualTo(RaftRole.CANDIDATE);
         assertThat(server.core().currentTerm()).isEqualTo(3);
@@ -166,7 +166,7 @@ class Section3_4_ElectionTest {
     void aPreVoteIsNoVote() {
         TestServer server = Setup.cluster(3).candidate(2);
 
-        server.receives(new PreVoteReply(2, ONE, TWO, 2, true));
+        server.receive(new PreVoteReply(2, ONE, TWO, 2, true));
 
         assertThat(server.core().role()).isEqualTo(RaftRole.CANDIDATE);
     }
@@ -177,8 +177,8 @@ class Section3_4_ElectionTest {
         TestServer server = Setup.of(Setup.membership(Set.of(1L, 2L, 3L), Set.of(), Set.of(4L)))
                 .candidate(2);
 
-        server.receives(vote(2, NodeId.of(4), TWO));
-        server.receives(vote(2, NodeId.of(5), TWO));
+        server.receive(vote(2, NodeId.of(4), TWO));
+        server.receive(vote(2, NodeId.of(5), TWO));
 
         assertThat(server.core().role()).isEqualTo(RaftRole.CANDIDATE);
     }
@@ -189,10 +189,10 @@ class Section3_4_ElectionTest {
         TestServer server = Setup.of(Setup.membership(Set.of(1L, 2L, 3L), Set.of(3L, 4L, 5L), Set.of()))
                 .candidate(3);
 
-        server.receives(vote(2, ONE, THREE));
-        server.receives(vote(2, TWO, THREE));
+        server.receive(vote(2, ONE, THREE));
+        server.receive(vote(2, TWO, THREE));
         RaftRole withOneHalf = server.core().role();
-        server.receives(vote(2, NodeId.of(5), THREE));
+        server.receive(vote(2, NodeId.of(5), THREE));
 
         assertThat(withOneHalf).isEqualTo(RaftRole.CANDIDATE);
         assertThat(server.core().role()).isEqualTo(RaftRole.LEADER);
@@ -203,9 +203,9 @@ class Section3_4_ElectionTest {
     void votesOnce() {
         TestServer server = Setup.cluster(3).server(2);
 
-        server.receives(new RequestVote(2, ONE, TWO, LogPosition.ZERO));
-        server.receives(new RequestVote(2, THREE, TWO, LogPosition.ZERO));
-        server.persists();
+        server.receive(new RequestVote(2, ONE, TWO, LogPosition.ZERO));
+        server.receive(new RequestVote(2, THREE, TWO, LogPosition.ZERO));
+        server.sync();
 
         assertThat(server.takeSent())
                 .containsExactly(new RequestVoteReply(2, TWO, ONE, true), new RequestVoteReply(2, TWO, THREE, false));
@@ -216,9 +216,9 @@ class Section3_4_ElectionTest {
     void repeatsItsVote() {
         TestServer server = Setup.cluster(3).server(2);
 
-        server.receives(new RequestVote(2, ONE, TWO, LogPosition.ZERO));
-        server.receives(new RequestVote(2, ONE, TWO, LogPosition.ZERO));
-        server.persists();
+        server.receive(new RequestVote(2, ONE, TWO, LogPosition.ZERO));
+        server.receive(new RequestVote(2, ONE, TWO, LogPosition.ZERO));
+        server.sync();
 
         assertThat(server.takeSent(RequestVoteReply.class)).hasSize(2).allMatch(RequestVoteReply::granted);
     }
@@ -228,7 +228,7 @@ class Section3_4_ElectionTest {
     void candidateFollowsALeaderOfItsTerm() {
         TestServer server = Setup.cluster(3).candidate(2);
 
-        server.receives(append(2, at(0, 0), 0));
+        server.receive(append(2, at(0, 0), 0));
 
         assertThat(server.core().role()).isEqualTo(RaftRole.FOLLOWER);
         assertThat(server.core().leader()).contains(ONE);
@@ -240,7 +240,7 @@ class Section3_4_ElectionTest {
     void candidateIgnoresALeaderOfAnEarlierTerm() {
         TestServer server = Setup.cluster(3).candidate(2);
 
-        server.receives(append(1, at(0, 0), 0));
+        server.receive(append(1, at(0, 0), 0));
 
         assertThat(server.core().role()).isEqualTo(RaftRole.CANDIDATE);
     }
@@ -250,8 +250,8 @@ class Section3_4_ElectionTest {
     void triesAgain() {
         TestServer server = Setup.cluster(3).withoutPreVote().candidate(2);
 
-        server.waitsForDeadline();
-        server.persists();
+        server.advanceToDeadline();
+        server.sync();
 
         assertThat(server.core().currentTerm()).isEqualTo(3);
         assertThat(server.takeSent(RequestVote.class))
@@ -265,10 +265,10 @@ class Section3_4_ElectionTest {
         TestServer server = Setup.cluster(3).log(1).withoutPreVote().candidate(2);
         long deadline = server.core().nextDeadlineNanos();
 
-        server.waits(ELECTION_TIMEOUT - 1);
-        server.receives(new RequestVote(2, ONE, TWO, at(1, 1)));
+        server.advanceTime(ELECTION_TIMEOUT - 1);
+        server.receive(new RequestVote(2, ONE, TWO, at(1, 1)));
         long afterAnEqual = server.core().nextDeadlineNanos();
-        server.receives(new RequestVote(2, ONE, TWO, at(2, 1)));
+        server.receive(new RequestVote(2, ONE, TWO, at(2, 1)));
 
         assertThat(afterAnEqual).isEqualTo(deadline);
         assertThat(server.core().nextDeadlineNanos() - server.nowNanos()).isGreaterThanOrEqualTo(ELECTION_TIMEOUT);
@@ -280,9 +280,9 @@ class Section3_4_ElectionTest {
     void losesAnElection() {
         TestServer server = Setup.cluster(3).candidate(2);
 
-        server.receives(new RequestVoteReply(2, ONE, TWO, false));
+        server.receive(new RequestVoteReply(2, ONE, TWO, false));
         RaftRole withOneRefusal = server.core().role();
-        server.receives(new RequestVoteReply(2, THREE, TWO, false));
+        server.receive(new RequestVoteReply(2, THREE, TWO, false));
 
         assertThat(withOneRefusal).isEqualTo(RaftRole.CANDIDATE);
         assertThat(server.core().role()).isEqualTo(RaftRole.FOLLOWER);
@@ -293,8 +293,8 @@ class Section3_4_ElectionTest {
     void aVoteUndoesARefusal() {
         TestServer server = Setup.cluster(3).candidate(2);
 
-        server.receives(new RequestVoteReply(2, ONE, TWO, false));
-        server.receives(vote(2, ONE, TWO));
+        server.receive(new RequestVoteReply(2, ONE, TWO, false));
+        server.receive(vote(2, ONE, TWO));
 
         assertThat(server.core().role()).isEqualTo(RaftRole.LEADER);
     }
@@ -303,18 +303,18 @@ class Section3_4_ElectionTest {
     @DisplayName("rejecting a request from an earlier term does not count as a rejection in the current term")
     void aReplyToAStaleRequestIsNotARejection() {
         TestServer voter = Setup.cluster(3).currentTerm(2).server(1);
-        voter.receives(new RequestVote(1, TWO, ONE, LogPosition.ZERO));
-        voter.persists();
+        voter.receive(new RequestVote(1, TWO, ONE, LogPosition.ZERO));
+        voter.sync();
         List<Message> late = voter.takeSent();
         TestServer candidate = Setup.cluster(3).candidate(2);
 
-        late.forEach(candidate::receives);
-        candidate.receives(new RequestVoteReply(2, THREE, TWO, false));
+        late.forEach(candidate::receive);
+        candidate.receive(new RequestVoteReply(2, THREE, TWO, false));
 
         assertThat(late)
                 .singleElement()
-                .satisfies(answer ->
-                        assertThat(answer.term()).isEqualTo(candidate.core().currentTerm()));
+                .satisfies(reply ->
+                        assertThat(reply.term()).isEqualTo(candidate.core().currentTerm()));
         assertThat(candidate.core().role()).isEqualTo(RaftRole.CANDIDATE);
     }
 
@@ -324,7 +324,7 @@ class Section3_4_ElectionTest {
         TestServer server = Setup.cluster(3).candidate(2);
         server.takeSent();
 
-        server.receives(vote(2, ONE, TWO));
+        server.receive(vote(2, ONE, TWO));
 
         assertThat(server.takeSent(Heartbeat.class)).extracting(Heartbeat::to).containsExactly(ONE, THREE);
     }
@@ -334,7 +334,7 @@ class Section3_4_ElectionTest {
     void sendsPeriodicHeartbeats() {
         TestServer leader = Setup.cluster(3).leader(1);
 
-        leader.waits(Setup.HEARTBEAT);
+        leader.advanceTime(Setup.HEARTBEAT);
 
         assertThat(leader.takeSent(Heartbeat.class)).extracting(Heartbeat::to).containsExactly(TWO, THREE);
     }
@@ -345,7 +345,7 @@ class Section3_4_ElectionTest {
         TestServer learner =
                 Setup.of(Setup.membership(Set.of(1L), Set.of(), Set.of(2L))).server(2);
 
-        learner.waits(10 * ELECTION_TIMEOUT);
+        learner.advanceTime(10 * ELECTION_TIMEOUT);
 
         assertThat(learner.core().role()).isEqualTo(RaftRole.LEARNER);
         assertThat(learner.takeSent()).isEmpty();
@@ -356,10 +356,10 @@ class Section3_4_ElectionTest {
     void leadsAlone() {
         TestServer server = Setup.cluster(1).log(1).server(1);
 
-        server.waitsForDeadline();
-        server.persists();
-        server.happens(new Input.Proposed(1, List.of(new byte[] {1})));
-        server.persists();
+        server.advanceToDeadline();
+        server.sync();
+        server.handle(new Input.Proposed(1, List.of(new byte[] {1})));
+        server.sync();
 
         assertThat(server.nowNanos()).isZero();
         assertThat(server.core().commitIndex()).isEqualTo(3);

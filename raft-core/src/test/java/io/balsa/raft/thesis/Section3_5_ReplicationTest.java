@@ -68,7 +68,7 @@ class Section3_5_ReplicationTest {
     void commitsWithAMajority() {
         TestServer leader = Setup.cluster(5).leader(1);
         propose(leader, "x");
-        leader.persists();
+        leader.sync();
 
         acknowledge(leader, 2, 2);
         long withTwo = leader.core().commitIndex();
@@ -86,7 +86,7 @@ class Section3_5_ReplicationTest {
 
         acknowledge(leader, 2, 2);
         long before = leader.core().commitIndex();
-        leader.persists();
+        leader.sync();
 
         assertThat(before).isEqualTo(1);
         assertThat(leader.core().commitIndex()).isEqualTo(2);
@@ -101,7 +101,7 @@ class Section3_5_ReplicationTest {
         acknowledge(leader, 2, 2);
         acknowledge(leader, 3, 2);
 
-        assertThat(leader.isWriting()).isTrue();
+        assertThat(leader.hasPendingWrites()).isTrue();
         assertThat(leader.core().commitIndex()).isEqualTo(2);
     }
 
@@ -113,7 +113,7 @@ class Section3_5_ReplicationTest {
         acknowledge(leader, 2, 2);
 
         acknowledge(leader, 2, 1);
-        leader.persists();
+        leader.sync();
 
         assertThat(leader.core().commitIndex()).isEqualTo(2);
     }
@@ -124,7 +124,7 @@ class Section3_5_ReplicationTest {
         TestServer leader = Setup.of(Setup.membership(Set.of(1L, 2L), Set.of(), Set.of(3L, 4L)))
                 .leader(1);
         propose(leader, "x");
-        leader.persists();
+        leader.sync();
 
         acknowledge(leader, 3, 2);
         acknowledge(leader, 4, 2);
@@ -156,12 +156,12 @@ class Section3_5_ReplicationTest {
         TestServer leader = Setup.cluster(3).batch(1).uncommitted(60).leader(1);
 
         propose(leader, "x", "y", "z");
-        List<Notice> crowded = leader.takeNotices();
+        List<Notice> whenFull = leader.takeNotices();
         acknowledge(leader, 2, 3);
         acknowledge(leader, 3, 3);
         propose(leader, "z");
 
-        assertThat(crowded)
+        assertThat(whenFull)
                 .containsExactly(
                         new Notice.Appended(7, 2, 2, 2), new Notice.ProposalsRefused(7, 2, Notice.Refusal.OVERLOADED));
         assertThat(leader.takeNotices()).containsExactly(new Notice.Appended(7, 4, 2, 1));
@@ -174,7 +174,7 @@ class Section3_5_ReplicationTest {
     void refusesAGap() {
         TestServer follower = Setup.cluster(3).log(1, 1).server(2);
 
-        follower.receives(append(1, at(3, 1), 0, run(4, 1, "x")));
+        follower.receive(append(1, at(3, 1), 0, run(4, 1, "x")));
 
         assertThat(follower.takeSent()).containsExactly(new AppendEntriesRejected(1, TWO, ONE, 3, at(2, 1)));
         assertThat(follower.written().lastIndex()).isEqualTo(2);
@@ -185,8 +185,8 @@ class Section3_5_ReplicationTest {
     void hintsWhereTheLogsMayAgree() {
         TestServer follower = Setup.cluster(3).log(1, 1, 2, 2, 2).server(2);
 
-        follower.receives(append(4, at(5, 1), 0));
-        follower.persists();
+        follower.receive(append(4, at(5, 1), 0));
+        follower.sync();
 
         assertThat(follower.takeSent(AppendEntriesRejected.class))
                 .containsExactly(new AppendEntriesRejected(4, TWO, ONE, 5, at(2, 1)));
@@ -197,8 +197,8 @@ class Section3_5_ReplicationTest {
     void replacesAConflictingTail() {
         TestServer follower = Setup.cluster(3).log(1, 1, 2, 2).server(2);
 
-        follower.receives(append(3, at(2, 1), 0, run(3, 3, "new")));
-        follower.persists();
+        follower.receive(append(3, at(2, 1), 0, run(3, 3, "new")));
+        follower.sync();
 
         assertThat(follower.durable().terms()).containsExactly(1L, 1L, 3L);
         assertThat(follower.takeSent()).containsExactly(accepted(3, 3));
@@ -209,7 +209,7 @@ class Section3_5_ReplicationTest {
     void keepsMatchingEntries() {
         TestServer follower = Setup.cluster(3).log(1, 1, 1, 1).server(2);
 
-        follower.receives(append(1, at(1, 1), 0, run(2, 1, "e2")));
+        follower.receive(append(1, at(1, 1), 0, run(2, 1, "e2")));
 
         assertThat(follower.written().lastIndex()).isEqualTo(4);
         assertThat(follower.takeSent()).containsExactly(accepted(1, 2));
@@ -220,8 +220,8 @@ class Section3_5_ReplicationTest {
     void acknowledgesTheRequestsLastIndex() {
         TestServer follower = Setup.cluster(3).log(1, 1, 1, 1).server(2);
 
-        follower.receives(append(2, at(2, 1), 0));
-        follower.persists();
+        follower.receive(append(2, at(2, 1), 0));
+        follower.sync();
 
         assertThat(follower.takeSent()).containsExactly(accepted(2, 2));
     }
@@ -232,7 +232,7 @@ class Section3_5_ReplicationTest {
     void boundsTheCommitIndex(long leaderCommit, long expected) {
         TestServer follower = Setup.cluster(3).log(1, 1, 1, 1).server(2);
 
-        follower.receives(append(2, at(1, 1), leaderCommit, run(2, 1, "e2")));
+        follower.receive(append(2, at(1, 1), leaderCommit, run(2, 1, "e2")));
 
         assertThat(follower.core().commitIndex()).isEqualTo(expected);
     }
@@ -241,10 +241,10 @@ class Section3_5_ReplicationTest {
     @DisplayName("committed entries are acknowledged without being appended again")
     void acknowledgesCommittedEntries() {
         TestServer follower = Setup.cluster(3).log(1, 1, 1).server(2);
-        follower.receives(append(1, at(3, 1), 2));
+        follower.receive(append(1, at(3, 1), 2));
         follower.takeSent();
 
-        follower.receives(append(1, at(0, 0), 0, run(1, 1, "e1")));
+        follower.receive(append(1, at(0, 0), 0, run(1, 1, "e1")));
 
         assertThat(follower.takeSent()).containsExactly(accepted(1, 2));
         assertThat(follower.written().lastIndex()).isEqualTo(3);
@@ -255,7 +255,7 @@ class Section3_5_ReplicationTest {
     void acknowledgesCompactedEntries() {
         TestServer follower = Setup.cluster(3).base(5, 2).log(2, 2).server(2);
 
-        follower.receives(append(2, at(3, 1), 0, run(4, 2, "e4")));
+        follower.receive(append(2, at(3, 1), 0, run(4, 2, "e4")));
 
         assertThat(follower.takeSent()).containsExactly(accepted(2, 5));
         assertThat(follower.written().lastIndex()).isEqualTo(7);
@@ -266,11 +266,11 @@ class Section3_5_ReplicationTest {
     void heartbeatsCommitOnlyAcknowledgedEntries() {
         TestServer leader = Setup.cluster(3).leader(1);
         propose(leader, "x");
-        leader.persists();
+        leader.sync();
         acknowledge(leader, 2, 2);
         leader.takeSent();
 
-        leader.waits(Setup.HEARTBEAT);
+        leader.advanceTime(Setup.HEARTBEAT);
 
         assertThat(leader.takeSent(Heartbeat.class))
                 .extracting(Heartbeat::leaderCommit)
@@ -281,9 +281,9 @@ class Section3_5_ReplicationTest {
     @DisplayName("a follower learns from a heartbeat what is committed")
     void heartbeatsCommit() {
         TestServer follower = Setup.cluster(3).log(1, 1).server(2);
-        follower.receives(append(1, at(2, 1), 0));
+        follower.receive(append(1, at(2, 1), 0));
 
-        follower.receives(new Heartbeat(1, ONE, TWO, 2, 1));
+        follower.receive(new Heartbeat(1, ONE, TWO, 2, 1));
 
         assertThat(follower.core().commitIndex()).isEqualTo(2);
     }
@@ -291,12 +291,12 @@ class Section3_5_ReplicationTest {
     @Test
     @DisplayName("a follower that waits for a slow disk still hears from its leader")
     void aSlowDiskDoesNotHideTheLeader() {
-        TestServer follower = Setup.cluster(3).recent(10).server(2);
-        follower.receives(append(1, at(0, 0), 0, run(1, 1, "x")));
-        follower.waits(Setup.ELECTION_TIMEOUT - 1);
+        TestServer follower = Setup.cluster(3).cache(10).server(2);
+        follower.receive(append(1, at(0, 0), 0, run(1, 1, "x")));
+        follower.advanceTime(Setup.ELECTION_TIMEOUT - 1);
 
-        follower.receives(append(1, at(1, 1), 0, run(2, 1, "y")));
-        follower.waits(Setup.ELECTION_TIMEOUT - 1);
+        follower.receive(append(1, at(1, 1), 0, run(2, 1, "y")));
+        follower.advanceTime(Setup.ELECTION_TIMEOUT - 1);
 
         assertThat(follower.core().role()).isEqualTo(RaftRole.FOLLOWER);
         assertThat(follower.core().lastIndex()).isEqualTo(1);
@@ -305,12 +305,12 @@ class Section3_5_ReplicationTest {
     @Test
     @DisplayName("a follower with a slow disk takes entries again when the disk has caught up")
     void aSlowDiskCatchesUp() {
-        TestServer follower = Setup.cluster(3).recent(10).server(2);
-        follower.receives(append(1, at(0, 0), 0, run(1, 1, "x")));
-        follower.receives(append(1, at(1, 1), 0, run(2, 1, "y")));
+        TestServer follower = Setup.cluster(3).cache(10).server(2);
+        follower.receive(append(1, at(0, 0), 0, run(1, 1, "x")));
+        follower.receive(append(1, at(1, 1), 0, run(2, 1, "y")));
 
-        follower.persists();
-        follower.receives(append(1, at(1, 1), 0, run(2, 1, "y")));
+        follower.sync();
+        follower.receive(append(1, at(1, 1), 0, run(2, 1, "y")));
 
         assertThat(follower.core().lastIndex()).isEqualTo(2);
     }
@@ -320,10 +320,10 @@ class Section3_5_ReplicationTest {
     void heartbeatRepliesCommitNothing() {
         TestServer leader = Setup.cluster(3).leader(1);
         propose(leader, "x");
-        leader.persists();
+        leader.sync();
 
-        leader.receives(new HeartbeatReply(2, TWO, ONE, 1));
-        leader.receives(new HeartbeatReply(2, THREE, ONE, 1));
+        leader.receive(new HeartbeatReply(2, TWO, ONE, 1));
+        leader.receive(new HeartbeatReply(2, THREE, ONE, 1));
 
         assertThat(leader.core().commitIndex()).isEqualTo(1);
     }

@@ -36,8 +36,8 @@ class Section3_6_SafetyTest {
     void comparesLogs(long index, long term, boolean granted) {
         TestServer voter = Setup.cluster(3).log(1, 2, 2).server(2);
 
-        voter.receives(new RequestVote(5, ONE, TWO, at(index, term)));
-        voter.persists();
+        voter.receive(new RequestVote(5, ONE, TWO, at(index, term)));
+        voter.sync();
 
         assertThat(voter.takeSent()).containsExactly(new RequestVoteReply(5, TWO, ONE, granted));
         assertThat(voter.durable().hardState().votedFor().isPresent()).isEqualTo(granted);
@@ -47,10 +47,10 @@ class Section3_6_SafetyTest {
     @DisplayName("entries that are not durable yet count when logs are compared")
     void comparesWithEntriesUnderWay() {
         TestServer voter = Setup.cluster(3).server(2);
-        voter.receives(append(1, at(0, 0), 0, run(1, 1, "x")));
+        voter.receive(append(1, at(0, 0), 0, run(1, 1, "x")));
 
-        voter.receives(new RequestVote(5, ONE, TWO, at(0, 0)));
-        voter.persists();
+        voter.receive(new RequestVote(5, ONE, TWO, at(0, 0)));
+        voter.sync();
 
         assertThat(voter.takeSent(RequestVoteReply.class)).noneMatch(RequestVoteReply::granted);
     }
@@ -102,7 +102,7 @@ class Section3_6_SafetyTest {
     void neverReplacesACommittedEntry() {
         TestServer follower = committed();
 
-        assertThatThrownBy(() -> follower.receives(append(6, at(1, 1), 3, run(2, 6, "x"))))
+        assertThatThrownBy(() -> follower.receive(append(6, at(1, 1), 3, run(2, 6, "x"))))
                 .isInstanceOf(SafetyViolation.class);
 
         assertThat(follower.written().terms()).containsExactly(1L, 1L, 2L, 2L, 2L);
@@ -111,7 +111,7 @@ class Section3_6_SafetyTest {
     /** Server 2 knows all of its five entries to be committed. */
     private static TestServer committed() {
         TestServer follower = Setup.cluster(3).log(1, 1, 2, 2, 2).server(2);
-        follower.receives(append(2, at(5, 2), 5));
+        follower.receive(append(2, at(5, 2), 5));
         follower.takeSent();
         return follower;
     }
@@ -123,7 +123,7 @@ class Section3_6_SafetyTest {
         TestServer follower = committed();
         EntryRun[] runs = count == 0 ? new EntryRun[0] : new EntryRun[] {entries(previous + 1, term, count)};
 
-        assertThatThrownBy(() -> follower.receives(append(3, at(previous, previousTerm), 5, runs)))
+        assertThatThrownBy(() -> follower.receive(append(3, at(previous, previousTerm), 5, runs)))
                 .isInstanceOf(SafetyViolation.class);
     }
 
@@ -132,9 +132,9 @@ class Section3_6_SafetyTest {
     void acknowledgesTheSameHistory() {
         TestServer follower = committed();
 
-        follower.receives(append(3, at(0, 0), 0, entries(1, 1, 2), entries(3, 2, 1)));
-        follower.receives(append(3, at(3, 2), 0, entries(4, 2, 2), entries(6, 3, 1)));
-        follower.persists();
+        follower.receive(append(3, at(0, 0), 0, entries(1, 1, 2), entries(3, 2, 1)));
+        follower.receive(append(3, at(3, 2), 0, entries(4, 2, 2), entries(6, 3, 1)));
+        follower.sync();
 
         assertThat(follower.takeSent())
                 .containsExactly(new AppendEntriesAccepted(3, TWO, ONE, 5), new AppendEntriesAccepted(3, TWO, ONE, 5));
@@ -144,11 +144,11 @@ class Section3_6_SafetyTest {
     @DisplayName("a server does not stop over compacted entries, which it cannot compare")
     void doesNotCompareCompactedEntries() {
         TestServer follower = committed();
-        follower.takesSnapshot(4, 10);
+        follower.takeSnapshot(4, 10);
         assertThat(follower.core().baseIndex()).isEqualTo(4);
 
-        follower.receives(append(3, at(1, 3), 5, entries(2, 3, 2)));
-        assertThatThrownBy(() -> follower.receives(append(3, at(1, 3), 5, entries(2, 3, 3))))
+        follower.receive(append(3, at(1, 3), 5, entries(2, 3, 2)));
+        assertThatThrownBy(() -> follower.receive(append(3, at(1, 3), 5, entries(2, 3, 3))))
                 .isInstanceOf(SafetyViolation.class);
     }
 
@@ -161,7 +161,7 @@ class Section3_6_SafetyTest {
     void termsNeverGoBack() {
         TestServer follower = Setup.cluster(3).log(2, 2).server(2);
 
-        assertThatThrownBy(() -> follower.receives(append(3, at(2, 2), 0, run(3, 1, "x"))))
+        assertThatThrownBy(() -> follower.receive(append(3, at(2, 2), 0, run(3, 1, "x"))))
                 .isInstanceOfAny(SafetyViolation.class, IllegalArgumentException.class);
     }
 }

@@ -35,10 +35,10 @@ class Section3_7_CrashesTest {
         leader.takeSent();
 
         for (int tries = 0; tries < 100; tries++) {
-            leader.waitsForDeadline();
+            leader.advanceToDeadline();
             Heartbeat latest = leader.takeSent(Heartbeat.class).get(0);
-            leader.receives(new HeartbeatReply(2, TWO, ONE, latest.round()));
-            leader.receives(new HeartbeatReply(2, NodeId.of(3), ONE, latest.round()));
+            leader.receive(new HeartbeatReply(2, TWO, ONE, latest.round()));
+            leader.receive(new HeartbeatReply(2, NodeId.of(3), ONE, latest.round()));
 
             List<AppendEntries> again = leader.takeSent(AppendEntries.class);
 
@@ -53,12 +53,12 @@ class Section3_7_CrashesTest {
         TestServer follower = Setup.cluster(3).server(2);
         AppendEntries request = append(1, at(0, 0), 0, run(1, 1, "x", "y"));
 
-        follower.receives(request);
-        follower.persists();
-        follower.restarts(2);
+        follower.receive(request);
+        follower.sync();
+        follower.restart(2);
         follower.takeSent();
-        follower.receives(request);
-        follower.persists();
+        follower.receive(request);
+        follower.sync();
 
         assertThat(follower.durable().lastIndex()).isEqualTo(2);
         assertThat(follower.takeSent()).containsExactly(new AppendEntriesAccepted(1, TWO, ONE, 2));
@@ -70,12 +70,12 @@ class Section3_7_CrashesTest {
         TestServer voter = Setup.cluster(3).server(2);
         RequestVote request = new RequestVote(1, ONE, TWO, at(0, 0));
 
-        voter.receives(request);
-        voter.persists();
-        voter.restarts(2);
+        voter.receive(request);
+        voter.sync();
+        voter.restart(2);
         voter.takeSent();
-        voter.receives(request);
-        voter.persists();
+        voter.receive(request);
+        voter.sync();
 
         assertThat(voter.takeSent()).containsExactly(new RequestVoteReply(1, TWO, ONE, true));
     }
@@ -84,11 +84,11 @@ class Section3_7_CrashesTest {
     @DisplayName("it comes back as a follower of the term it had, with the log it had")
     void comesBackAsAFollower() {
         TestServer candidate = Setup.cluster(3).log(1, 1).withoutPreVote().server(2);
-        candidate.waitsForDeadline();
-        candidate.persists();
+        candidate.advanceToDeadline();
+        candidate.sync();
         long term = candidate.core().currentTerm();
 
-        candidate.restarts(2);
+        candidate.restart(2);
 
         assertThat(candidate.core().role()).isEqualTo(RaftRole.FOLLOWER);
         assertThat(candidate.core().currentTerm()).isEqualTo(term);

@@ -51,9 +51,9 @@ class Section3_8_PersistenceTest {
     void answersWhenPersisted(Message request) {
         TestServer server = Setup.cluster(3).log(1, 1).server(2);
 
-        server.receives(request);
+        server.receive(request);
         int before = server.takeSent().size();
-        server.persists();
+        server.sync();
 
         assertThat(before).isZero();
         assertThat(server.takeSent())
@@ -67,9 +67,9 @@ class Section3_8_PersistenceTest {
     void asksWhenPersisted() {
         TestServer server = Setup.cluster(3).withoutPreVote().server(2);
 
-        server.waitsForDeadline();
+        server.advanceToDeadline();
         int before = server.takeSent().size();
-        server.persists();
+        server.sync();
 
         assertThat(before).isZero();
         assertThat(server.takeSent(RequestVote.class)).hasSize(2);
@@ -79,11 +79,11 @@ class Section3_8_PersistenceTest {
     @DisplayName("counts its own vote only when it is on the disk")
     void countsItsOwnVoteWhenPersisted() {
         TestServer server = Setup.cluster(3).withoutPreVote().server(2);
-        server.waitsForDeadline();
+        server.advanceToDeadline();
 
-        server.receives(new RequestVoteReply(2, ONE, TWO, true));
+        server.receive(new RequestVoteReply(2, ONE, TWO, true));
         RaftRole before = server.core().role();
-        server.persists();
+        server.sync();
 
         assertThat(before).isEqualTo(RaftRole.CANDIDATE);
         assertThat(server.core().role()).isEqualTo(RaftRole.LEADER);
@@ -93,13 +93,13 @@ class Section3_8_PersistenceTest {
     @DisplayName("starts no new term until its vote for itself is durable")
     void waitsForASlowDisk() {
         TestServer server = Setup.cluster(1).server(1);
-        server.waitsForDeadline();
+        server.advanceToDeadline();
         long term = server.core().currentTerm();
 
-        server.waitsForDeadline();
-        server.waitsForDeadline();
+        server.advanceToDeadline();
+        server.advanceToDeadline();
         long termAfterwards = server.core().currentTerm();
-        server.persists();
+        server.sync();
 
         assertThat(termAfterwards).isEqualTo(term);
         assertThat(server.core().role()).isEqualTo(RaftRole.LEADER);
@@ -109,12 +109,12 @@ class Section3_8_PersistenceTest {
     @DisplayName("does not mistake the write of an earlier vote for the write of its vote for itself")
     void countsItsOwnVoteWithItsOwnWrite() {
         TestServer server = Setup.cluster(3).withoutPreVote().server(2);
-        server.waitsForDeadline();
-        server.receives(new RequestVoteReply(4, ONE, TWO, false));
-        server.waitsForDeadline();
-        server.receives(new RequestVoteReply(5, ONE, TWO, true));
+        server.advanceToDeadline();
+        server.receive(new RequestVoteReply(4, ONE, TWO, false));
+        server.advanceToDeadline();
+        server.receive(new RequestVoteReply(5, ONE, TWO, true));
 
-        server.persists(1);
+        server.sync(1);
 
         assertThat(server.core().currentTerm()).isEqualTo(5);
         assertThat(server.core().role()).isEqualTo(RaftRole.CANDIDATE);
@@ -125,10 +125,10 @@ class Section3_8_PersistenceTest {
     void answersHeartbeatsAtOnce() {
         TestServer server = Setup.cluster(3).server(2);
 
-        server.receives(new PreVote(1, THREE, TWO, LogPosition.ZERO));
-        server.receives(new Heartbeat(7, ONE, TWO, 0, 4));
+        server.receive(new PreVote(1, THREE, TWO, LogPosition.ZERO));
+        server.receive(new Heartbeat(7, ONE, TWO, 0, 4));
 
-        assertThat(server.isWriting()).isTrue();
+        assertThat(server.hasPendingWrites()).isTrue();
         assertThat(server.takeSent())
                 .containsExactly(new PreVoteReply(1, TWO, THREE, 1, true), new HeartbeatReply(7, TWO, ONE, 4));
     }
@@ -138,7 +138,7 @@ class Section3_8_PersistenceTest {
     void repliesAtOnceWithoutAWrite() {
         TestServer server = Setup.cluster(3).log(1, 1).server(2);
 
-        server.receives(append(1, at(2, 1), 0));
+        server.receive(append(1, at(2, 1), 0));
 
         assertThat(server.takeSent()).containsExactly(new AppendEntriesAccepted(1, TWO, ONE, 2));
     }
@@ -147,12 +147,12 @@ class Section3_8_PersistenceTest {
     @DisplayName("never counts an overwritten entry when its write completes late")
     void aLateWriteDoesNotMakeNewEntriesDurable() {
         TestServer server = Setup.cluster(3).log(1).server(2);
-        server.receives(append(2, at(1, 1), 0, run(2, 2, "a", "b", "c")));
-        server.receives(new AppendEntriesFromThree(3).request());
+        server.receive(append(2, at(1, 1), 0, run(2, 2, "a", "b", "c")));
+        server.receive(new AppendEntriesFromThree(3).request());
 
-        server.persists(1);
+        server.sync(1);
         long afterTheOldWrite = server.core().durableIndex();
-        server.persists(1);
+        server.sync(1);
 
         assertThat(afterTheOldWrite).isEqualTo(1);
         assertThat(server.core().durableIndex()).isEqualTo(3);
@@ -170,11 +170,11 @@ class Section3_8_PersistenceTest {
     @DisplayName("that is alone commits its no-op only when it is on the disk, not with the write of its vote")
     void aDurableVoteDoesNotCommitTheNoOp() {
         TestServer server = Setup.cluster(1).server(1);
-        server.waitsForDeadline();
-        server.persists();
+        server.advanceToDeadline();
+        server.sync();
 
         long withoutTheNoOp = server.core().commitIndex();
-        server.persists();
+        server.sync();
 
         assertThat(withoutTheNoOp).isZero();
         assertThat(server.core().commitIndex()).isEqualTo(1);
@@ -213,8 +213,8 @@ class Section3_8_PersistenceTest {
 
         server.step(new Input.Received(append(2, at(1, 1), 0, run(2, 2, "a", "b", "c"))));
         server.step(new Input.Received(append(3, at(2, 2), 0, run(3, 3, "x"))));
-        server.work();
-        server.persists();
+        server.processReadies();
+        server.sync();
 
         assertThat(server.durable().terms()).containsExactly(1L, 2L, 3L);
     }
@@ -223,11 +223,11 @@ class Section3_8_PersistenceTest {
     @DisplayName("remembers its vote when it is started again")
     void remembersItsVote() {
         TestServer server = Setup.cluster(3).server(2);
-        server.receives(new RequestVote(2, ONE, TWO, LogPosition.ZERO));
-        server.persists();
+        server.receive(new RequestVote(2, ONE, TWO, LogPosition.ZERO));
+        server.sync();
 
-        server.restarts(1);
-        server.receives(new RequestVote(2, THREE, TWO, LogPosition.ZERO));
+        server.restart(1);
+        server.receive(new RequestVote(2, THREE, TWO, LogPosition.ZERO));
 
         assertThat(server.takeSent()).containsExactly(new RequestVoteReply(2, TWO, THREE, false));
     }
@@ -236,11 +236,11 @@ class Section3_8_PersistenceTest {
     @DisplayName("has not voted if it crashes before its vote is durable")
     void losesAnUnsyncedVote() {
         TestServer server = Setup.cluster(3).server(2);
-        server.receives(new RequestVote(2, ONE, TWO, LogPosition.ZERO));
+        server.receive(new RequestVote(2, ONE, TWO, LogPosition.ZERO));
 
-        server.restarts(1);
-        server.receives(new RequestVote(2, THREE, TWO, LogPosition.ZERO));
-        server.persists();
+        server.restart(1);
+        server.receive(new RequestVote(2, THREE, TWO, LogPosition.ZERO));
+        server.sync();
 
         assertThat(server.takeSent()).containsExactly(new RequestVoteReply(2, TWO, THREE, true));
     }
@@ -249,15 +249,15 @@ class Section3_8_PersistenceTest {
     @DisplayName("restarts with commit index zero, and applies all committed entries again")
     void appliesAgain() {
         TestServer server = Setup.cluster(3).log(1, 1).server(2);
-        server.receives(append(1, at(2, 1), 2, run(3, 1, "x")));
-        server.persists();
+        server.receive(append(1, at(2, 1), 2, run(3, 1, "x")));
+        server.sync();
 
-        server.restarts(1);
+        server.restart(1);
         long afterRestart = server.core().commitIndex();
-        server.receives(append(1, at(3, 1), 3));
+        server.receive(append(1, at(3, 1), 3));
 
         assertThat(afterRestart).isZero();
-        assertThat(server.handedOut()).isEqualTo(3);
+        assertThat(server.reportedCommitIndex()).isEqualTo(3);
     }
 
     @Test

@@ -3,14 +3,14 @@ package io.balsa.raft.thesis;
 import static io.balsa.raft.core.Setup.acknowledge;
 import static io.balsa.raft.core.Setup.append;
 import static io.balsa.raft.core.Setup.run;
-import static io.balsa.raft.thesis.Operator.begin;
-import static io.balsa.raft.thesis.Operator.change;
-import static io.balsa.raft.thesis.Operator.commits;
-import static io.balsa.raft.thesis.Operator.id;
-import static io.balsa.raft.thesis.Operator.learners;
-import static io.balsa.raft.thesis.Operator.member;
-import static io.balsa.raft.thesis.Operator.notices;
-import static io.balsa.raft.thesis.Operator.voters;
+import static io.balsa.raft.thesis.Actions.begin;
+import static io.balsa.raft.thesis.Actions.change;
+import static io.balsa.raft.thesis.Actions.id;
+import static io.balsa.raft.thesis.Actions.learners;
+import static io.balsa.raft.thesis.Actions.member;
+import static io.balsa.raft.thesis.Actions.notices;
+import static io.balsa.raft.thesis.Actions.syncAndAcknowledge;
+import static io.balsa.raft.thesis.Actions.voters;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.cluster.ChangeRefusal;
@@ -50,7 +50,7 @@ class Section4_1_MembershipTest {
 
     private static Membership of(long... voters) {
         return Membership.ofVoters(
-                Arrays.stream(voters).mapToObj(Operator::member).toList());
+                Arrays.stream(voters).mapToObj(Actions::member).toList());
     }
 
     @Test
@@ -70,7 +70,7 @@ class Section4_1_MembershipTest {
     void needsTheNewMajority() {
         TestServer leader = leader();
         change(leader, begin().promote(id(4)));
-        leader.persists();
+        leader.sync();
         long index = leader.core().lastIndex();
 
         acknowledge(leader, 2, index);
@@ -80,7 +80,7 @@ class Section4_1_MembershipTest {
         assertThat(leader.core().commitIndex()).isEqualTo(index);
         assertThat(notices(leader, Notice.ChangeDone.class))
                 .containsExactly(
-                        new Notice.ChangeDone(Operator.REQUEST, leader.core().membership(), index));
+                        new Notice.ChangeDone(Actions.REQUEST, leader.core().membership(), index));
     }
 
     @Test
@@ -88,7 +88,7 @@ class Section4_1_MembershipTest {
     void takesEffectAtFollowers() {
         TestServer follower = Setup.cluster(3).server(2);
 
-        follower.receives(append(1, LogPosition.ZERO, 0, entry(1, 1, of(1, 2))));
+        follower.receive(append(1, LogPosition.ZERO, 0, entry(1, 1, of(1, 2))));
 
         assertThat(voters(follower)).containsExactly(1L, 2L);
         assertThat(notices(follower, Notice.MembershipChanged.class)).hasSize(1);
@@ -98,9 +98,9 @@ class Section4_1_MembershipTest {
     @DisplayName("no longer counts when its entry is removed: the server falls back to the one before")
     void fallsBack() {
         TestServer follower = Setup.cluster(3).server(2);
-        follower.receives(append(1, LogPosition.ZERO, 0, entry(1, 1, of(1, 2))));
+        follower.receive(append(1, LogPosition.ZERO, 0, entry(1, 1, of(1, 2))));
 
-        follower.receives(new AppendEntries(2, THREE, TWO, LogPosition.ZERO, List.of(run(1, 2, "x")), 0));
+        follower.receive(new AppendEntries(2, THREE, TWO, LogPosition.ZERO, List.of(run(1, 2, "x")), 0));
 
         assertThat(voters(follower)).containsExactly(1L, 2L, 3L);
     }
@@ -109,10 +109,10 @@ class Section4_1_MembershipTest {
     @DisplayName("counts after a restart, committed or not")
     void survivesARestart() {
         TestServer follower = Setup.cluster(3).server(2);
-        follower.receives(append(1, LogPosition.ZERO, 0, entry(1, 1, of(1, 2))));
-        follower.persists();
+        follower.receive(append(1, LogPosition.ZERO, 0, entry(1, 1, of(1, 2))));
+        follower.sync();
 
-        follower.restarts(1);
+        follower.restart(1);
 
         assertThat(voters(follower)).containsExactly(1L, 2L);
         assertThat(follower.core().membershipIndex()).isEqualTo(1);
@@ -124,8 +124,8 @@ class Section4_1_MembershipTest {
         TestServer leader = leader();
         change(leader, begin().demote(id(3)));
         change(leader, begin().promote(id(4)));
-        assertThat(Operator.refusal(leader)).contains(ChangeRefusal.CHANGE_IN_PROGRESS);
-        commits(leader, 2);
+        assertThat(Actions.refusal(leader)).contains(ChangeRefusal.CHANGE_IN_PROGRESS);
+        syncAndAcknowledge(leader, 2);
 
         acknowledge(leader, 4, leader.core().lastIndex());
         change(leader, begin().promote(id(4)));
@@ -152,9 +152,9 @@ class Section4_1_MembershipTest {
         TestServer leader = leader();
         change(leader, begin().demote(id(3)));
 
-        leader.receives(new Heartbeat(9, TWO, ONE, 0, 1));
+        leader.receive(new Heartbeat(9, TWO, ONE, 0, 1));
 
         assertThat(notices(leader, Notice.ChangeUnknown.class))
-                .containsExactly(new Notice.ChangeUnknown(Operator.REQUEST));
+                .containsExactly(new Notice.ChangeUnknown(Actions.REQUEST));
     }
 }

@@ -4,15 +4,15 @@ import static io.balsa.raft.core.Setup.ELECTION_TIMEOUT;
 import static io.balsa.raft.core.Setup.acknowledge;
 import static io.balsa.raft.core.Setup.append;
 import static io.balsa.raft.core.Setup.run;
-import static io.balsa.raft.thesis.Operator.begin;
-import static io.balsa.raft.thesis.Operator.change;
-import static io.balsa.raft.thesis.Operator.commits;
-import static io.balsa.raft.thesis.Operator.heard;
-import static io.balsa.raft.thesis.Operator.id;
-import static io.balsa.raft.thesis.Operator.learners;
-import static io.balsa.raft.thesis.Operator.member;
-import static io.balsa.raft.thesis.Operator.notices;
-import static io.balsa.raft.thesis.Operator.voters;
+import static io.balsa.raft.thesis.Actions.begin;
+import static io.balsa.raft.thesis.Actions.change;
+import static io.balsa.raft.thesis.Actions.id;
+import static io.balsa.raft.thesis.Actions.learners;
+import static io.balsa.raft.thesis.Actions.member;
+import static io.balsa.raft.thesis.Actions.notices;
+import static io.balsa.raft.thesis.Actions.replyToHeartbeat;
+import static io.balsa.raft.thesis.Actions.syncAndAcknowledge;
+import static io.balsa.raft.thesis.Actions.voters;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.cluster.Membership;
@@ -61,21 +61,21 @@ class Section4_2_AvailabilityTest {
 
     private static Membership of(long... voters) {
         return Membership.ofVoters(
-                Arrays.stream(voters).mapToObj(Operator::member).toList());
+                Arrays.stream(voters).mapToObj(Actions::member).toList());
     }
 
     // --- 4.2.1 ---
 
     @Test
     @DisplayName("lets a new server catch up before it votes")
-    void newServersLearnFirst() {
+    void newServersCatchUpFirst() {
         TestServer leader = leader();
 
         change(leader, begin().addVoter(member(5)));
-        commits(leader, 2, 3);
+        syncAndAcknowledge(leader, 2, 3);
         assertThat(voters(leader)).containsExactly(1L, 2L, 3L);
         assertThat(learners(leader)).containsExactly(4L, 5L);
-        heard(leader, 5, 1, 0);
+        replyToHeartbeat(leader, 5, 1, 0);
         acknowledge(leader, 5, leader.core().lastIndex());
 
         assertThat(voters(leader)).containsExactly(1L, 2L, 3L, 5L);
@@ -84,13 +84,13 @@ class Section4_2_AvailabilityTest {
     @Test
     @DisplayName(
             "promotes a server whose last catch-up round took less than an election timeout, even if it still lags")
-    void aShortRoundWillDo() {
+    void promotesAfterAShortRound() {
         TestServer leader = leader();
         change(leader, begin().addVoter(member(5)));
-        commits(leader, 2, 3);
+        syncAndAcknowledge(leader, 2, 3);
         long goal = leader.core().lastIndex();
         Setup.propose(leader, "x");
-        leader.persists();
+        leader.sync();
 
         acknowledge(leader, 5, goal);
         assertThat(voters(leader)).as("the first round was short").contains(5L);
@@ -98,16 +98,16 @@ class Section4_2_AvailabilityTest {
 
     @Test
     @DisplayName("does not promote a server whose last catch-up round took longer")
-    void aLongRoundWillNotDo() {
+    void doesNotPromoteAfterALongRound() {
         TestServer leader = leader();
         change(leader, begin().addVoter(member(5)));
-        commits(leader, 2, 3);
+        syncAndAcknowledge(leader, 2, 3);
         long goal = leader.core().lastIndex();
         Setup.propose(leader, "x");
-        leader.persists();
+        leader.sync();
         for (int i = 0; i < 4; i++) {
-            leader.waits(ELECTION_TIMEOUT / 2);
-            heard(leader, 2, 1, 0);
+            leader.advanceTime(ELECTION_TIMEOUT / 2);
+            replyToHeartbeat(leader, 2, 1, 0);
         }
 
         acknowledge(leader, 5, goal);
@@ -122,7 +122,7 @@ class Section4_2_AvailabilityTest {
     void aLeavingLeaderDoesNotCountItself() {
         TestServer leader = leader();
         change(leader, begin().remove(id(1)));
-        leader.persists();
+        leader.sync();
         long index = leader.core().lastIndex();
 
         acknowledge(leader, 2, index);
@@ -142,7 +142,7 @@ class Section4_2_AvailabilityTest {
         leader.takeSent();
         leader.takeNotices();
 
-        commits(leader, 2, 3);
+        syncAndAcknowledge(leader, 2, 3);
 
         List<Message> sent = leader.takeSent();
         assertThat(sent).filteredOn(Heartbeat.class::isInstance).hasSize(3);
@@ -155,11 +155,11 @@ class Section4_2_AvailabilityTest {
     void aRemovedLeaderIsSilent() {
         TestServer leader = leader();
         change(leader, begin().remove(id(1)));
-        commits(leader, 2, 3);
+        syncAndAcknowledge(leader, 2, 3);
         leader.takeSent();
 
         for (int i = 0; i < 10; i++) {
-            leader.waitsForDeadline();
+            leader.advanceToDeadline();
         }
 
         assertThat(leader.takeSent()).isEmpty();
@@ -167,30 +167,30 @@ class Section4_2_AvailabilityTest {
 
     @Test
     @DisplayName("lets the removed server campaign until the change is committed")
-    void mayBeNeededUntilCommitted() {
+    void campaignsUntilItsRemovalIsCommitted() {
         TestServer server = Setup.cluster(3).server(2);
-        server.receives(append(1, LogPosition.ZERO, 0, entry(1, 1, of(1, 3))));
-        server.persists();
+        server.receive(append(1, LogPosition.ZERO, 0, entry(1, 1, of(1, 3))));
+        server.sync();
         server.takeSent();
 
-        server.waitsForDeadline();
+        server.advanceToDeadline();
 
         assertThat(server.takeSent(PreVote.class)).extracting(PreVote::to).containsExactly(ONE, THREE);
     }
 
     @Test
     @DisplayName("lets the demoted server campaign, even if it no longer knows that its promotion was committed")
-    void mayBeNeededAfterARestart() {
+    void aDemotedServerCampaignsAfterARestart() {
         TestServer server =
                 Setup.of(Setup.membership(Set.of(1L), Set.of(), Set.of(2L))).server(2);
         Membership demoted = Setup.membership(Set.of(1L), Set.of(), Set.of(2L));
-        server.receives(new AppendEntries(1, ONE, TWO, LogPosition.ZERO, List.of(entry(1, 1, of(1, 2))), 1));
-        server.receives(append(1, new LogPosition(1, 1), 1, entry(2, 1, demoted)));
-        server.persists();
-        server.restarts(1);
+        server.receive(new AppendEntries(1, ONE, TWO, LogPosition.ZERO, List.of(entry(1, 1, of(1, 2))), 1));
+        server.receive(append(1, new LogPosition(1, 1), 1, entry(2, 1, demoted)));
+        server.sync();
+        server.restart(1);
         assertThat(server.core().commitIndex()).isZero();
 
-        server.waitsForDeadline();
+        server.advanceToDeadline();
 
         assertThat(server.takeSent(PreVote.class)).extracting(PreVote::to).containsExactly(ONE);
     }
@@ -199,18 +199,18 @@ class Section4_2_AvailabilityTest {
     @DisplayName("can be completed by the removed server, which does not count itself")
     void isCompletedByTheRemovedServer() {
         TestServer server = Setup.cluster(3).server(2);
-        server.receives(append(1, LogPosition.ZERO, 0, entry(1, 1, of(1, 3))));
-        server.persists();
-        server.waitsForDeadline();
-        server.receives(new PreVoteReply(1, ONE, TWO, 1, true));
+        server.receive(append(1, LogPosition.ZERO, 0, entry(1, 1, of(1, 3))));
+        server.sync();
+        server.advanceToDeadline();
+        server.receive(new PreVoteReply(1, ONE, TWO, 1, true));
         assertThat(server.core().role()).as("one of two, itself not counted").isEqualTo(RaftRole.PRE_CANDIDATE);
-        server.receives(new PreVoteReply(1, THREE, TWO, 1, true));
-        server.persists();
-        server.receives(new RequestVoteReply(2, ONE, TWO, true));
-        server.receives(new RequestVoteReply(2, THREE, TWO, true));
+        server.receive(new PreVoteReply(1, THREE, TWO, 1, true));
+        server.sync();
+        server.receive(new RequestVoteReply(2, ONE, TWO, true));
+        server.receive(new RequestVoteReply(2, THREE, TWO, true));
         assertThat(server.core().role()).isEqualTo(RaftRole.LEADER);
 
-        commits(server, 1, 3);
+        syncAndAcknowledge(server, 1, 3);
 
         assertThat(server.core().commitIndex()).isEqualTo(2);
         assertThat(server.core().role()).isEqualTo(RaftRole.LEARNER);
@@ -223,18 +223,18 @@ class Section4_2_AvailabilityTest {
     void notifiesTheRemovedServer() {
         TestServer leader = leader();
         change(leader, begin().remove(id(3)));
-        commits(leader, 2);
+        syncAndAcknowledge(leader, 2);
         leader.takeSent();
 
-        leader.waits(ELECTION_TIMEOUT / 2);
+        leader.advanceTime(ELECTION_TIMEOUT / 2);
         assertThat(leader.takeSent(Heartbeat.class)).extracting(Heartbeat::to).contains(THREE);
         for (int i = 0; i < 6; i++) {
-            heard(leader, 2, 1, 0);
-            leader.waits(ELECTION_TIMEOUT / 2);
+            replyToHeartbeat(leader, 2, 1, 0);
+            leader.advanceTime(ELECTION_TIMEOUT / 2);
         }
         leader.takeSent();
-        heard(leader, 2, 1, 0);
-        leader.waits(ELECTION_TIMEOUT / 2);
+        replyToHeartbeat(leader, 2, 1, 0);
+        leader.advanceTime(ELECTION_TIMEOUT / 2);
 
         assertThat(leader.takeSent(Heartbeat.class)).extracting(Heartbeat::to).doesNotContain(THREE);
     }
@@ -245,12 +245,12 @@ class Section4_2_AvailabilityTest {
         TestServer leader = leader();
         long term = leader.core().currentTerm();
         change(leader, begin().remove(id(3)));
-        commits(leader, 2);
+        syncAndAcknowledge(leader, 2);
 
-        leader.receives(new HeartbeatReply(term + 3, THREE, ONE, HeartbeatReply.STALE_TERM));
-        leader.receives(
+        leader.receive(new HeartbeatReply(term + 3, THREE, ONE, HeartbeatReply.STALE_TERM));
+        leader.receive(
                 new AppendEntriesRejected(term + 3, THREE, ONE, AppendEntriesRejected.STALE_TERM, LogPosition.ZERO));
-        leader.receives(new ReadRequest(term + 3, THREE, ONE, 1));
+        leader.receive(new ReadRequest(term + 3, THREE, ONE, 1));
 
         assertThat(leader.core().role()).isEqualTo(RaftRole.LEADER);
         assertThat(leader.core().currentTerm()).isEqualTo(term);
@@ -263,9 +263,9 @@ class Section4_2_AvailabilityTest {
         long term = leader.core().currentTerm();
         change(leader, begin().remove(id(3)));
 
-        leader.receives(new HeartbeatReply(term + 3, THREE, ONE, HeartbeatReply.STALE_TERM));
+        leader.receive(new HeartbeatReply(term + 3, THREE, ONE, HeartbeatReply.STALE_TERM));
         assertThat(leader.core().currentTerm()).isEqualTo(term + 3);
-        leader.receives(new HeartbeatReply(term + 4, id(2), ONE, HeartbeatReply.STALE_TERM));
+        leader.receive(new HeartbeatReply(term + 4, id(2), ONE, HeartbeatReply.STALE_TERM));
         assertThat(leader.core().currentTerm()).isEqualTo(term + 4);
     }
 
@@ -274,21 +274,21 @@ class Section4_2_AvailabilityTest {
     void followsALeaderOutsideItsMembership() {
         TestServer server = Setup.cluster(3).server(2);
 
-        server.receives(new Heartbeat(5, id(9), id(2), 0, 1));
+        server.receive(new Heartbeat(5, id(9), id(2), 0, 1));
 
         assertThat(server.core().leader()).contains(id(9));
     }
 
     @Test
     @DisplayName("is reported to a removed server that campaigns, which then stops campaigning")
-    void silencesTheRemoved() {
+    void aRemovedPreCandidateStopsCampaigning() {
         TestServer removed = Setup.cluster(3).server(3);
-        removed.waitsForDeadline();
+        removed.advanceToDeadline();
         removed.takeSent();
 
-        removed.receives(new PreVoteReply(1, ONE, THREE, 1, false, 7));
+        removed.receive(new PreVoteReply(1, ONE, THREE, 1, false, 7));
         for (int i = 0; i < 10; i++) {
-            removed.waitsForDeadline();
+            removed.advanceToDeadline();
         }
 
         assertThat(removed.takeSent()).isEmpty();
@@ -297,42 +297,42 @@ class Section4_2_AvailabilityTest {
     @Test
     @DisplayName("is reported to a removed server that campaigns without a pre-vote, by the servers that ignore "
             + "its request")
-    void silencesARemovedCandidate() {
+    void aRemovedCandidateStopsCampaigning() {
         TestServer voter = Setup.of(of(1, 2)).server(2);
-        voter.receives(new AppendEntries(1, ONE, TWO, LogPosition.ZERO, List.of(entry(1, 1, of(1, 2))), 1));
-        voter.persists();
+        voter.receive(new AppendEntries(1, ONE, TWO, LogPosition.ZERO, List.of(entry(1, 1, of(1, 2))), 1));
+        voter.sync();
         voter.takeSent();
         TestServer removed = Setup.cluster(3).withoutPreVote().candidate(3);
 
-        voter.receives(new RequestVote(removed.core().currentTerm(), THREE, TWO, LogPosition.ZERO));
-        List<RequestVoteReply> answers = voter.takeSent(RequestVoteReply.class);
-        answers.forEach(answer -> removed.receives(
-                new RequestVoteReply(answer.term(), TWO, THREE, false, answer.storeId(), answer.removedAt())));
+        voter.receive(new RequestVote(removed.core().currentTerm(), THREE, TWO, LogPosition.ZERO));
+        List<RequestVoteReply> replies = voter.takeSent(RequestVoteReply.class);
+        replies.forEach(reply -> removed.receive(
+                new RequestVoteReply(reply.term(), TWO, THREE, false, reply.storeId(), reply.removedAt())));
         removed.takeSent();
         for (int i = 0; i < 10; i++) {
-            removed.waitsForDeadline();
+            removed.advanceToDeadline();
         }
 
         assertThat(voter.core().currentTerm()).isEqualTo(1);
-        assertThat(answers)
+        assertThat(replies)
                 .singleElement()
-                .satisfies(answer -> assertThat(answer.removedAt()).isEqualTo(1));
+                .satisfies(reply -> assertThat(reply.removedAt()).isEqualTo(1));
         assertThat(removed.takeSent()).isEmpty();
     }
 
     @Test
     @DisplayName("is reported to a removed server that has the entry but no longer knows that it is committed")
-    void silencesTheRemovedAfterARestart() {
+    void aRestartedRemovedServerStopsCampaigning() {
         TestServer removed = Setup.cluster(3).server(3);
-        removed.receives(new AppendEntries(1, ONE, THREE, LogPosition.ZERO, List.of(entry(1, 1, of(1, 2))), 1));
-        removed.persists();
-        removed.restarts(1);
-        removed.waitsForDeadline();
+        removed.receive(new AppendEntries(1, ONE, THREE, LogPosition.ZERO, List.of(entry(1, 1, of(1, 2))), 1));
+        removed.sync();
+        removed.restart(1);
+        removed.advanceToDeadline();
         assertThat(removed.takeSent(PreVote.class)).isNotEmpty();
 
-        removed.receives(new PreVoteReply(1, ONE, THREE, 1, false, 1));
+        removed.receive(new PreVoteReply(1, ONE, THREE, 1, false, 1));
         for (int i = 0; i < 10; i++) {
-            removed.waitsForDeadline();
+            removed.advanceToDeadline();
         }
 
         assertThat(removed.takeSent()).isEmpty();
@@ -340,17 +340,17 @@ class Section4_2_AvailabilityTest {
 
     @Test
     @DisplayName("is reported to a removed server with a conflicting log, even if that log also removes it")
-    void silencesTheRemovedWithALostTail() {
+    void aRemovedServerWithAConflictingLogStopsCampaigning() {
         TestServer removed = Setup.cluster(3).server(3);
-        removed.receives(new AppendEntries(
+        removed.receive(new AppendEntries(
                 1, ONE, THREE, LogPosition.ZERO, List.of(run(1, 1, "x", "y"), entry(3, 1, of(1, 2))), 0));
-        removed.persists();
-        removed.waitsForDeadline();
+        removed.sync();
+        removed.advanceToDeadline();
         removed.takeSent();
 
-        removed.receives(new PreVoteReply(1, ONE, THREE, 1, false, 2));
+        removed.receive(new PreVoteReply(1, ONE, THREE, 1, false, 2));
         for (int i = 0; i < 10; i++) {
-            removed.waitsForDeadline();
+            removed.advanceToDeadline();
         }
 
         assertThat(removed.takeSent()).isEmpty();
@@ -363,12 +363,12 @@ class Section4_2_AvailabilityTest {
         EntryRun removed = entry(1, 1, of(1, 2, 4));
         EntryRun added = entry(2, 1, of(1, 2, 3, 4));
         EntryRun removedAgain = entry(3, 1, of(1, 2, 4));
-        server.receives(new AppendEntries(1, ONE, THREE, LogPosition.ZERO, List.of(removed, added, removedAgain), 2));
-        server.persists();
-        server.waitsForDeadline();
+        server.receive(new AppendEntries(1, ONE, THREE, LogPosition.ZERO, List.of(removed, added, removedAgain), 2));
+        server.sync();
+        server.advanceToDeadline();
         server.takeSent();
 
-        server.receives(new PreVoteReply(1, ONE, THREE, 1, false, 1));
+        server.receive(new PreVoteReply(1, ONE, THREE, 1, false, 1));
 
         assertThat(server.core().role()).isEqualTo(RaftRole.PRE_CANDIDATE);
     }
@@ -377,13 +377,13 @@ class Section4_2_AvailabilityTest {
     @DisplayName("does not silence a server that has a later membership")
     void aLaterMembershipOverridesTheNotice() {
         TestServer server = Setup.cluster(3).server(3);
-        server.receives(new AppendEntries(
+        server.receive(new AppendEntries(
                 1, ONE, THREE, LogPosition.ZERO, List.of(run(1, 1, "x"), entry(2, 1, of(1, 2, 3, 4))), 0));
-        server.persists();
-        server.waitsForDeadline();
+        server.sync();
+        server.advanceToDeadline();
         server.takeSent();
 
-        server.receives(new PreVoteReply(1, ONE, THREE, 1, false, 1));
+        server.receive(new PreVoteReply(1, ONE, THREE, 1, false, 1));
 
         assertThat(server.core().role()).isEqualTo(RaftRole.PRE_CANDIDATE);
     }
@@ -392,12 +392,12 @@ class Section4_2_AvailabilityTest {
     @DisplayName("lets a silenced server campaign again once a leader contacts it")
     void campaignsAgainOnceContacted() {
         TestServer removed = Setup.cluster(3).server(3);
-        removed.waitsForDeadline();
-        removed.receives(new PreVoteReply(1, ONE, THREE, 1, false, 7));
-        removed.receives(new Heartbeat(1, ONE, THREE, 0, 1));
+        removed.advanceToDeadline();
+        removed.receive(new PreVoteReply(1, ONE, THREE, 1, false, 7));
+        removed.receive(new Heartbeat(1, ONE, THREE, 0, 1));
         removed.takeSent();
 
-        removed.waitsForDeadline();
+        removed.advanceToDeadline();
 
         assertThat(removed.takeSent(PreVote.class)).isNotEmpty();
     }
@@ -407,7 +407,7 @@ class Section4_2_AvailabilityTest {
     void grantsAPreVoteToANonMember() {
         TestServer voter = Setup.cluster(2).server(2);
 
-        voter.receives(new PreVote(1, THREE, TWO, LogPosition.ZERO));
+        voter.receive(new PreVote(1, THREE, TWO, LogPosition.ZERO));
 
         assertThat(voter.takeSent()).containsExactly(new PreVoteReply(1, TWO, THREE, 1, true, 0));
     }
@@ -420,8 +420,8 @@ class Section4_2_AvailabilityTest {
         TestServer candidate = Setup.of(learner.core().membership()).candidate(1);
         candidate.takeSent();
 
-        learner.waits(5 * ELECTION_TIMEOUT);
-        candidate.receives(new RequestVoteReply(2, THREE, ONE, true));
+        learner.advanceTime(5 * ELECTION_TIMEOUT);
+        candidate.receive(new RequestVoteReply(2, THREE, ONE, true));
 
         assertThat(learner.takeSent()).isEmpty();
         assertThat(learner.core().role()).isEqualTo(RaftRole.LEARNER);

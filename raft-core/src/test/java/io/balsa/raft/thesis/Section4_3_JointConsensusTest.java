@@ -1,16 +1,16 @@
 package io.balsa.raft.thesis;
 
 import static io.balsa.raft.core.Setup.acknowledge;
-import static io.balsa.raft.thesis.Operator.begin;
-import static io.balsa.raft.thesis.Operator.change;
-import static io.balsa.raft.thesis.Operator.commits;
-import static io.balsa.raft.thesis.Operator.heard;
-import static io.balsa.raft.thesis.Operator.id;
-import static io.balsa.raft.thesis.Operator.learners;
-import static io.balsa.raft.thesis.Operator.member;
-import static io.balsa.raft.thesis.Operator.notices;
-import static io.balsa.raft.thesis.Operator.outgoing;
-import static io.balsa.raft.thesis.Operator.voters;
+import static io.balsa.raft.thesis.Actions.begin;
+import static io.balsa.raft.thesis.Actions.change;
+import static io.balsa.raft.thesis.Actions.id;
+import static io.balsa.raft.thesis.Actions.learners;
+import static io.balsa.raft.thesis.Actions.member;
+import static io.balsa.raft.thesis.Actions.notices;
+import static io.balsa.raft.thesis.Actions.outgoing;
+import static io.balsa.raft.thesis.Actions.replyToHeartbeat;
+import static io.balsa.raft.thesis.Actions.syncAndAcknowledge;
+import static io.balsa.raft.thesis.Actions.voters;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.cluster.NodeId;
@@ -40,7 +40,7 @@ class Section4_3_JointConsensusTest {
     private static TestServer joint() {
         TestServer leader = leader();
         change(leader, begin().remove(id(2)).remove(id(3)).promote(id(4)).promote(id(5)));
-        leader.persists();
+        leader.sync();
         leader.takeSent();
         leader.takeNotices();
         return leader;
@@ -52,8 +52,8 @@ class Section4_3_JointConsensusTest {
                 .candidate(id);
     }
 
-    private static void votes(TestServer candidate, long voter) {
-        candidate.receives(
+    private static void grantVote(TestServer candidate, long voter) {
+        candidate.receive(
                 new RequestVoteReply(candidate.core().currentTerm(), NodeId.of(voter), candidate.self(), true));
     }
 
@@ -109,10 +109,10 @@ class Section4_3_JointConsensusTest {
     void electsByBothMajorities() {
         TestServer candidate = candidate(3);
 
-        votes(candidate, 4);
-        votes(candidate, 5);
+        grantVote(candidate, 4);
+        grantVote(candidate, 5);
         assertThat(candidate.core().role()).as("the new majority alone").isEqualTo(RaftRole.CANDIDATE);
-        votes(candidate, 1);
+        grantVote(candidate, 1);
 
         assertThat(candidate.core().role()).isEqualTo(RaftRole.LEADER);
     }
@@ -122,8 +122,8 @@ class Section4_3_JointConsensusTest {
     void theOldMajorityCannotElect() {
         TestServer candidate = candidate(1);
 
-        votes(candidate, 2);
-        votes(candidate, 3);
+        grantVote(candidate, 2);
+        grantVote(candidate, 3);
 
         assertThat(candidate.core().role()).isEqualTo(RaftRole.CANDIDATE);
     }
@@ -132,13 +132,13 @@ class Section4_3_JointConsensusTest {
     @DisplayName("confirms reads by both majorities")
     void readsByBothMajorities() {
         TestServer leader = joint();
-        leader.happens(new Input.ReadRequested(1));
+        leader.handle(new Input.ReadRequested(1));
         long round = leader.takeSent(Heartbeat.class).get(0).round();
 
-        heard(leader, 2, round, 0);
-        heard(leader, 3, round, 0);
+        replyToHeartbeat(leader, 2, round, 0);
+        replyToHeartbeat(leader, 3, round, 0);
         assertThat(notices(leader, Notice.ReadReady.class)).isEmpty();
-        heard(leader, 4, round, 0);
+        replyToHeartbeat(leader, 4, round, 0);
 
         assertThat(notices(leader, Notice.ReadReady.class)).hasSize(1);
     }
@@ -163,8 +163,8 @@ class Section4_3_JointConsensusTest {
     @DisplayName("is over when the new configuration is committed, by its own majority; then the change is done")
     void isDoneWhenLeft() {
         TestServer leader = joint();
-        commits(leader, 2, 4);
-        leader.persists();
+        syncAndAcknowledge(leader, 2, 4);
+        leader.sync();
 
         acknowledge(leader, 5, leader.core().lastIndex());
 
@@ -181,8 +181,8 @@ class Section4_3_JointConsensusTest {
     void isLeftOnce() {
         TestServer leader = joint();
         long index = leader.core().lastIndex();
-        commits(leader, 2, 3, 4, 5);
-        commits(leader, 4, 5);
+        syncAndAcknowledge(leader, 2, 3, 4, 5);
+        syncAndAcknowledge(leader, 4, 5);
 
         assertThat(leader.core().lastIndex()).isEqualTo(index + 1);
         assertThat(leader.core().role()).isEqualTo(RaftRole.LEADER);
@@ -193,12 +193,12 @@ class Section4_3_JointConsensusTest {
             "is left by the next leader if the one that began it has crashed, once it has committed in its own term")
     void isLeftByTheNextLeader() {
         TestServer candidate = candidate(3);
-        votes(candidate, 4);
-        votes(candidate, 1);
+        grantVote(candidate, 4);
+        grantVote(candidate, 1);
         long noOp = candidate.core().lastIndex();
         assertThat(candidate.core().membership().isJoint()).isTrue();
 
-        candidate.persists();
+        candidate.sync();
         acknowledge(candidate, 1, noOp);
         acknowledge(candidate, 4, noOp);
 
@@ -209,14 +209,14 @@ class Section4_3_JointConsensusTest {
 
     @Test
     @DisplayName("lets a leader that is being removed lead until it ends")
-    void aLeavingLeaderLeadsOn() {
+    void aRemovedLeaderLeadsUntilTheEnd() {
         TestServer leader = leader();
         change(leader, begin().remove(id(1)).promote(id(4)));
-        commits(leader, 2, 3);
+        syncAndAcknowledge(leader, 2, 3);
         assertThat(leader.core().role()).isEqualTo(RaftRole.LEADER);
         assertThat(voters(leader)).containsExactly(2L, 3L, 4L);
 
-        commits(leader, 2);
+        syncAndAcknowledge(leader, 2);
         assertThat(leader.core().role()).as("one of three, itself not counted").isEqualTo(RaftRole.LEADER);
         acknowledge(leader, 4, leader.core().lastIndex());
 
@@ -231,7 +231,7 @@ class Section4_3_JointConsensusTest {
         assertThat(outgoing(leader)).containsExactly(1L, 2L, 3L);
         assertThat(learners(leader)).containsExactly(2L, 3L, 4L, 5L);
 
-        commits(leader, 2);
+        syncAndAcknowledge(leader, 2);
 
         assertThat(voters(leader)).containsExactly(1L);
         assertThat(learners(leader)).containsExactly(2L, 3L, 4L, 5L);
@@ -244,7 +244,7 @@ class Section4_3_JointConsensusTest {
         change(leader, begin().addVoter(member(6)).addVoter(member(7)).remove(id(4)));
         assertThat(leader.core().membership().isJoint()).isFalse();
         assertThat(learners(leader)).containsExactly(4L, 5L, 6L, 7L);
-        commits(leader, 2, 3);
+        syncAndAcknowledge(leader, 2, 3);
 
         acknowledge(leader, 6, leader.core().lastIndex());
         assertThat(leader.core().membership().isJoint()).isFalse();

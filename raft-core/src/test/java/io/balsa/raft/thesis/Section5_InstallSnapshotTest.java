@@ -2,8 +2,8 @@ package io.balsa.raft.thesis;
 
 import static io.balsa.raft.core.Setup.at;
 import static io.balsa.raft.core.Setup.run;
-import static io.balsa.raft.thesis.Operator.member;
-import static io.balsa.raft.thesis.Operator.voters;
+import static io.balsa.raft.thesis.Actions.member;
+import static io.balsa.raft.thesis.Actions.voters;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -45,13 +45,13 @@ class Section5_InstallSnapshotTest {
         return Setup.cluster(3).log(terms).currentTerm(2).server(2);
     }
 
-    private static void receives(TestServer server, SnapshotInfo snapshot, int offset, int length) {
+    private static void receiveChunk(TestServer server, SnapshotInfo snapshot, int offset, int length) {
         SnapshotBytes data = SnapshotBytes.of(ByteBuffer.allocate(length));
-        server.receives(new InstallSnapshot(2, ONE, TWO, snapshot, offset, data));
-        server.storesChunks();
+        server.receive(new InstallSnapshot(2, ONE, TWO, snapshot, offset, data));
+        server.storeChunks();
     }
 
-    private static InstallSnapshotReply has(long bytes) {
+    private static InstallSnapshotReply replyWithOffset(long bytes) {
         return new InstallSnapshotReply(2, TWO, ONE, SNAPSHOT.last(), bytes);
     }
 
@@ -61,14 +61,14 @@ class Section5_InstallSnapshotTest {
 
     @Test
     @DisplayName("stores the chunks, and reports how many bytes it has")
-    void storesChunks() {
+    void reportsTheBytesStored() {
         TestServer server = server();
 
-        receives(server, SNAPSHOT, 0, 0);
-        receives(server, SNAPSHOT, 0, 4);
-        receives(server, SNAPSHOT, 1, 4);
+        receiveChunk(server, SNAPSHOT, 0, 0);
+        receiveChunk(server, SNAPSHOT, 0, 4);
+        receiveChunk(server, SNAPSHOT, 1, 4);
 
-        assertThat(server.takeSent()).containsExactly(has(0), has(4), has(4));
+        assertThat(server.takeSent()).containsExactly(replyWithOffset(0), replyWithOffset(4), replyWithOffset(4));
         assertThat(server.core().lastIndex()).isZero();
     }
 
@@ -77,12 +77,12 @@ class Section5_InstallSnapshotTest {
     void storesOneChunkAtATime() {
         TestServer server = server();
         SnapshotBytes data = SnapshotBytes.of(ByteBuffer.allocate(2));
-        server.receives(new InstallSnapshot(2, ONE, TWO, SNAPSHOT, 0, data));
-        server.receives(new InstallSnapshot(2, ONE, TWO, SNAPSHOT, 2, data));
+        server.receive(new InstallSnapshot(2, ONE, TWO, SNAPSHOT, 0, data));
+        server.receive(new InstallSnapshot(2, ONE, TWO, SNAPSHOT, 2, data));
 
-        server.storesChunks();
+        server.storeChunks();
 
-        assertThat(server.takeSent()).containsExactly(has(2));
+        assertThat(server.takeSent()).containsExactly(replyWithOffset(2));
     }
 
     @Test
@@ -90,22 +90,22 @@ class Section5_InstallSnapshotTest {
     void acknowledgesWhenDurable() {
         TestServer server = server();
 
-        receives(server, SNAPSHOT, 0, 6);
+        receiveChunk(server, SNAPSHOT, 0, 6);
         assertThat(server.takeSent()).isEmpty();
-        server.persists();
+        server.sync();
 
         assertThat(server.takeSent()).containsExactly(new AppendEntriesAccepted(2, TWO, ONE, 5));
         assertThat(server.core().commitIndex()).isEqualTo(5);
-        assertThat(server.handedOut()).isEqualTo(5);
+        assertThat(server.reportedCommitIndex()).isEqualTo(5);
     }
 
     @Test
     @DisplayName("goes on with the entries after it")
     void goesOnAfterIt() {
         TestServer server = server();
-        receives(server, SNAPSHOT, 0, 6);
+        receiveChunk(server, SNAPSHOT, 0, 6);
 
-        server.receives(new AppendEntries(2, ONE, TWO, at(5, 2), List.of(run(6, 2, "x")), 6));
+        server.receive(new AppendEntries(2, ONE, TWO, at(5, 2), List.of(run(6, 2, "x")), 6));
 
         assertThat(server.core().commitIndex()).isEqualTo(6);
         assertThat(server.written().lastIndex()).isEqualTo(6);
@@ -116,8 +116,8 @@ class Section5_InstallSnapshotTest {
     void discardsAConflictingLog() {
         TestServer server = server(1, 1, 1, 1, 1, 1, 1);
 
-        receives(server, SNAPSHOT, 0, 6);
-        server.persists();
+        receiveChunk(server, SNAPSHOT, 0, 6);
+        server.sync();
 
         assertThat(server.core().lastIndex()).isEqualTo(5);
         assertThat(server.core().termAt(5)).isEqualTo(2);
@@ -129,15 +129,15 @@ class Section5_InstallSnapshotTest {
     @DisplayName("discards a pending log write too, and ignores its completion")
     void forgetsWritesUnderWay() {
         TestServer server = server(1, 1);
-        server.receives(new AppendEntries(2, ONE, TWO, at(2, 1), List.of(run(3, 1, "a", "b", "c", "d", "e")), 0));
+        server.receive(new AppendEntries(2, ONE, TWO, at(2, 1), List.of(run(3, 1, "a", "b", "c", "d", "e")), 0));
 
-        receives(server, SNAPSHOT, 0, 6);
-        server.receives(new AppendEntries(2, ONE, TWO, at(5, 2), List.of(run(6, 2, "x", "y")), 0));
+        receiveChunk(server, SNAPSHOT, 0, 6);
+        server.receive(new AppendEntries(2, ONE, TWO, at(5, 2), List.of(run(6, 2, "x", "y")), 0));
         server.takeSent();
-        server.persists(1);
+        server.sync(1);
 
         assertThat(server.core().durableIndex()).isEqualTo(5);
-        server.persists();
+        server.sync();
         assertThat(server.core().durableIndex()).isEqualTo(7);
     }
 
@@ -146,8 +146,8 @@ class Section5_InstallSnapshotTest {
     void keepsLaterEntries() {
         TestServer server = server(1, 1, 1, 1, 2, 2, 2);
 
-        receives(server, SNAPSHOT, 0, 0);
-        server.persists();
+        receiveChunk(server, SNAPSHOT, 0, 0);
+        server.sync();
 
         assertThat(server.core().lastIndex()).isEqualTo(7);
         assertThat(server.core().commitIndex()).isEqualTo(5);
@@ -158,11 +158,11 @@ class Section5_InstallSnapshotTest {
     @DisplayName("keeps the entries that arrived during the transfer")
     void keepsEntriesReceivedMeanwhile() {
         TestServer server = server(1, 1, 1, 1);
-        receives(server, SNAPSHOT, 0, 4);
-        server.receives(new AppendEntries(2, ONE, TWO, at(4, 1), List.of(run(5, 2, "x", "y")), 0));
+        receiveChunk(server, SNAPSHOT, 0, 4);
+        server.receive(new AppendEntries(2, ONE, TWO, at(4, 1), List.of(run(5, 2, "x", "y")), 0));
 
-        server.receives(new InstallSnapshot(2, ONE, TWO, SNAPSHOT, 4, SnapshotBytes.of(ByteBuffer.allocate(2))));
-        server.storesChunks();
+        server.receive(new InstallSnapshot(2, ONE, TWO, SNAPSHOT, 4, SnapshotBytes.of(ByteBuffer.allocate(2))));
+        server.storeChunks();
 
         assertThat(server.core().lastIndex()).isEqualTo(6);
         assertThat(server.core().commitIndex()).isEqualTo(5);
@@ -172,11 +172,11 @@ class Section5_InstallSnapshotTest {
     @DisplayName("does not go back to an older snapshot than what it has committed")
     void doesNotGoBack() {
         TestServer server = server(1, 1);
-        server.receives(new AppendEntries(2, ONE, TWO, at(2, 1), List.of(run(3, 2, "a", "b", "c", "d")), 6));
-        server.persists();
+        server.receive(new AppendEntries(2, ONE, TWO, at(2, 1), List.of(run(3, 2, "a", "b", "c", "d")), 6));
+        server.sync();
         server.takeSent();
 
-        receives(server, new SnapshotInfo(at(4, 2), 0, LATER, 6, 0), 0, 6);
+        receiveChunk(server, new SnapshotInfo(at(4, 2), 0, LATER, 6, 0), 0, 6);
 
         assertThat(server.takeSent()).containsExactly(new AppendEntriesAccepted(2, TWO, ONE, 6));
         assertThat(server.core().lastIndex()).isEqualTo(6);
@@ -187,10 +187,10 @@ class Section5_InstallSnapshotTest {
     @DisplayName("stops if the snapshot ends with another entry than the one that is committed there")
     void stopsForAnotherHistory() {
         TestServer server = server(1, 1);
-        server.receives(new AppendEntries(2, ONE, TWO, at(2, 1), List.of(run(3, 2, "a", "b", "c", "d")), 6));
+        server.receive(new AppendEntries(2, ONE, TWO, at(2, 1), List.of(run(3, 2, "a", "b", "c", "d")), 6));
         SnapshotInfo other = new SnapshotInfo(at(4, 1), 0, LATER, 6, 0);
 
-        assertThatThrownBy(() -> receives(server, other, 0, 6)).isInstanceOf(SafetyViolation.class);
+        assertThatThrownBy(() -> receiveChunk(server, other, 0, 6)).isInstanceOf(SafetyViolation.class);
     }
 
     // --- serving snapshots to other servers (section 5.2) ---
@@ -198,11 +198,11 @@ class Section5_InstallSnapshotTest {
     /** Its log has the snapshot's last entry by the time the last chunk is stored; its state machine may lag. */
     private static TestServer withEntriesAndSnapshot() {
         TestServer server = server(1, 1, 1, 1);
-        receives(server, SNAPSHOT, 0, 4);
-        server.receives(new InstallSnapshot(2, ONE, TWO, SNAPSHOT, 4, SnapshotBytes.of(ByteBuffer.allocate(2))));
-        server.receives(new AppendEntries(2, ONE, TWO, at(4, 1), List.of(run(5, 2, "x", "y")), 6));
-        server.storesChunks();
-        server.persists();
+        receiveChunk(server, SNAPSHOT, 0, 4);
+        server.receive(new InstallSnapshot(2, ONE, TWO, SNAPSHOT, 4, SnapshotBytes.of(ByteBuffer.allocate(2))));
+        server.receive(new AppendEntries(2, ONE, TWO, at(4, 1), List.of(run(5, 2, "x", "y")), 6));
+        server.storeChunks();
+        server.sync();
         return server;
     }
 
@@ -212,7 +212,7 @@ class Section5_InstallSnapshotTest {
         TestServer server = withEntriesAndSnapshot();
         assertThat(server.core().baseIndex()).isZero();
 
-        server.takesSnapshot(3, 10);
+        server.takeSnapshot(3, 10);
 
         assertThat(server.core().baseIndex()).isEqualTo(3);
     }
@@ -221,18 +221,18 @@ class Section5_InstallSnapshotTest {
     @DisplayName("sends its newest snapshot, whether it took or received it")
     void servesAReceivedSnapshot() {
         TestServer server = withEntriesAndSnapshot();
-        server.takesSnapshot(3, 10);
-        server.receives(new TimeoutNow(2, ONE, TWO));
-        server.persists();
-        server.receives(new RequestVoteReply(3, ONE, TWO, true));
+        server.takeSnapshot(3, 10);
+        server.receive(new TimeoutNow(2, ONE, TWO));
+        server.sync();
+        server.receive(new RequestVoteReply(3, ONE, TWO, true));
         assertThat(server.core().role()).isEqualTo(RaftRole.LEADER);
 
-        server.receives(new AppendEntriesRejected(3, ONE, TWO, 6, LogPosition.ZERO));
-        server.receives(new AppendEntriesRejected(3, ONE, TWO, 3, LogPosition.ZERO));
+        server.receive(new AppendEntriesRejected(3, ONE, TWO, 6, LogPosition.ZERO));
+        server.receive(new AppendEntriesRejected(3, ONE, TWO, 3, LogPosition.ZERO));
 
         assertThat(server.takeSent(InstallSnapshot.class))
                 .singleElement()
-                .satisfies(snapshotChunk -> assertThat(snapshotChunk.snapshot()).isEqualTo(SNAPSHOT));
+                .satisfies(chunk -> assertThat(chunk.snapshot()).isEqualTo(SNAPSHOT));
     }
 
     @Test
@@ -240,8 +240,8 @@ class Section5_InstallSnapshotTest {
     void refusesAnOldLeader() {
         TestServer server = server();
 
-        server.receives(new InstallSnapshot(1, ONE, TWO, SNAPSHOT, 0, SnapshotBytes.NONE));
-        server.storesChunks();
+        server.receive(new InstallSnapshot(1, ONE, TWO, SNAPSHOT, 0, SnapshotBytes.NONE));
+        server.storeChunks();
 
         assertThat(server.takeSent()).containsExactly(new InstallSnapshotReply(2, TWO, ONE, LogPosition.ZERO, 0));
         assertThat(server.core().leader()).isEmpty();
@@ -254,12 +254,12 @@ class Section5_InstallSnapshotTest {
     void usesTheMembershipOfTheSnapshot() {
         TestServer server = Setup.cluster(3).currentTerm(2).server(2);
         Membership alone = Membership.ofVoters(List.of(member(2)));
-        server.receives(new AppendEntries(2, ONE, TWO, LogPosition.ZERO, List.of(run(1, 1, "x")), 0));
-        server.receives(new AppendEntries(
+        server.receive(new AppendEntries(2, ONE, TWO, LogPosition.ZERO, List.of(run(1, 1, "x")), 0));
+        server.receive(new AppendEntries(
                 2, ONE, TWO, at(1, 1), List.of(EntryRun.of(2, 1, EntryKind.MEMBERSHIP, List.of(alone.encode()))), 0));
         assertThat(voters(server)).containsExactly(2L);
 
-        receives(server, SNAPSHOT, 0, 6);
+        receiveChunk(server, SNAPSHOT, 0, 6);
 
         assertThat(server.core().membership()).isEqualTo(LATER);
         assertThat(server.core().membershipIndex()).isEqualTo(3);
@@ -269,13 +269,13 @@ class Section5_InstallSnapshotTest {
     @DisplayName("uses a later membership than the snapshot's if its log has one, also when it starts again")
     void usesALaterMembership() {
         TestServer server = server();
-        receives(server, SNAPSHOT, 0, 6);
+        receiveChunk(server, SNAPSHOT, 0, 6);
         Membership latest = Membership.ofVoters(List.of(member(1), member(2)));
-        server.receives(new AppendEntries(2, ONE, TWO, at(5, 2), List.of(entry(6, latest)), 5));
-        server.persists();
+        server.receive(new AppendEntries(2, ONE, TWO, at(5, 2), List.of(entry(6, latest)), 5));
+        server.sync();
         assertThat(server.core().membership()).isEqualTo(latest);
 
-        server.restarts(1);
+        server.restart(1);
 
         assertThat(server.core().membership()).isEqualTo(latest);
         assertThat(server.core().membershipIndex()).isEqualTo(6);
@@ -286,11 +286,11 @@ class Section5_InstallSnapshotTest {
     @DisplayName("goes back to the snapshot's membership when a later one in its log is replaced")
     void fallsBackToTheMembershipOfTheSnapshot() {
         TestServer server = server();
-        receives(server, SNAPSHOT, 0, 6);
-        server.receives(new AppendEntries(
+        receiveChunk(server, SNAPSHOT, 0, 6);
+        server.receive(new AppendEntries(
                 2, ONE, TWO, at(5, 2), List.of(entry(6, Membership.ofVoters(List.of(member(2))))), 5));
 
-        server.receives(new AppendEntries(3, NodeId.of(3), TWO, at(5, 2), List.of(run(6, 3, "x")), 5));
+        server.receive(new AppendEntries(3, NodeId.of(3), TWO, at(5, 2), List.of(run(6, 3, "x")), 5));
 
         assertThat(server.core().membership()).isEqualTo(LATER);
         assertThat(server.core().membershipIndex()).isEqualTo(3);
@@ -302,9 +302,9 @@ class Section5_InstallSnapshotTest {
     @DisplayName("has installed what it received even if it crashed in between")
     void installsAfterACrash() {
         TestServer server = server(1, 1, 1, 1, 1, 1, 1);
-        receives(server, SNAPSHOT, 0, 6);
+        receiveChunk(server, SNAPSHOT, 0, 6);
 
-        server.restarts(1);
+        server.restart(1);
 
         assertThat(server.core().lastIndex()).isEqualTo(5);
         assertThat(server.core().commitIndex()).isEqualTo(5);
@@ -315,12 +315,12 @@ class Section5_InstallSnapshotTest {
     @DisplayName("recovers the snapshot's term even if it crashed before persisting that term")
     void takesOverTheTermAfterACrash() {
         TestServer server = Setup.cluster(3).currentTerm(1).server(2);
-        receives(server, SNAPSHOT, 0, 6);
+        receiveChunk(server, SNAPSHOT, 0, 6);
         assertThat(server.durable().hardState().currentTerm()).isEqualTo(1);
 
-        server.restarts(1);
-        server.waits(1);
-        server.persists();
+        server.restart(1);
+        server.advanceTime(1);
+        server.sync();
 
         assertThat(server.core().currentTerm()).isEqualTo(2);
         assertThat(server.durable().hardState().currentTerm()).isEqualTo(2);

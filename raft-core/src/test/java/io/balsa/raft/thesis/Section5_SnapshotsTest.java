@@ -44,32 +44,31 @@ class Section5_SnapshotsTest {
      * A leader whose log is compacted up to its 250-byte snapshot. It has asked server 3, which needs the snapshot, for
      * its offset.
      */
-    private static TestServer feeding() {
+    private static TestServer sendingSnapshot() {
         TestServer leader = leader(Setup.cluster(3).snapshots(0, 100, 0));
-        leader.takesSnapshot(4, 250);
+        leader.takeSnapshot(4, 250);
         leader.takeSent();
-        leader.receives(new AppendEntriesRejected(2, THREE, ONE, 3, LogPosition.ZERO));
+        leader.receive(new AppendEntriesRejected(2, THREE, ONE, 3, LogPosition.ZERO));
         return leader;
     }
 
     /** Server 3 reports that it has this many bytes. */
-    private static void has(TestServer leader, long bytes) {
-        leader.receives(new InstallSnapshotReply(2, THREE, ONE, SNAPSHOT, bytes));
+    private static void reportOffset(TestServer leader, long bytes) {
+        leader.receive(new InstallSnapshotReply(2, THREE, ONE, SNAPSHOT, bytes));
     }
 
     /** The offsets and lengths of the chunks that were sent. */
     private static List<String> chunks(TestServer leader) {
         return leader.takeSent(InstallSnapshot.class).stream()
-                .map(snapshotChunk ->
-                        snapshotChunk.offset() + "+" + snapshotChunk.data().size())
+                .map(chunk -> chunk.offset() + "+" + chunk.data().size())
                 .toList();
     }
 
     /** Another follower replies, so that the leader keeps its quorum. */
-    private static void waits(TestServer leader, long nanos) {
+    private static void advanceWithQuorum(TestServer leader, long nanos) {
         for (long left = nanos; left > 0; left -= ELECTION_TIMEOUT / 2) {
-            leader.waits(Math.min(left, ELECTION_TIMEOUT / 2));
-            leader.receives(new HeartbeatReply(2, NodeId.of(2), ONE, 1));
+            leader.advanceTime(Math.min(left, ELECTION_TIMEOUT / 2));
+            leader.receive(new HeartbeatReply(2, NodeId.of(2), ONE, 1));
         }
     }
 
@@ -78,7 +77,7 @@ class Section5_SnapshotsTest {
     void compacts() {
         TestServer leader = leader(Setup.cluster(3));
 
-        leader.takesSnapshot(3, 10);
+        leader.takeSnapshot(3, 10);
 
         assertThat(leader.core().baseIndex()).isEqualTo(3);
         assertThat(leader.durable().baseIndex()).isZero();
@@ -91,7 +90,7 @@ class Section5_SnapshotsTest {
     void keepsTrailingEntries() {
         TestServer leader = leader(Setup.cluster(3).snapshots(2, 100, 0));
 
-        leader.takesSnapshot(3, 10);
+        leader.takeSnapshot(3, 10);
 
         assertThat(leader.core().baseIndex()).isEqualTo(1);
     }
@@ -100,11 +99,11 @@ class Section5_SnapshotsTest {
     @DisplayName("sends no snapshot to a follower that can be served from the log")
     void prefersTheLog() {
         TestServer leader = leader(Setup.cluster(3).snapshots(3, 100, 0));
-        leader.takesSnapshot(4, 10);
+        leader.takeSnapshot(4, 10);
         leader.takeSent();
 
-        leader.receives(new AppendEntriesRejected(2, THREE, ONE, 3, at(1, 1)));
-        leader.reads();
+        leader.receive(new AppendEntriesRejected(2, THREE, ONE, 3, at(1, 1)));
+        leader.completeLoads();
 
         assertThat(leader.takeSent())
                 .singleElement()
@@ -116,35 +115,35 @@ class Section5_SnapshotsTest {
     @Test
     @DisplayName("first asks a follower that needs compacted entries how much of the snapshot it has")
     void asksFirst() {
-        assertThat(chunks(feeding())).containsExactly("0+0");
+        assertThat(chunks(sendingSnapshot())).containsExactly("0+0");
     }
 
     @Test
     @DisplayName("sends a chunk when the one before has arrived")
     void sendsChunkByChunk() {
-        TestServer leader = feeding();
+        TestServer leader = sendingSnapshot();
         leader.takeSent();
 
-        has(leader, 0);
-        leader.reads();
-        leader.reads();
+        reportOffset(leader, 0);
+        leader.completeLoads();
+        leader.completeLoads();
         assertThat(chunks(leader)).containsExactly("0+100");
-        has(leader, 100);
-        leader.reads();
+        reportOffset(leader, 100);
+        leader.completeLoads();
         assertThat(chunks(leader)).containsExactly("100+100");
-        has(leader, 200);
-        leader.reads();
+        reportOffset(leader, 200);
+        leader.completeLoads();
         assertThat(chunks(leader)).containsExactly("200+50");
     }
 
     @Test
     @DisplayName("resumes an interrupted transfer")
     void resumes() {
-        TestServer leader = feeding();
+        TestServer leader = sendingSnapshot();
         leader.takeSent();
 
-        has(leader, 170);
-        leader.reads();
+        reportOffset(leader, 170);
+        leader.completeLoads();
 
         assertThat(chunks(leader)).containsExactly("170+80");
     }
@@ -152,13 +151,13 @@ class Section5_SnapshotsTest {
     @Test
     @DisplayName("resends a chunk that is unacknowledged for an election timeout")
     void repeatsALostChunk() {
-        TestServer leader = feeding();
-        has(leader, 0);
-        leader.reads();
+        TestServer leader = sendingSnapshot();
+        reportOffset(leader, 0);
+        leader.completeLoads();
         leader.takeSent();
 
-        waits(leader, ELECTION_TIMEOUT);
-        leader.reads();
+        advanceWithQuorum(leader, ELECTION_TIMEOUT);
+        leader.completeLoads();
 
         assertThat(chunks(leader)).containsExactly("0+100");
     }
@@ -166,13 +165,13 @@ class Section5_SnapshotsTest {
     @Test
     @DisplayName("continues if a late reply arrives while a chunk is being read")
     void survivesALateAnswer() {
-        TestServer leader = feeding();
-        has(leader, 200);
+        TestServer leader = sendingSnapshot();
+        reportOffset(leader, 200);
         leader.takeSent();
 
-        has(leader, 100);
-        leader.reads();
-        leader.reads();
+        reportOffset(leader, 100);
+        leader.completeLoads();
+        leader.completeLoads();
 
         assertThat(chunks(leader)).containsExactly("100+100");
     }
@@ -180,7 +179,7 @@ class Section5_SnapshotsTest {
     @Test
     @DisplayName("sends the entries after the snapshot when that is installed")
     void sendsLaterEntries() {
-        TestServer leader = feeding();
+        TestServer leader = sendingSnapshot();
         propose(leader, "x");
         leader.takeSent();
 
@@ -194,12 +193,12 @@ class Section5_SnapshotsTest {
     @Test
     @DisplayName("keeps the entries after a snapshot that is being transferred")
     void keepsLaterEntries() {
-        TestServer leader = feeding();
+        TestServer leader = sendingSnapshot();
         propose(leader, "x", "y");
         acknowledge(leader, 2, 6);
-        leader.persists();
+        leader.sync();
 
-        leader.takesSnapshot(6, 10);
+        leader.takeSnapshot(6, 10);
 
         assertThat(leader.core().baseIndex()).isEqualTo(4);
     }
@@ -207,18 +206,18 @@ class Section5_SnapshotsTest {
     @Test
     @DisplayName("keeps them for a silent follower only until their space is needed")
     void freesSpaceHeldForASilentFollower() {
-        TestServer leader = feeding();
+        TestServer leader = sendingSnapshot();
         propose(leader, "x", "y");
         acknowledge(leader, 2, 6);
-        leader.persists();
-        leader.takesSnapshot(6, 10);
+        leader.sync();
+        leader.takeSnapshot(6, 10);
 
-        waits(leader, 2 * ELECTION_TIMEOUT);
+        advanceWithQuorum(leader, 2 * ELECTION_TIMEOUT);
         long withSpace = leader.core().baseIndex();
-        leader.receives(new HeartbeatReply(2, THREE, ONE, 1));
-        leader.happens(new Input.SpaceNeeded());
+        leader.receive(new HeartbeatReply(2, THREE, ONE, 1));
+        leader.handle(new Input.SpaceNeeded());
         long whileHeard = leader.core().baseIndex();
-        waits(leader, ELECTION_TIMEOUT);
+        advanceWithQuorum(leader, ELECTION_TIMEOUT);
 
         assertThat(List.of(withSpace, whileHeard, leader.core().baseIndex())).containsExactly(4L, 4L, 6L);
     }
@@ -226,13 +225,13 @@ class Section5_SnapshotsTest {
     @Test
     @DisplayName("does not keep them for a follower that makes no progress")
     void releasesEntriesOfAStuckFollower() {
-        TestServer leader = feeding();
+        TestServer leader = sendingSnapshot();
         propose(leader, "x", "y");
         acknowledge(leader, 2, 6);
-        leader.persists();
-        leader.takesSnapshot(6, 10);
+        leader.sync();
+        leader.takeSnapshot(6, 10);
 
-        waits(leader, 20 * ELECTION_TIMEOUT);
+        advanceWithQuorum(leader, 20 * ELECTION_TIMEOUT);
 
         assertThat(leader.core().baseIndex()).isEqualTo(6);
     }
@@ -240,36 +239,36 @@ class Section5_SnapshotsTest {
     @Test
     @DisplayName("keeps the entries that a follower needs after its snapshot, as long as it is catching up")
     void keepsEntriesForARejoiningFollower() {
-        TestServer leader = feeding();
+        TestServer leader = sendingSnapshot();
         propose(leader, "5", "6", "7", "8");
         acknowledge(leader, 2, 8);
-        leader.persists();
+        leader.sync();
         acknowledge(leader, 3, 4);
-        leader.takesSnapshot(8, 10);
+        leader.takeSnapshot(8, 10);
         long installed = leader.core().baseIndex();
 
-        waits(leader, 19 * ELECTION_TIMEOUT);
+        advanceWithQuorum(leader, 19 * ELECTION_TIMEOUT);
         acknowledge(leader, 3, 6);
-        waits(leader, 19 * ELECTION_TIMEOUT);
+        advanceWithQuorum(leader, 19 * ELECTION_TIMEOUT);
         long closer = leader.core().baseIndex();
-        waits(leader, 2 * ELECTION_TIMEOUT);
-        long patienceOver = leader.core().baseIndex();
+        advanceWithQuorum(leader, 2 * ELECTION_TIMEOUT);
+        long afterStall = leader.core().baseIndex();
 
-        assertThat(List.of(installed, closer, patienceOver)).containsExactly(4L, 6L, 8L);
+        assertThat(List.of(installed, closer, afterStall)).containsExactly(4L, 6L, 8L);
         assertThat(leader.takeSent(InstallSnapshot.class))
-                .noneMatch(snapshotChunk -> snapshotChunk.snapshot().index() == 8);
+                .noneMatch(chunk -> chunk.snapshot().index() == 8);
     }
 
     @Test
     @DisplayName("keeps nothing for a follower that has caught up once")
     void forgetsARejoiningFollowerThatHasCaughtUp() {
-        TestServer leader = feeding();
+        TestServer leader = sendingSnapshot();
         acknowledge(leader, 3, 4);
         propose(leader, "5", "6");
         acknowledge(leader, 2, 6);
-        leader.persists();
+        leader.sync();
 
-        leader.takesSnapshot(6, 10);
+        leader.takeSnapshot(6, 10);
 
         assertThat(leader.core().baseIndex()).isEqualTo(6);
     }
@@ -277,20 +276,19 @@ class Section5_SnapshotsTest {
     @Test
     @DisplayName("sends its newest snapshot to a follower that has installed an older one too late")
     void sendsANewerOneAfterAnOlderOne() {
-        TestServer leader = feeding();
+        TestServer leader = sendingSnapshot();
         propose(leader, "x", "y");
         acknowledge(leader, 2, 6);
-        leader.persists();
-        leader.takesSnapshot(6, 10);
-        waits(leader, 20 * ELECTION_TIMEOUT);
+        leader.sync();
+        leader.takeSnapshot(6, 10);
+        advanceWithQuorum(leader, 20 * ELECTION_TIMEOUT);
         leader.takeSent();
 
         acknowledge(leader, 3, 4);
 
         assertThat(leader.takeSent(InstallSnapshot.class))
                 .singleElement()
-                .satisfies(snapshotChunk ->
-                        assertThat(snapshotChunk.snapshot().index()).isEqualTo(6));
+                .satisfies(chunk -> assertThat(chunk.snapshot().index()).isEqualTo(6));
     }
 
     @Test
@@ -300,13 +298,13 @@ class Section5_SnapshotsTest {
         acknowledge(leader, 3, 4);
         propose(leader, "lost");
         propose(leader, "x");
-        leader.persists();
+        leader.sync();
         acknowledge(leader, 2, 6);
-        leader.takesSnapshot(6, 10);
+        leader.takeSnapshot(6, 10);
         leader.takeSent();
 
-        leader.waits(HEARTBEAT);
-        leader.receives(new HeartbeatReply(2, THREE, ONE, 1));
+        leader.advanceTime(HEARTBEAT);
+        leader.receive(new HeartbeatReply(2, THREE, ONE, 1));
 
         assertThat(leader.takeSent(InstallSnapshot.class))
                 .extracting(InstallSnapshot::to)
@@ -316,32 +314,31 @@ class Section5_SnapshotsTest {
     @Test
     @DisplayName("restarts with its newest snapshot when the one being transferred is deleted")
     void beginsAgainWithTheNewest() {
-        TestServer leader = feeding();
+        TestServer leader = sendingSnapshot();
         propose(leader, "x");
         acknowledge(leader, 2, 5);
-        leader.persists();
-        has(leader, 100);
-        leader.takesSnapshot(5, 80);
+        leader.sync();
+        reportOffset(leader, 100);
+        leader.takeSnapshot(5, 80);
         leader.takeSent();
 
-        leader.reads();
+        leader.completeLoads();
 
         assertThat(leader.takeSent(InstallSnapshot.class))
                 .singleElement()
-                .satisfies(snapshotChunk ->
-                        assertThat(snapshotChunk.snapshot().index()).isEqualTo(5));
+                .satisfies(chunk -> assertThat(chunk.snapshot().index()).isEqualTo(5));
     }
 
     @Test
     @DisplayName("does not retry a failed read immediately")
     void doesNotHammerAFailingDisk() {
-        TestServer leader = feeding();
-        has(leader, 100);
+        TestServer leader = sendingSnapshot();
+        reportOffset(leader, 100);
 
         leader.loads().forEach(load -> leader.step(new Input.ChunkLoaded((Load.Chunk) load, Optional.empty())));
-        leader.work();
+        leader.processReadies();
         int before = leader.loads().size();
-        waits(leader, ELECTION_TIMEOUT);
+        advanceWithQuorum(leader, ELECTION_TIMEOUT);
 
         assertThat(before).isEqualTo(1);
         assertThat(leader.loads()).hasSize(2);
@@ -351,17 +348,17 @@ class Section5_SnapshotsTest {
     @DisplayName("keeps to the transfer rate limit")
     void keepsToTheRate() {
         TestServer leader = leader(Setup.cluster(3).snapshots(0, 100, 10_000));
-        leader.takesSnapshot(4, 250);
-        leader.receives(new AppendEntriesRejected(2, THREE, ONE, 3, LogPosition.ZERO));
-        has(leader, 0);
-        leader.reads();
+        leader.takeSnapshot(4, 250);
+        leader.receive(new AppendEntriesRejected(2, THREE, ONE, 3, LogPosition.ZERO));
+        reportOffset(leader, 0);
+        leader.completeLoads();
         leader.takeSent();
 
-        has(leader, 100);
-        leader.reads();
+        reportOffset(leader, 100);
+        leader.completeLoads();
         assertThat(chunks(leader)).isEmpty();
-        leader.waits(10_000_000); // 100 bytes at 10,000 a second
-        leader.reads();
+        leader.advanceTime(10_000_000); // 100 bytes at 10,000 a second
+        leader.completeLoads();
 
         assertThat(chunks(leader)).containsExactly("100+100");
     }
@@ -371,10 +368,10 @@ class Section5_SnapshotsTest {
     void labelsWithTheMembershipOfThatTime() {
         TestServer leader = leader(Setup.cluster(3).snapshots(100, 100, 0));
         leader.takeSent();
-        leader.happens(new Input.ChangeRequested(1, MembershipChange.begin().addLearner(Member.of(4, "n4"))));
+        leader.handle(new Input.ChangeRequested(1, MembershipChange.begin().addLearner(Member.of(4, "n4"))));
         assertThat(leader.core().membershipIndex()).isEqualTo(5);
 
-        leader.takesSnapshot(4, 10);
+        leader.takeSnapshot(4, 10);
 
         assertThat(leader.durable().snapshot()).hasValueSatisfying(snapshot -> {
             assertThat(snapshot.membershipIndex()).isZero();

@@ -4,12 +4,12 @@ import static io.balsa.raft.core.Setup.ELECTION_TIMEOUT;
 import static io.balsa.raft.core.Setup.HEARTBEAT;
 import static io.balsa.raft.core.Setup.append;
 import static io.balsa.raft.core.Setup.storeOf;
-import static io.balsa.raft.thesis.Operator.begin;
-import static io.balsa.raft.thesis.Operator.change;
-import static io.balsa.raft.thesis.Operator.heard;
-import static io.balsa.raft.thesis.Operator.id;
-import static io.balsa.raft.thesis.Operator.member;
-import static io.balsa.raft.thesis.Operator.transfer;
+import static io.balsa.raft.thesis.Actions.begin;
+import static io.balsa.raft.thesis.Actions.change;
+import static io.balsa.raft.thesis.Actions.id;
+import static io.balsa.raft.thesis.Actions.member;
+import static io.balsa.raft.thesis.Actions.replyToHeartbeat;
+import static io.balsa.raft.thesis.Actions.transfer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.cluster.Membership;
@@ -45,7 +45,7 @@ class Section6_4_1_LeaseTest {
     /** The leader of three servers, which has just sent a heartbeat round and has no reply yet. */
     private static TestServer leader(Setup setup) {
         TestServer leader = setup.leases(LEASE).leader(1);
-        leader.waits(HEARTBEAT);
+        leader.advanceTime(HEARTBEAT);
         return leader;
     }
 
@@ -57,7 +57,7 @@ class Section6_4_1_LeaseTest {
     /** Submits a read and returns its immediate notice, or none if the read waits for a heartbeat round. */
     private static List<Notice> read(TestServer leader) {
         leader.takeNotices();
-        leader.happens(new Input.ReadRequested(5, true));
+        leader.handle(new Input.ReadRequested(5, true));
         return leader.takeNotices();
     }
 
@@ -72,7 +72,7 @@ class Section6_4_1_LeaseTest {
     void readsAtOnce() {
         TestServer leader = leader(Setup.cluster(3));
         long sent = leader.nowNanos();
-        heard(leader, 2, round(leader), 0);
+        replyToHeartbeat(leader, 2, round(leader), 0);
 
         assertThat(read(leader))
                 .containsExactly(new Notice.LeaseReady(5, leader.core().commitIndex(), sent + LEASE));
@@ -84,13 +84,13 @@ class Section6_4_1_LeaseTest {
     void countsFromTheSending() {
         TestServer leader = leader(Setup.cluster(3));
         long round = round(leader);
-        leader.waits(LEASE / 2);
-        heard(leader, 2, 0, 0);
-        leader.waits(LEASE / 2 - 1);
-        heard(leader, 2, round, 0);
+        leader.advanceTime(LEASE / 2);
+        replyToHeartbeat(leader, 2, 0, 0);
+        leader.advanceTime(LEASE / 2 - 1);
+        replyToHeartbeat(leader, 2, round, 0);
         assertThat(readsAtOnce(leader)).isTrue();
 
-        leader.waits(1);
+        leader.advanceTime(1);
 
         assertThat(readsAtOnce(leader)).isFalse();
     }
@@ -101,8 +101,8 @@ class Section6_4_1_LeaseTest {
         TestServer leader = leader(Setup.cluster(3));
         long old = round(leader);
         for (int i = 0; i < 5; i++) {
-            leader.waits(HEARTBEAT);
-            heard(leader, 2, old, 0);
+            leader.advanceTime(HEARTBEAT);
+            replyToHeartbeat(leader, 2, old, 0);
         }
 
         assertThat(readsAtOnce(leader)).isFalse();
@@ -113,7 +113,7 @@ class Section6_4_1_LeaseTest {
     void needsAMajority() {
         TestServer leader = leader(Setup.cluster(5));
 
-        heard(leader, 2, round(leader), 0);
+        replyToHeartbeat(leader, 2, round(leader), 0);
 
         assertThat(readsAtOnce(leader)).isFalse();
     }
@@ -122,7 +122,7 @@ class Section6_4_1_LeaseTest {
     @DisplayName("a leader that has committed nothing in its term has no lease")
     void needsAnEntryOfItsTerm() {
         TestServer leader = Setup.cluster(3).leases(LEASE).elected(1);
-        heard(leader, 2, 1, 0);
+        replyToHeartbeat(leader, 2, 1, 0);
 
         assertThat(readsAtOnce(leader)).isFalse();
     }
@@ -131,13 +131,13 @@ class Section6_4_1_LeaseTest {
     @DisplayName("without leases, or without CheckQuorum, every read waits for a round")
     void areOffByDefault() {
         TestServer leader = Setup.cluster(3).leader(1);
-        leader.waits(HEARTBEAT);
-        heard(leader, 2, round(leader), 0);
-        TestServer careless = leader(Setup.cluster(3).withoutCheckQuorum());
-        heard(careless, 2, round(careless), 0);
+        leader.advanceTime(HEARTBEAT);
+        replyToHeartbeat(leader, 2, round(leader), 0);
+        TestServer withoutCheckQuorum = leader(Setup.cluster(3).withoutCheckQuorum());
+        replyToHeartbeat(withoutCheckQuorum, 2, round(withoutCheckQuorum), 0);
 
         assertThat(readsAtOnce(leader)).isFalse();
-        assertThat(readsAtOnce(careless)).isFalse();
+        assertThat(readsAtOnce(withoutCheckQuorum)).isFalse();
     }
 
     @Test
@@ -145,11 +145,11 @@ class Section6_4_1_LeaseTest {
     void endsWithATransfer() {
         TestServer leader = leader(Setup.cluster(3));
         transfer(leader, 2);
-        Operator.answer(leader, 2);
+        Actions.confirmLatestRound(leader, 2);
         assertThat(readsAtOnce(leader)).isFalse();
         for (int i = 0; i < 20; i++) {
-            leader.waits(HEARTBEAT);
-            heard(leader, 2, round(leader), 0);
+            leader.advanceTime(HEARTBEAT);
+            replyToHeartbeat(leader, 2, round(leader), 0);
         }
 
         assertThat(leader.core().role()).isEqualTo(RaftRole.LEADER);
@@ -162,8 +162,8 @@ class Section6_4_1_LeaseTest {
         TestServer leader = leader(Setup.cluster(3));
         Setup.propose(leader, "x");
         transfer(leader, 2);
-        leader.waits(HEARTBEAT);
-        heard(leader, 2, round(leader), 0);
+        leader.advanceTime(HEARTBEAT);
+        replyToHeartbeat(leader, 2, round(leader), 0);
 
         assertThat(readsAtOnce(leader)).isTrue();
     }
@@ -173,7 +173,7 @@ class Section6_4_1_LeaseTest {
     void learnersDoNotCount() {
         TestServer leader = leader(Setup.of(Setup.membership(Set.of(1L, 2L, 3L), Set.of(), Set.of(4L))));
 
-        heard(leader, 4, round(leader), 0);
+        replyToHeartbeat(leader, 4, round(leader), 0);
 
         assertThat(readsAtOnce(leader)).isFalse();
     }
@@ -183,13 +183,13 @@ class Section6_4_1_LeaseTest {
     void followsTheMembership() {
         TestServer leader = leader(Setup.of(Setup.membership(Set.of(1L, 2L, 3L), Set.of(), Set.of(4L))));
         long round = round(leader);
-        heard(leader, 2, round, 0);
-        heard(leader, 4, 0, 0);
+        replyToHeartbeat(leader, 2, round, 0);
+        replyToHeartbeat(leader, 4, 0, 0);
         assertThat(readsAtOnce(leader)).isTrue();
 
         change(leader, begin().promote(id(4)));
         assertThat(readsAtOnce(leader)).as("two of four").isFalse();
-        heard(leader, 4, round, 0);
+        replyToHeartbeat(leader, 4, round, 0);
 
         assertThat(readsAtOnce(leader)).isTrue();
     }
@@ -201,13 +201,13 @@ class Section6_4_1_LeaseTest {
     void aRestartedServerWaits() {
         TestServer voter = Setup.cluster(3).leases(LEASE).server(2);
 
-        voter.receives(new RequestVote(9, THREE, TWO, LogPosition.ZERO));
-        voter.receives(new PreVote(9, THREE, TWO, LogPosition.ZERO));
+        voter.receive(new RequestVote(9, THREE, TWO, LogPosition.ZERO));
+        voter.receive(new PreVote(9, THREE, TWO, LogPosition.ZERO));
         assertThat(voter.takeSent(PreVoteReply.class)).noneMatch(PreVoteReply::granted);
         assertThat(voter.core().votedFor()).isEmpty();
-        voter.waits(ELECTION_TIMEOUT);
-        voter.receives(new RequestVote(9, THREE, TWO, LogPosition.ZERO));
-        voter.persists();
+        voter.advanceTime(ELECTION_TIMEOUT);
+        voter.receive(new RequestVote(9, THREE, TWO, LogPosition.ZERO));
+        voter.sync();
 
         assertThat(voter.takeSent(RequestVoteReply.class))
                 .allMatch(RequestVoteReply::granted)
@@ -218,12 +218,12 @@ class Section6_4_1_LeaseTest {
     @DisplayName("a server that learns of a later term is still bound to the leader it has heard")
     void aLaterTermDoesNotEndTheLease() {
         TestServer voter = Setup.cluster(3).leases(LEASE).server(2);
-        voter.waits(ELECTION_TIMEOUT / 2);
-        voter.receives(new Heartbeat(1, ONE, TWO, 0, 1));
-        voter.receives(new PreVoteReply(5, THREE, TWO, 1, false)); // by any means
-        voter.waits(ELECTION_TIMEOUT - 1);
+        voter.advanceTime(ELECTION_TIMEOUT / 2);
+        voter.receive(new Heartbeat(1, ONE, TWO, 0, 1));
+        voter.receive(new PreVoteReply(5, THREE, TWO, 1, false)); // by any means
+        voter.advanceTime(ELECTION_TIMEOUT - 1);
 
-        voter.receives(new RequestVote(6, THREE, TWO, LogPosition.ZERO));
+        voter.receive(new RequestVote(6, THREE, TWO, LogPosition.ZERO));
 
         assertThat(voter.core().currentTerm()).isEqualTo(5);
         assertThat(voter.core().votedFor()).isEmpty();
@@ -233,9 +233,9 @@ class Section6_4_1_LeaseTest {
     @DisplayName("a server votes immediately for the target of a leadership transfer")
     void votesForTheLeadersChoice() {
         TestServer voter = Setup.cluster(3).leases(LEASE).server(2);
-        voter.receives(new Heartbeat(1, ONE, TWO, 0, 1));
+        voter.receive(new Heartbeat(1, ONE, TWO, 0, 1));
 
-        voter.receives(new RequestVote(2, THREE, TWO, LogPosition.ZERO, true));
+        voter.receive(new RequestVote(2, THREE, TWO, LogPosition.ZERO, true));
 
         assertThat(voter.core().votedFor()).contains(THREE);
     }
@@ -245,8 +245,8 @@ class Section6_4_1_LeaseTest {
     void theOnlyVoterBeginsAtOnce() {
         TestServer only = Setup.cluster(1).leases(LEASE).server(1);
 
-        only.waits(0);
-        only.persists();
+        only.advanceTime(0);
+        only.sync();
 
         assertThat(only.core().role()).isEqualTo(RaftRole.LEADER);
     }
@@ -254,39 +254,41 @@ class Section6_4_1_LeaseTest {
     @Test
     @DisplayName("a server that has become the only voter waits, because the previous leader may still hold a lease")
     void theOnlyVoterLeftWaits() {
-        TestServer left = Setup.cluster(2).leases(LEASE).server(2);
+        TestServer remaining = Setup.cluster(2).leases(LEASE).server(2);
         Membership alone = Membership.ofVoters(List.of(member(2)));
-        left.receives(append(1, LogPosition.ZERO, 0, EntryRun.of(1, 1, EntryKind.MEMBERSHIP, List.of(alone.encode()))));
-        left.persists();
-        left.restarts(1);
+        remaining.receive(
+                append(1, LogPosition.ZERO, 0, EntryRun.of(1, 1, EntryKind.MEMBERSHIP, List.of(alone.encode()))));
+        remaining.sync();
+        remaining.restart(1);
 
-        left.waits(ELECTION_TIMEOUT - 1);
-        left.persists();
-        assertThat(left.core().role()).isEqualTo(RaftRole.FOLLOWER);
-        left.waitsForDeadline();
-        left.persists();
+        remaining.advanceTime(ELECTION_TIMEOUT - 1);
+        remaining.sync();
+        assertThat(remaining.core().role()).isEqualTo(RaftRole.FOLLOWER);
+        remaining.advanceToDeadline();
+        remaining.sync();
 
-        assertThat(left.core().role()).isEqualTo(RaftRole.LEADER);
+        assertThat(remaining.core().role()).isEqualTo(RaftRole.LEADER);
     }
 
     @Test
     @DisplayName("a follower's replies state how long it withholds its vote, and the lease relies only on that")
     void reliesOnTheReportedDuration() {
-        TestServer bound = Setup.cluster(3).stores().leases(LEASE).server(2);
-        TestServer free = Setup.cluster(3).stores().server(3);
-        bound.receives(new Heartbeat(1, ONE, TWO, 0, 1));
-        free.receives(new Heartbeat(1, ONE, THREE, 0, 1));
-        assertThat(bound.takeSent()).containsExactly(new HeartbeatReply(1, TWO, ONE, 1, storeOf(2), ELECTION_TIMEOUT));
-        assertThat(free.takeSent()).containsExactly(new HeartbeatReply(1, THREE, ONE, 1, storeOf(3), 0));
+        TestServer withLeases = Setup.cluster(3).stores().leases(LEASE).server(2);
+        TestServer withoutLeases = Setup.cluster(3).stores().server(3);
+        withLeases.receive(new Heartbeat(1, ONE, TWO, 0, 1));
+        withoutLeases.receive(new Heartbeat(1, ONE, THREE, 0, 1));
+        assertThat(withLeases.takeSent())
+                .containsExactly(new HeartbeatReply(1, TWO, ONE, 1, storeOf(2), ELECTION_TIMEOUT));
+        assertThat(withoutLeases.takeSent()).containsExactly(new HeartbeatReply(1, THREE, ONE, 1, storeOf(3), 0));
 
         TestServer leader = leader(Setup.cluster(3).stores());
         long round = round(leader);
         long term = leader.core().currentTerm();
-        leader.receives(new HeartbeatReply(term, TWO, ONE, round, storeOf(2), ELECTION_TIMEOUT - 1));
-        boolean withLess = readsAtOnce(leader);
-        leader.receives(new HeartbeatReply(term, THREE, ONE, round, storeOf(3), ELECTION_TIMEOUT));
+        leader.receive(new HeartbeatReply(term, TWO, ONE, round, storeOf(2), ELECTION_TIMEOUT - 1));
+        boolean withAShorterPromise = readsAtOnce(leader);
+        leader.receive(new HeartbeatReply(term, THREE, ONE, round, storeOf(3), ELECTION_TIMEOUT));
 
-        assertThat(withLess).isFalse();
+        assertThat(withAShorterPromise).isFalse();
         assertThat(readsAtOnce(leader)).isTrue();
     }
 }

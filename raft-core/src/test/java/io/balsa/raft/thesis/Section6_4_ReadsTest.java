@@ -30,7 +30,7 @@ class Section6_4_ReadsTest {
     private static final NodeId THREE = NodeId.of(3);
 
     private static void read(TestServer server, long id) {
-        server.happens(new Input.ReadRequested(id));
+        server.handle(new Input.ReadRequested(id));
     }
 
     private static long lastRound(TestServer leader) {
@@ -39,10 +39,10 @@ class Section6_4_ReadsTest {
     }
 
     private static void confirm(TestServer leader, NodeId follower, long round) {
-        leader.receives(new HeartbeatReply(leader.core().currentTerm(), follower, leader.self(), round));
+        leader.receive(new HeartbeatReply(leader.core().currentTerm(), follower, leader.self(), round));
     }
 
-    private static List<Notice> answers(TestServer server) {
+    private static List<Notice> results(TestServer server) {
         return server.takeNotices().stream()
                 .filter(notice -> notice instanceof Notice.ReadReady || notice instanceof Notice.ReadFailed)
                 .toList();
@@ -50,7 +50,7 @@ class Section6_4_ReadsTest {
 
     private static TestServer follower() {
         TestServer follower = Setup.cluster(3).log(1, 1).server(2);
-        follower.receives(append(1, at(2, 1), 1));
+        follower.receive(append(1, at(2, 1), 1));
         follower.takeSent();
         return follower;
     }
@@ -63,25 +63,25 @@ class Section6_4_ReadsTest {
         read(leader, 8);
         long round = lastRound(leader);
         confirm(leader, TWO, round);
-        List<Notice> withOneAnswer = answers(leader);
+        List<Notice> withOneReply = results(leader);
         confirm(leader, THREE, round);
 
-        assertThat(withOneAnswer).isEmpty();
-        assertThat(answers(leader)).containsExactly(new Notice.ReadReady(8, 1));
+        assertThat(withOneReply).isEmpty();
+        assertThat(results(leader)).containsExactly(new Notice.ReadReady(8, 1));
     }
 
     @Test
     @DisplayName("is not confirmed by a round that began before it came")
     void neverReusesARound() {
         TestServer leader = Setup.cluster(3).leader(1);
-        leader.waits(Setup.HEARTBEAT);
+        leader.advanceTime(Setup.HEARTBEAT);
         long before = lastRound(leader);
 
         read(leader, 8);
         confirm(leader, TWO, before);
         confirm(leader, THREE, before);
 
-        assertThat(answers(leader)).isEmpty();
+        assertThat(results(leader)).isEmpty();
     }
 
     @Test
@@ -94,7 +94,7 @@ class Section6_4_ReadsTest {
         read(leader, 9);
         confirm(leader, TWO, first);
 
-        assertThat(answers(leader)).containsExactly(new Notice.ReadReady(8, 1));
+        assertThat(results(leader)).containsExactly(new Notice.ReadReady(8, 1));
     }
 
     @Test
@@ -103,12 +103,12 @@ class Section6_4_ReadsTest {
         TestServer leader = Setup.cluster(3).leader(1);
         TestServer follower =
                 Setup.cluster(3).currentTerm(leader.core().currentTerm()).server(2);
-        follower.receives(new Heartbeat(leader.core().currentTerm() - 1, ONE, TWO, 0, 1_000));
-        follower.takeSent(HeartbeatReply.class).forEach(leader::receives);
+        follower.receive(new Heartbeat(leader.core().currentTerm() - 1, ONE, TWO, 0, 1_000));
+        follower.takeSent(HeartbeatReply.class).forEach(leader::receive);
 
         read(leader, 8);
 
-        assertThat(answers(leader)).isEmpty();
+        assertThat(results(leader)).isEmpty();
     }
 
     @Test
@@ -116,11 +116,11 @@ class Section6_4_ReadsTest {
     void aLaterRoundWillDo() {
         TestServer leader = Setup.cluster(3).leader(1);
         read(leader, 8);
-        leader.waits(Setup.HEARTBEAT);
+        leader.advanceTime(Setup.HEARTBEAT);
 
         confirm(leader, TWO, lastRound(leader));
 
-        assertThat(answers(leader)).containsExactly(new Notice.ReadReady(8, 1));
+        assertThat(results(leader)).containsExactly(new Notice.ReadReady(8, 1));
     }
 
     @Test
@@ -130,7 +130,7 @@ class Section6_4_ReadsTest {
 
         leader.step(new Input.ReadRequested(8));
         leader.step(new Input.ReadRequested(9));
-        leader.work();
+        leader.processReadies();
 
         assertThat(leader.takeSent(Heartbeat.class)).hasSize(2);
     }
@@ -140,14 +140,14 @@ class Section6_4_ReadsTest {
     void getsTheCommitIndex() {
         TestServer leader = Setup.cluster(3).leader(1);
         propose(leader, "x");
-        leader.persists();
+        leader.sync();
         acknowledge(leader, 2, 2);
         leader.takeSent();
 
         read(leader, 8);
         confirm(leader, TWO, lastRound(leader));
 
-        assertThat(answers(leader)).containsExactly(new Notice.ReadReady(8, 2));
+        assertThat(results(leader)).containsExactly(new Notice.ReadReady(8, 2));
     }
 
     @Test
@@ -161,7 +161,7 @@ class Section6_4_ReadsTest {
         confirm(leader, THREE, round);
         confirm(leader, NodeId.of(4), round);
 
-        assertThat(answers(leader)).isEmpty();
+        assertThat(results(leader)).isEmpty();
     }
 
     @Test
@@ -170,13 +170,13 @@ class Section6_4_ReadsTest {
         TestServer leader = Setup.cluster(3).log(1, 1).elected(1);
         read(leader, 8);
         confirm(leader, TWO, 99);
-        List<Notice> before = answers(leader);
+        List<Notice> before = results(leader);
 
         acknowledge(leader, 2, 3);
         confirm(leader, TWO, lastRound(leader));
 
         assertThat(before).isEmpty();
-        assertThat(answers(leader)).containsExactly(new Notice.ReadReady(8, 3));
+        assertThat(results(leader)).containsExactly(new Notice.ReadReady(8, 3));
     }
 
     @Test
@@ -185,9 +185,9 @@ class Section6_4_ReadsTest {
         TestServer leader = Setup.cluster(3).leader(1);
         read(leader, 8);
 
-        leader.receives(new Heartbeat(9, TWO, ONE, 0, 1));
+        leader.receive(new Heartbeat(9, TWO, ONE, 0, 1));
 
-        assertThat(answers(leader)).containsExactly(new Notice.ReadFailed(8, Notice.Refusal.NOT_LEADER));
+        assertThat(results(leader)).containsExactly(new Notice.ReadFailed(8, Notice.Refusal.NOT_LEADER));
     }
 
     @Test
@@ -196,22 +196,22 @@ class Section6_4_ReadsTest {
         TestServer leader = Setup.cluster(3).log(1).elected(1);
         read(leader, 8);
 
-        leader.waits(2 * Setup.ELECTION_TIMEOUT);
+        leader.advanceTime(2 * Setup.ELECTION_TIMEOUT);
 
-        assertThat(answers(leader)).containsExactly(new Notice.ReadFailed(8, Notice.Refusal.NOT_LEADER));
+        assertThat(results(leader)).containsExactly(new Notice.ReadFailed(8, Notice.Refusal.NOT_LEADER));
     }
 
     @Test
     @DisplayName("is served at once by a server that is alone")
     void aSingleServerReadsAtOnce() {
         TestServer server = Setup.cluster(1).server(1);
-        server.waitsForDeadline();
-        server.persists();
-        server.persists();
+        server.advanceToDeadline();
+        server.sync();
+        server.sync();
 
         read(server, 8);
 
-        assertThat(answers(server)).containsExactly(new Notice.ReadReady(8, 1));
+        assertThat(results(server)).containsExactly(new Notice.ReadReady(8, 1));
     }
 
     @Test
@@ -221,7 +221,7 @@ class Section6_4_ReadsTest {
 
         read(server, 8);
 
-        assertThat(answers(server)).containsExactly(new Notice.ReadFailed(8, Notice.Refusal.NOT_LEADER));
+        assertThat(results(server)).containsExactly(new Notice.ReadFailed(8, Notice.Refusal.NOT_LEADER));
     }
 
     @Test
@@ -229,12 +229,12 @@ class Section6_4_ReadsTest {
     void followersAsk() {
         TestServer follower = follower();
         read(follower, 8);
-        ReadRequest question = follower.takeSent(ReadRequest.class).get(0);
+        ReadRequest request = follower.takeSent(ReadRequest.class).get(0);
 
-        follower.receives(new ReadReply(1, ONE, TWO, question.id(), 2));
+        follower.receive(new ReadReply(1, ONE, TWO, request.id(), 2));
 
-        assertThat(question.to()).isEqualTo(ONE);
-        assertThat(answers(follower)).containsExactly(new Notice.ReadReady(8, 2));
+        assertThat(request.to()).isEqualTo(ONE);
+        assertThat(results(follower)).containsExactly(new Notice.ReadReady(8, 2));
     }
 
     @Test
@@ -242,9 +242,9 @@ class Section6_4_ReadsTest {
     void theAnswerCommits() {
         TestServer follower = follower();
         read(follower, 8);
-        ReadRequest question = follower.takeSent(ReadRequest.class).get(0);
+        ReadRequest request = follower.takeSent(ReadRequest.class).get(0);
 
-        follower.receives(new ReadReply(1, ONE, TWO, question.id(), 2));
+        follower.receive(new ReadReply(1, ONE, TWO, request.id(), 2));
 
         assertThat(follower.core().commitIndex()).isEqualTo(2);
     }
@@ -253,12 +253,12 @@ class Section6_4_ReadsTest {
     @DisplayName("commits nothing that is not known to be in the leader's log")
     void theAnswerCommitsNoTailOfADeposedLeader() {
         TestServer follower = Setup.cluster(3).log(1, 1, 1).currentTerm(2).server(2);
-        follower.receives(append(2, at(1, 1), 0));
+        follower.receive(append(2, at(1, 1), 0));
         follower.takeSent();
         read(follower, 8);
-        ReadRequest question = follower.takeSent(ReadRequest.class).get(0);
+        ReadRequest request = follower.takeSent(ReadRequest.class).get(0);
 
-        follower.receives(new ReadReply(2, ONE, TWO, question.id(), 3));
+        follower.receive(new ReadReply(2, ONE, TWO, request.id(), 3));
 
         assertThat(follower.core().commitIndex()).isEqualTo(1);
     }
@@ -268,7 +268,7 @@ class Section6_4_ReadsTest {
     void theLeaderAnswersFollowers() {
         TestServer leader = Setup.cluster(3).leader(1);
 
-        leader.receives(new ReadRequest(2, TWO, ONE, 44));
+        leader.receive(new ReadRequest(2, TWO, ONE, 44));
         confirm(leader, THREE, lastRound(leader));
 
         assertThat(leader.takeSent(ReadReply.class)).containsExactly(new ReadReply(2, ONE, TWO, 44, 1));
@@ -279,7 +279,7 @@ class Section6_4_ReadsTest {
     void nonMembersAreNotAnswered() {
         TestServer leader = Setup.cluster(3).leader(1);
 
-        leader.receives(new ReadRequest(2, NodeId.of(9), ONE, 44));
+        leader.receive(new ReadRequest(2, NodeId.of(9), ONE, 44));
 
         assertThat(leader.takeSent()).isEmpty();
     }
@@ -291,7 +291,7 @@ class Section6_4_ReadsTest {
         read(follower, 8);
         ReadRequest first = follower.takeSent(ReadRequest.class).get(0);
 
-        follower.waits(2 * Setup.HEARTBEAT);
+        follower.advanceTime(2 * Setup.HEARTBEAT);
 
         assertThat(follower.takeSent(ReadRequest.class)).containsExactly(first);
     }
@@ -303,11 +303,11 @@ class Section6_4_ReadsTest {
         read(follower, 8);
 
         for (int i = 0; i < 20; i++) {
-            follower.waits(Setup.HEARTBEAT);
-            follower.receives(new Heartbeat(1, ONE, TWO, 0, i));
+            follower.advanceTime(Setup.HEARTBEAT);
+            follower.receive(new Heartbeat(1, ONE, TWO, 0, i));
         }
 
-        assertThat(answers(follower)).containsExactly(new Notice.ReadFailed(8, Notice.Refusal.TIMED_OUT));
+        assertThat(results(follower)).containsExactly(new Notice.ReadFailed(8, Notice.Refusal.TIMED_OUT));
     }
 
     @Test
@@ -316,9 +316,9 @@ class Section6_4_ReadsTest {
         TestServer follower = follower();
         read(follower, 8);
 
-        follower.receives(new Heartbeat(2, THREE, TWO, 0, 1));
+        follower.receive(new Heartbeat(2, THREE, TWO, 0, 1));
 
-        assertThat(answers(follower)).containsExactly(new Notice.ReadFailed(8, Notice.Refusal.NOT_LEADER));
+        assertThat(results(follower)).containsExactly(new Notice.ReadFailed(8, Notice.Refusal.NOT_LEADER));
     }
 
     @Test
@@ -327,12 +327,12 @@ class Section6_4_ReadsTest {
         TestServer follower = follower();
         read(follower, 8);
         ReadRequest before = follower.takeSent(ReadRequest.class).get(0);
-        follower.restarts(77);
-        follower.receives(append(1, at(2, 1), 1, run(3, 1, "x")));
+        follower.restart(77);
+        follower.receive(append(1, at(2, 1), 1, run(3, 1, "x")));
         read(follower, 8);
 
-        follower.receives(new ReadReply(1, ONE, TWO, before.id(), 1));
+        follower.receive(new ReadReply(1, ONE, TWO, before.id(), 1));
 
-        assertThat(answers(follower)).isEmpty();
+        assertThat(results(follower)).isEmpty();
     }
 }

@@ -31,13 +31,13 @@ class Section9_6_PreVoteTest {
 
     private static TestServer preCandidate() {
         TestServer server = Setup.cluster(3).log(1, 1).server(2);
-        server.waitsForDeadline();
+        server.advanceToDeadline();
         return server;
     }
 
     private static TestServer followerThatHears(NodeId leader) {
         TestServer server = Setup.cluster(3).log(1, 1).server(2);
-        server.receives(new Heartbeat(1, leader, TWO, 0, 1));
+        server.receive(new Heartbeat(1, leader, TWO, 0, 1));
         server.takeSent();
         return server;
     }
@@ -51,7 +51,7 @@ class Section9_6_PreVoteTest {
 
         assertThat(server.core().role()).isEqualTo(RaftRole.PRE_CANDIDATE);
         assertThat(server.core().currentTerm()).isEqualTo(1);
-        assertThat(server.isWriting()).isFalse();
+        assertThat(server.hasPendingWrites()).isFalse();
         assertThat(server.takeSent())
                 .containsExactly(new PreVote(1, TWO, ONE, at(2, 1)), new PreVote(1, TWO, THREE, at(2, 1)));
     }
@@ -61,7 +61,7 @@ class Section9_6_PreVoteTest {
     void becomesACandidate() {
         TestServer server = preCandidate();
 
-        server.receives(new PreVoteReply(1, ONE, TWO, 1, true));
+        server.receive(new PreVoteReply(1, ONE, TWO, 1, true));
 
         assertThat(server.core().role()).isEqualTo(RaftRole.CANDIDATE);
         assertThat(server.core().currentTerm()).isEqualTo(2);
@@ -72,8 +72,8 @@ class Section9_6_PreVoteTest {
     void staysAFollower() {
         TestServer server = preCandidate();
 
-        server.receives(new PreVoteReply(1, ONE, TWO, 1, false));
-        server.receives(new PreVoteReply(1, THREE, TWO, 1, false));
+        server.receive(new PreVoteReply(1, ONE, TWO, 1, false));
+        server.receive(new PreVoteReply(1, THREE, TWO, 1, false));
 
         assertThat(server.core().role()).isEqualTo(RaftRole.FOLLOWER);
         assertThat(server.core().currentTerm()).isEqualTo(1);
@@ -85,7 +85,7 @@ class Section9_6_PreVoteTest {
         TestServer server = preCandidate();
         server.takeSent();
 
-        server.waitsForDeadline();
+        server.advanceToDeadline();
 
         assertThat(server.takeSent(PreVote.class)).hasSize(2);
         assertThat(server.core().currentTerm()).isEqualTo(1);
@@ -95,10 +95,10 @@ class Section9_6_PreVoteTest {
     @DisplayName("a reply to an earlier pre-vote does not count")
     void dropsAnOldAnswer() {
         TestServer server = preCandidate();
-        server.receives(new RequestVoteReply(5, ONE, TWO, false));
-        server.waitsForDeadline();
+        server.receive(new RequestVoteReply(5, ONE, TWO, false));
+        server.advanceToDeadline();
 
-        server.receives(new PreVoteReply(1, ONE, TWO, 1, true));
+        server.receive(new PreVoteReply(1, ONE, TWO, 1, true));
 
         assertThat(server.core().currentTerm()).isEqualTo(5);
         assertThat(server.core().role()).isEqualTo(RaftRole.PRE_CANDIDATE);
@@ -110,7 +110,7 @@ class Section9_6_PreVoteTest {
     void wouldVote(long term, long index, long lastTerm, boolean granted) {
         TestServer voter = Setup.cluster(3).log(1, 2).currentTerm(3).server(2);
 
-        voter.receives(new PreVote(term, ONE, TWO, at(index, lastTerm)));
+        voter.receive(new PreVote(term, ONE, TWO, at(index, lastTerm)));
 
         assertThat(voter.takeSent()).containsExactly(new PreVoteReply(3, TWO, ONE, term, granted));
     }
@@ -120,8 +120,8 @@ class Section9_6_PreVoteTest {
     void keepsItsTermAndVote() {
         TestServer voter = Setup.cluster(3).currentTerm(3).server(2);
 
-        voter.receives(new PreVote(9, ONE, TWO, LogPosition.ZERO));
-        voter.receives(new PreVote(9, THREE, TWO, LogPosition.ZERO));
+        voter.receive(new PreVote(9, ONE, TWO, LogPosition.ZERO));
+        voter.receive(new PreVote(9, THREE, TWO, LogPosition.ZERO));
 
         assertThat(voter.takeSent(PreVoteReply.class)).allMatch(PreVoteReply::granted);
         assertThat(voter.core().currentTerm()).isEqualTo(3);
@@ -133,7 +133,7 @@ class Section9_6_PreVoteTest {
     void learnsALaterTerm() {
         TestServer server = preCandidate();
 
-        server.receives(new PreVoteReply(6, ONE, TWO, 1, false));
+        server.receive(new PreVoteReply(6, ONE, TWO, 1, false));
 
         assertThat(server.core().currentTerm()).isEqualTo(6);
         assertThat(server.core().role()).isEqualTo(RaftRole.FOLLOWER);
@@ -144,8 +144,8 @@ class Section9_6_PreVoteTest {
     void refusesWhileItHearsALeader() {
         TestServer voter = followerThatHears(ONE);
 
-        voter.waits(ELECTION_TIMEOUT - 1);
-        voter.receives(new PreVote(1, THREE, TWO, at(9, 1)));
+        voter.advanceTime(ELECTION_TIMEOUT - 1);
+        voter.receive(new PreVote(1, THREE, TWO, at(9, 1)));
 
         assertThat(voter.takeSent()).containsExactly(new PreVoteReply(1, TWO, THREE, 1, false));
     }
@@ -155,9 +155,9 @@ class Section9_6_PreVoteTest {
     void grantsWhenTheLeaderIsSilent() {
         TestServer voter = followerThatHears(ONE);
 
-        voter.waits(ELECTION_TIMEOUT);
+        voter.advanceTime(ELECTION_TIMEOUT);
         voter.takeSent();
-        voter.receives(new PreVote(1, THREE, TWO, at(9, 1)));
+        voter.receive(new PreVote(1, THREE, TWO, at(9, 1)));
 
         assertThat(voter.takeSent()).containsExactly(new PreVoteReply(1, TWO, THREE, 1, true));
     }
@@ -167,7 +167,7 @@ class Section9_6_PreVoteTest {
     void aLeaderRefuses() {
         TestServer leader = Setup.cluster(3).leader(1);
 
-        leader.receives(new PreVote(8, THREE, ONE, at(9, 8)));
+        leader.receive(new PreVote(8, THREE, ONE, at(9, 8)));
 
         assertThat(leader.takeSent(PreVoteReply.class)).noneMatch(PreVoteReply::granted);
         assertThat(leader.core().role()).isEqualTo(RaftRole.LEADER);
@@ -178,7 +178,7 @@ class Section9_6_PreVoteTest {
     void returnsToItsLeader() {
         TestServer server = preCandidate();
 
-        server.receives(append(1, at(2, 1), 0));
+        server.receive(append(1, at(2, 1), 0));
 
         assertThat(server.core().role()).isEqualTo(RaftRole.FOLLOWER);
         assertThat(server.core().leader()).contains(ONE);
@@ -191,7 +191,7 @@ class Section9_6_PreVoteTest {
     void ignoresADisruptiveCandidate() {
         TestServer voter = followerThatHears(ONE);
 
-        voter.receives(new RequestVote(7, THREE, TWO, at(9, 6)));
+        voter.receive(new RequestVote(7, THREE, TWO, at(9, 6)));
 
         assertThat(voter.core().currentTerm()).isEqualTo(1);
         assertThat(voter.takeSent()).isEmpty();
@@ -202,9 +202,9 @@ class Section9_6_PreVoteTest {
     void listensToACandidate() {
         TestServer voter = followerThatHears(ONE);
 
-        voter.waits(ELECTION_TIMEOUT);
-        voter.receives(new RequestVote(7, THREE, TWO, at(9, 6)));
-        voter.persists();
+        voter.advanceTime(ELECTION_TIMEOUT);
+        voter.receive(new RequestVote(7, THREE, TWO, at(9, 6)));
+        voter.sync();
 
         assertThat(voter.takeSent(RequestVoteReply.class)).containsExactly(new RequestVoteReply(7, TWO, THREE, true));
     }
@@ -214,7 +214,7 @@ class Section9_6_PreVoteTest {
     void aLeaderIgnoresCandidates() {
         TestServer leader = Setup.cluster(3).leader(1);
 
-        leader.receives(new RequestVote(7, THREE, ONE, at(9, 6)));
+        leader.receive(new RequestVote(7, THREE, ONE, at(9, 6)));
 
         assertThat(leader.core().role()).isEqualTo(RaftRole.LEADER);
     }
@@ -224,7 +224,7 @@ class Section9_6_PreVoteTest {
     void aCandidateListensToCandidates() {
         TestServer candidate = Setup.cluster(3).candidate(2);
 
-        candidate.receives(new RequestVote(7, THREE, TWO, at(9, 6)));
+        candidate.receive(new RequestVote(7, THREE, TWO, at(9, 6)));
 
         assertThat(candidate.core().currentTerm()).isEqualTo(7);
         assertThat(candidate.core().votedFor()).contains(THREE);
@@ -237,7 +237,7 @@ class Section9_6_PreVoteTest {
     void aLeaderWithoutRepliesStepsDown() {
         TestServer leader = Setup.cluster(3).leader(1);
 
-        leader.waits(ELECTION_TIMEOUT);
+        leader.advanceTime(ELECTION_TIMEOUT);
 
         assertThat(leader.core().role()).isEqualTo(RaftRole.FOLLOWER);
         assertThat(leader.core().currentTerm()).isEqualTo(2);
@@ -249,8 +249,8 @@ class Section9_6_PreVoteTest {
         TestServer leader = Setup.cluster(3).leader(1);
 
         for (int i = 0; i < 20; i++) {
-            leader.waits(ELECTION_TIMEOUT - 1);
-            leader.receives(new HeartbeatReply(2, TWO, ONE, 1));
+            leader.advanceTime(ELECTION_TIMEOUT - 1);
+            leader.receive(new HeartbeatReply(2, TWO, ONE, 1));
         }
 
         assertThat(leader.core().role()).isEqualTo(RaftRole.LEADER);
@@ -262,7 +262,7 @@ class Section9_6_PreVoteTest {
         TestServer leader = Setup.cluster(3).leader(1);
 
         for (int i = 0; i < 20 && leader.core().role() == RaftRole.LEADER; i++) {
-            leader.waitsForDeadline();
+            leader.advanceToDeadline();
         }
 
         assertThat(leader.core().role()).isEqualTo(RaftRole.FOLLOWER);
@@ -274,7 +274,7 @@ class Section9_6_PreVoteTest {
     void staysWithoutCheckQuorum() {
         TestServer leader = Setup.cluster(3).withoutCheckQuorum().leader(1);
 
-        leader.waits(50 * ELECTION_TIMEOUT);
+        leader.advanceTime(50 * ELECTION_TIMEOUT);
 
         assertThat(leader.core().role()).isEqualTo(RaftRole.LEADER);
     }

@@ -5,13 +5,13 @@ import static io.balsa.raft.core.Setup.HEARTBEAT;
 import static io.balsa.raft.core.Setup.append;
 import static io.balsa.raft.core.Setup.propose;
 import static io.balsa.raft.core.Setup.run;
-import static io.balsa.raft.thesis.Operator.begin;
-import static io.balsa.raft.thesis.Operator.change;
-import static io.balsa.raft.thesis.Operator.commits;
-import static io.balsa.raft.thesis.Operator.heard;
-import static io.balsa.raft.thesis.Operator.id;
-import static io.balsa.raft.thesis.Operator.member;
-import static io.balsa.raft.thesis.Operator.notices;
+import static io.balsa.raft.thesis.Actions.begin;
+import static io.balsa.raft.thesis.Actions.change;
+import static io.balsa.raft.thesis.Actions.id;
+import static io.balsa.raft.thesis.Actions.member;
+import static io.balsa.raft.thesis.Actions.notices;
+import static io.balsa.raft.thesis.Actions.replyToHeartbeat;
+import static io.balsa.raft.thesis.Actions.syncAndAcknowledge;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.cluster.Membership;
@@ -36,7 +36,7 @@ class StalledDiskTest {
 
     private static final NodeId TWO = NodeId.of(2);
     private static final NodeId THREE = NodeId.of(3);
-    private static final long LONGEST = 50_000_000;
+    private static final long MAX_SYNC = 50_000_000;
     private static final long SILENCE = 5 * ELECTION_TIMEOUT;
 
     // --- stalled disks ---
@@ -44,14 +44,14 @@ class StalledDiskTest {
     @Test
     @DisplayName("a leader steps down if a disk write takes too long, even though its followers reply")
     void aStalledLeaderStepsDown() {
-        TestServer leader = Setup.cluster(3).longestSync(LONGEST).leader(1);
+        TestServer leader = Setup.cluster(3).maxSync(MAX_SYNC).leader(1);
         propose(leader, "x");
-        heard(leader, 2, 1, 0);
+        replyToHeartbeat(leader, 2, 1, 0);
 
-        leader.waits(LONGEST - 1);
-        heard(leader, 2, 1, 0);
+        leader.advanceTime(MAX_SYNC - 1);
+        replyToHeartbeat(leader, 2, 1, 0);
         assertThat(leader.core().role()).isEqualTo(RaftRole.LEADER);
-        leader.waits(1);
+        leader.advanceTime(1);
 
         assertThat(leader.core().role()).isEqualTo(RaftRole.FOLLOWER);
     }
@@ -59,14 +59,14 @@ class StalledDiskTest {
     @Test
     @DisplayName("a leader's next deadline is the time at which its disk counts as stalled")
     void setsItsDeadline() {
-        TestServer leader = Setup.cluster(3).longestSync(LONGEST).leader(1);
-        leader.waits(HEARTBEAT / 2);
+        TestServer leader = Setup.cluster(3).maxSync(MAX_SYNC).leader(1);
+        leader.advanceTime(HEARTBEAT / 2);
         propose(leader, "x");
-        long due = leader.nowNanos() + LONGEST;
+        long due = leader.nowNanos() + MAX_SYNC;
 
         while (leader.core().role() == RaftRole.LEADER) {
-            heard(leader, 2, 1, 0);
-            leader.waitsForDeadline();
+            replyToHeartbeat(leader, 2, 1, 0);
+            leader.advanceToDeadline();
         }
 
         assertThat(leader.nowNanos()).isEqualTo(due);
@@ -75,15 +75,15 @@ class StalledDiskTest {
     @Test
     @DisplayName("a disk that is always busy but makes progress is not stalled")
     void aBusyDiskIsNotStalled() {
-        TestServer leader = Setup.cluster(3).longestSync(LONGEST).leader(1);
+        TestServer leader = Setup.cluster(3).maxSync(MAX_SYNC).leader(1);
 
         propose(leader, "x");
         for (int i = 0; i < 20; i++) {
-            leader.waits(LONGEST - 1);
-            heard(leader, 2, 1, 0);
-            int before = leader.writing();
+            leader.advanceTime(MAX_SYNC - 1);
+            replyToHeartbeat(leader, 2, 1, 0);
+            int before = leader.pendingWrites();
             propose(leader, "y");
-            leader.persists(before);
+            leader.sync(before);
         }
 
         assertThat(leader.core().role()).isEqualTo(RaftRole.LEADER);
@@ -92,10 +92,10 @@ class StalledDiskTest {
     @Test
     @DisplayName("the only voter keeps leading with a stalled disk, because no other server could")
     void theOnlyVoterStays() {
-        TestServer leader = Setup.cluster(1).longestSync(LONGEST).leader(1);
+        TestServer leader = Setup.cluster(1).maxSync(MAX_SYNC).leader(1);
         propose(leader, "x");
 
-        leader.waits(10 * LONGEST);
+        leader.advanceTime(10 * MAX_SYNC);
 
         assertThat(leader.core().role()).isEqualTo(RaftRole.LEADER);
     }
@@ -103,17 +103,17 @@ class StalledDiskTest {
     @Test
     @DisplayName("a server with a stalled disk asks for no votes until the disk has answered")
     void aStalledServerDoesNotAsk() {
-        TestServer server = Setup.cluster(3).longestSync(LONGEST).server(2);
-        server.receives(append(1, LogPosition.ZERO, 0, run(1, 1, "x")));
+        TestServer server = Setup.cluster(3).maxSync(MAX_SYNC).server(2);
+        server.receive(append(1, LogPosition.ZERO, 0, run(1, 1, "x")));
         server.takeSent();
         for (int i = 0; i < 10; i++) {
-            server.waitsForDeadline();
+            server.advanceToDeadline();
         }
         assertThat(server.takeSent()).isEmpty();
 
-        server.persists();
+        server.sync();
         server.takeSent();
-        server.waitsForDeadline();
+        server.advanceToDeadline();
 
         assertThat(server.takeSent(PreVote.class)).isNotEmpty();
     }
@@ -121,12 +121,12 @@ class StalledDiskTest {
     @Test
     @DisplayName("a server with a stalled disk still votes, when its disk has answered")
     void aStalledServerVotes() {
-        TestServer server = Setup.cluster(3).longestSync(LONGEST).server(2);
-        server.receives(new RequestVote(5, THREE, TWO, LogPosition.ZERO));
-        server.waits(10 * LONGEST);
+        TestServer server = Setup.cluster(3).maxSync(MAX_SYNC).server(2);
+        server.receive(new RequestVote(5, THREE, TWO, LogPosition.ZERO));
+        server.advanceTime(10 * MAX_SYNC);
         assertThat(server.takeSent()).isEmpty();
 
-        server.persists();
+        server.sync();
 
         assertThat(server.takeSent(RequestVoteReply.class)).hasSize(1).allMatch(RequestVoteReply::granted);
     }
@@ -138,10 +138,10 @@ class StalledDiskTest {
     }
 
     /** Server 2 answers, so that the leader stays. */
-    private static void waitsWithOne(TestServer leader, long nanos) {
+    private static void advanceWithQuorum(TestServer leader, long nanos) {
         for (long left = nanos; left > 0; left -= HEARTBEAT) {
-            leader.waits(HEARTBEAT);
-            heard(leader, 2, 1, 0);
+            leader.advanceTime(HEARTBEAT);
+            replyToHeartbeat(leader, 2, 1, 0);
         }
     }
 
@@ -149,14 +149,14 @@ class StalledDiskTest {
     @DisplayName("a peer that is silent for long is reported once, and once more when it is back")
     void reportsSilence() {
         TestServer leader = Setup.cluster(3).silence(SILENCE).leader(1);
-        heard(leader, 3, 1, 0);
-        waitsWithOne(leader, SILENCE - HEARTBEAT);
+        replyToHeartbeat(leader, 3, 1, 0);
+        advanceWithQuorum(leader, SILENCE - HEARTBEAT);
         assertThat(silence(leader)).isEmpty();
 
-        waitsWithOne(leader, 2 * SILENCE);
+        advanceWithQuorum(leader, 2 * SILENCE);
         assertThat(silence(leader)).singleElement().isEqualTo(new Notice.PeerSilence(THREE, true, SILENCE));
-        heard(leader, 3, 1, 0);
-        waitsWithOne(leader, SILENCE / 2);
+        replyToHeartbeat(leader, 3, 1, 0);
+        advanceWithQuorum(leader, SILENCE / 2);
 
         assertThat(silence(leader))
                 .singleElement()
@@ -169,10 +169,10 @@ class StalledDiskTest {
     void doesNotReportTheRemoved() {
         TestServer leader = Setup.cluster(3).silence(HEARTBEAT * 2).leader(1);
         change(leader, begin().remove(id(3)));
-        commits(leader, 2);
+        syncAndAcknowledge(leader, 2);
         leader.takeNotices();
 
-        waitsWithOne(leader, 2 * ELECTION_TIMEOUT);
+        advanceWithQuorum(leader, 2 * ELECTION_TIMEOUT);
 
         assertThat(silence(leader)).isEmpty();
     }
@@ -182,7 +182,7 @@ class StalledDiskTest {
     private static final Membership PRIORITIES = Membership.ofVoters(List.of(
             member(1).withPriority(2), member(2).withPriority(1), member(3).withPriority(1), member(4), member(5)));
 
-    private static long waitsFor(Membership membership, long server) {
+    private static long firstTimeoutOf(Membership membership, long server) {
         TestServer follower = Setup.of(membership).server(server);
         return follower.core().nextDeadlineNanos() - follower.nowNanos();
     }
@@ -192,7 +192,7 @@ class StalledDiskTest {
     void waitsForThoseWithHigherPriority() {
         for (long server = 1; server <= 5; server++) {
             long longer = ELECTION_TIMEOUT * (server == 1 ? 0 : server <= 3 ? 1 : 2);
-            assertThat(waitsFor(PRIORITIES, server))
+            assertThat(firstTimeoutOf(PRIORITIES, server))
                     .isBetween(ELECTION_TIMEOUT + longer, 2 * ELECTION_TIMEOUT + longer);
         }
     }
@@ -208,7 +208,7 @@ class StalledDiskTest {
                 member(5).withPriority(1),
                 member(6)));
 
-        assertThat(waitsFor(many, 6)).isBetween(4 * ELECTION_TIMEOUT, 5 * ELECTION_TIMEOUT);
+        assertThat(firstTimeoutOf(many, 6)).isBetween(4 * ELECTION_TIMEOUT, 5 * ELECTION_TIMEOUT);
     }
 
     @Test
@@ -216,13 +216,13 @@ class StalledDiskTest {
     void waitsOnceForThoseWithHigherPriority() {
         TestServer voter = Setup.of(PRIORITIES).server(5);
 
-        voter.waitsForDeadline();
+        voter.advanceToDeadline();
 
         assertThat(voter.core().role()).isEqualTo(RaftRole.PRE_CANDIDATE);
         assertThat(voter.core().nextDeadlineNanos() - voter.nowNanos())
                 .isBetween(ELECTION_TIMEOUT, 2 * ELECTION_TIMEOUT);
 
-        voter.receives(new Heartbeat(1, NodeId.of(1), NodeId.of(5), 1, 0));
+        voter.receive(new Heartbeat(1, NodeId.of(1), NodeId.of(5), 1, 0));
 
         assertThat(voter.core().nextDeadlineNanos() - voter.nowNanos())
                 .isBetween(3 * ELECTION_TIMEOUT, 4 * ELECTION_TIMEOUT);
@@ -233,7 +233,7 @@ class StalledDiskTest {
     void priorityIsNoVeto() {
         TestServer voter = Setup.of(PRIORITIES).server(1);
 
-        voter.receives(new RequestVote(5, NodeId.of(5), NodeId.of(1), LogPosition.ZERO));
+        voter.receive(new RequestVote(5, NodeId.of(5), NodeId.of(1), LogPosition.ZERO));
 
         assertThat(voter.core().votedFor()).contains(NodeId.of(5));
     }
@@ -244,14 +244,14 @@ class StalledDiskTest {
     @DisplayName("PreVote can be switched off and on while a server runs")
     void switchesPreVote() {
         TestServer server = Setup.cluster(3).server(2);
-        server.happens(new Input.PreVoteSwitched(false));
-        server.waitsForDeadline();
+        server.handle(new Input.PreVoteSwitched(false));
+        server.advanceToDeadline();
         assertThat(server.core().role()).isEqualTo(RaftRole.CANDIDATE);
-        server.persists();
+        server.sync();
         server.takeSent();
 
-        server.happens(new Input.PreVoteSwitched(true));
-        server.waitsForDeadline();
+        server.handle(new Input.PreVoteSwitched(true));
+        server.advanceToDeadline();
 
         assertThat(server.core().role()).isEqualTo(RaftRole.PRE_CANDIDATE);
         assertThat(server.takeSent(PreVote.class)).hasSize(2);

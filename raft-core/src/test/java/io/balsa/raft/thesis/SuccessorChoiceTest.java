@@ -3,15 +3,15 @@ package io.balsa.raft.thesis;
 import static io.balsa.raft.core.Setup.ELECTION_TIMEOUT;
 import static io.balsa.raft.core.Setup.acknowledge;
 import static io.balsa.raft.core.Setup.propose;
-import static io.balsa.raft.thesis.Operator.answer;
-import static io.balsa.raft.thesis.Operator.change;
-import static io.balsa.raft.thesis.Operator.commits;
-import static io.balsa.raft.thesis.Operator.heard;
-import static io.balsa.raft.thesis.Operator.id;
-import static io.balsa.raft.thesis.Operator.member;
-import static io.balsa.raft.thesis.Operator.refusal;
-import static io.balsa.raft.thesis.Operator.transfer;
-import static io.balsa.raft.thesis.Operator.transferToAnyVoter;
+import static io.balsa.raft.thesis.Actions.change;
+import static io.balsa.raft.thesis.Actions.confirmLatestRound;
+import static io.balsa.raft.thesis.Actions.id;
+import static io.balsa.raft.thesis.Actions.member;
+import static io.balsa.raft.thesis.Actions.refusal;
+import static io.balsa.raft.thesis.Actions.replyToHeartbeat;
+import static io.balsa.raft.thesis.Actions.syncAndAcknowledge;
+import static io.balsa.raft.thesis.Actions.transfer;
+import static io.balsa.raft.thesis.Actions.transferToAnyVoter;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.cluster.ChangeRefusal;
@@ -36,31 +36,31 @@ class SuccessorChoiceTest {
             .leader(1);
 
     @Test
-    void aSilentTargetCostsNoCommand() {
+    void aSilentTargetPausesNoCommands() {
         transfer(leader, 2);
 
         assertRefusedWithoutPause(() -> {}, ChangeRefusal.TRANSFER_TIMED_OUT);
     }
 
     @Test
-    void anAnswerToAnEarlierHeartbeatProvesNothing() {
+    void aReplyToAnEarlierHeartbeatDoesNotQualifyTheTarget() {
         long earlier = leader.core().heartbeatRound();
         transfer(leader, 2);
 
-        assertRefusedWithoutPause(() -> heard(leader, 2, earlier, 0), ChangeRefusal.TRANSFER_TIMED_OUT);
+        assertRefusedWithoutPause(() -> replyToHeartbeat(leader, 2, earlier, 0), ChangeRefusal.TRANSFER_TIMED_OUT);
     }
 
     @Test
-    void aTargetThatLacksEntriesCostsNoCommand() {
+    void aLaggingTargetPausesNoCommands() {
         propose(leader, "x");
         transfer(leader, 2);
 
-        assertRefusedWithoutPause(() -> answer(leader, 2), ChangeRefusal.LAGS);
+        assertRefusedWithoutPause(() -> confirmLatestRound(leader, 2), ChangeRefusal.LAGS);
     }
 
     @ParameterizedTest
     @CsvSource({"DRAINING, NO_SUCCESSOR", "BEHIND, LAGS", "UNABLE, NO_SUCCESSOR"})
-    void aTargetThatIsNotReadyCostsNoCommand(Readiness readiness, ChangeRefusal reason) {
+    void aTargetThatIsNotReadyPausesNoCommands(Readiness readiness, ChangeRefusal reason) {
         transfer(leader, 2);
 
         assertRefusedWithoutPause(() -> report(2, readiness), reason);
@@ -71,48 +71,48 @@ class SuccessorChoiceTest {
         transfer(leader, 2);
         report(2, Readiness.BEHIND);
 
-        leader.waits(Setup.HEARTBEAT);
-        answer(leader, 2);
+        leader.advanceTime(Setup.HEARTBEAT);
+        confirmLatestRound(leader, 2);
 
-        assertThat(asked()).containsExactly(2L);
+        assertThat(timeoutNowTargets()).containsExactly(2L);
     }
 
     @Test
-    void underLoadCommandsPauseOnlyUntilTheTargetHasTheRest() {
+    void commandsPauseOnlyOnceTheTargetHasTheLogAsOfTheRequest() {
         propose(leader, "x");
         long atRequest = leader.core().lastIndex();
         transfer(leader, 2);
-        answer(leader, 2);
+        confirmLatestRound(leader, 2);
         assertThat(acceptsCommand()).isTrue();
 
         acknowledge(leader, 2, atRequest);
         assertThat(acceptsCommand()).isFalse();
-        assertThat(asked()).isEmpty();
+        assertThat(timeoutNowTargets()).isEmpty();
         acknowledge(leader, 2, leader.core().lastIndex());
 
-        assertThat(asked()).containsExactly(2L);
+        assertThat(timeoutNowTargets()).containsExactly(2L);
     }
 
     @ParameterizedTest
     @CsvSource({"DRAINING", "BEHIND", "UNABLE"})
-    void withoutATargetTheNextVoterReplacesOneThatIsNotReady(Readiness readiness) {
+    void aTransferWithoutATargetSkipsAVoterThatIsNotReady(Readiness readiness) {
         transferToAnyVoter(leader);
 
         report(2, readiness);
-        answer(leader, 3);
+        confirmLatestRound(leader, 3);
 
-        assertThat(asked()).containsExactly(3L);
+        assertThat(timeoutNowTargets()).containsExactly(3L);
     }
 
     @Test
     void aPreferredVoterThatIsSilentIsAwaitedOnlyBriefly() {
         transferToAnyVoter(leader);
-        answer(leader, 3);
-        assertThat(asked()).isEmpty();
+        confirmLatestRound(leader, 3);
+        assertThat(timeoutNowTargets()).isEmpty();
 
-        leader.waits(ELECTION_TIMEOUT / 4);
+        leader.advanceTime(ELECTION_TIMEOUT / 4);
 
-        assertThat(asked()).containsExactly(3L);
+        assertThat(timeoutNowTargets()).containsExactly(3L);
     }
 
     @Test
@@ -122,30 +122,30 @@ class SuccessorChoiceTest {
         report(2, Readiness.BEHIND);
         report(3, Readiness.DRAINING);
 
-        assertThat(asked()).containsExactly(3L);
+        assertThat(timeoutNowTargets()).containsExactly(3L);
     }
 
     @Test
     void theNextVoterIsAskedIfTheFirstDoesNotTakeOver() {
         transferToAnyVoter(leader);
-        answer(leader, 2);
-        leader.waits(ELECTION_TIMEOUT / 2);
-        answer(leader, 3);
-        leader.waits(ELECTION_TIMEOUT / 2);
-        assertThat(asked()).containsOnly(2L);
+        confirmLatestRound(leader, 2);
+        leader.advanceTime(ELECTION_TIMEOUT / 2);
+        confirmLatestRound(leader, 3);
+        leader.advanceTime(ELECTION_TIMEOUT / 2);
+        assertThat(timeoutNowTargets()).containsOnly(2L);
 
-        answer(leader, 2, 3);
+        confirmLatestRound(leader, 2, 3);
 
-        assertThat(asked()).containsExactly(3L);
+        assertThat(timeoutNowTargets()).containsExactly(3L);
         assertThat(refusal(leader)).isEmpty();
     }
 
     @Test
-    void thePauseEndsWhenTheTargetIsGone() {
+    void commandsResumeWhenTheTargetDies() {
         transfer(leader, 2);
-        answer(leader, 2);
+        confirmLatestRound(leader, 2);
 
-        leader.happens(new Input.PeerGone(id(2)));
+        leader.handle(new Input.PeerGone(id(2)));
 
         assertThat(refusal(leader)).contains(ChangeRefusal.NO_SUCCESSOR);
         assertThat(acceptsCommand()).isTrue();
@@ -157,50 +157,50 @@ class SuccessorChoiceTest {
         change(leader, MembershipChange.begin().remove(id(1)));
         assertThat(acceptsCommand()).isFalse();
 
-        commits(leader, 2, 3);
+        syncAndAcknowledge(leader, 2, 3);
 
-        assertThat(asked()).containsExactly(3L);
+        assertThat(timeoutNowTargets()).containsExactly(3L);
     }
 
     @Test
     void aLeaderWithAFullDiskAsksOnlyVotersThatCanServe() {
-        leader.happens(new Input.DiskSpaceChanged(false));
+        leader.handle(new Input.DiskSpaceChanged(false));
 
         for (int i = 0; i < 4; i++) {
             report(2, Readiness.BEHIND);
-            answer(leader, 3);
-            leader.waits(Setup.HEARTBEAT);
+            confirmLatestRound(leader, 3);
+            leader.advanceTime(Setup.HEARTBEAT);
         }
 
-        assertThat(asked()).containsOnly(3L);
+        assertThat(timeoutNowTargets()).containsOnly(3L);
     }
 
     /** Node 3 keeps the leader's quorum alive for an election timeout, while the target performs the given action. */
     private void assertRefusedWithoutPause(Runnable target, ChangeRefusal reason) {
         for (int i = 0; i < 4; i++) {
             target.run();
-            answer(leader, 3);
+            confirmLatestRound(leader, 3);
             assertThat(acceptsCommand()).isTrue();
-            leader.waits(ELECTION_TIMEOUT / 4);
+            leader.advanceTime(ELECTION_TIMEOUT / 4);
         }
-        assertThat(asked()).isEmpty();
+        assertThat(timeoutNowTargets()).isEmpty();
         assertThat(refusal(leader)).contains(reason);
     }
 
     private void report(long follower, Readiness readiness) {
         HeartbeatReply reply = new HeartbeatReply(
                 leader.core().currentTerm(), id(follower), id(1), leader.core().heartbeatRound());
-        leader.happens(new Input.Received(reply, readiness));
+        leader.handle(new Input.Received(reply, readiness));
     }
 
     private boolean acceptsCommand() {
         long before = leader.core().lastIndex();
         propose(leader, "x");
-        leader.persists();
+        leader.sync();
         return leader.core().lastIndex() > before;
     }
 
-    private List<Long> asked() {
+    private List<Long> timeoutNowTargets() {
         return leader.takeSent(TimeoutNow.class).stream()
                 .map(request -> request.to().value())
                 .toList();

@@ -1,12 +1,12 @@
 package io.balsa.raft.explore;
 
 /** Deterministic 64-bit hash functions. */
-final class Mixing {
+final class Hashing {
 
     private static final long FNV_START = 0xcbf29ce484222325L;
     private static final long FNV_PRIME = 0x100000001b3L;
 
-    private Mixing() {}
+    private Hashing() {}
 
     /** Hashes a text. */
     static long of(String text) {

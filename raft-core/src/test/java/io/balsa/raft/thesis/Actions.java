@@ -14,11 +14,11 @@ import java.util.List;
 import java.util.Optional;
 
 /** Submits an operator's requests to a server and collects the results. */
-final class Operator {
+final class Actions {
 
     static final long REQUEST = 42;
 
-    private Operator() {}
+    private Actions() {}
 
     static MembershipChange begin() {
         return MembershipChange.begin();
@@ -33,15 +33,15 @@ final class Operator {
     }
 
     static void change(TestServer server, MembershipChange change) {
-        server.happens(new Input.ChangeRequested(REQUEST, change));
+        server.handle(new Input.ChangeRequested(REQUEST, change));
     }
 
     static void transfer(TestServer server, long target) {
-        server.happens(new Input.TransferRequested(REQUEST, Optional.of(NodeId.of(target))));
+        server.handle(new Input.TransferRequested(REQUEST, Optional.of(NodeId.of(target))));
     }
 
     static void transferToAnyVoter(TestServer server) {
-        server.happens(new Input.TransferRequested(REQUEST, Optional.empty()));
+        server.handle(new Input.TransferRequested(REQUEST, Optional.empty()));
     }
 
     /** Why the request was refused; empty if it was not, or not yet. */
@@ -59,8 +59,8 @@ final class Operator {
     }
 
     /** A follower answers a heartbeat of the leader's term. */
-    static void heard(TestServer leader, long follower, long round, long storeId) {
-        leader.receives(new HeartbeatReply(
+    static void replyToHeartbeat(TestServer leader, long follower, long round, long storeId) {
+        leader.receive(new HeartbeatReply(
                 leader.core().currentTerm(),
                 NodeId.of(follower),
                 leader.self(),
@@ -70,16 +70,16 @@ final class Operator {
     }
 
     /** These followers answer the latest heartbeat, as a transfer requires of its target. */
-    static void answer(TestServer leader, long... followers) {
+    static void confirmLatestRound(TestServer leader, long... followers) {
         for (long follower : followers) {
-            heard(leader, follower, leader.core().heartbeatRound(), 0);
+            replyToHeartbeat(leader, follower, leader.core().heartbeatRound(), 0);
         }
     }
 
     /** Sends the next heartbeats and returns their round. All earlier messages are discarded. */
     static long nextRound(TestServer leader) {
         leader.takeSent();
-        leader.waits(Setup.HEARTBEAT);
+        leader.advanceTime(Setup.HEARTBEAT);
         return leader.takeSent(Heartbeat.class).stream()
                 .mapToLong(Heartbeat::round)
                 .max()
@@ -87,8 +87,8 @@ final class Operator {
     }
 
     /** Completes the leader's pending writes, and lets these followers acknowledge its whole log. */
-    static void commits(TestServer leader, long... followers) {
-        leader.persists();
+    static void syncAndAcknowledge(TestServer leader, long... followers) {
+        leader.sync();
         for (long follower : followers) {
             Setup.acknowledge(leader, follower, leader.core().lastIndex());
         }

@@ -27,22 +27,22 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Formats messages, notices and server state for the golden scripts. */
-final class Words implements Message.Handler, Notice.Handler {
+final class GoldenText implements Message.Handler, Notice.Handler {
 
-    private String words = "";
+    private String text = "";
 
-    private Words() {}
+    private GoldenText() {}
 
     static String of(Message message) {
-        Words spoken = new Words();
-        message.dispatch(spoken);
-        return message.from() + "->" + message.to() + " " + spoken.words + " term=" + message.term();
+        GoldenText formatter = new GoldenText();
+        message.dispatch(formatter);
+        return message.from() + "->" + message.to() + " " + formatter.text + " term=" + message.term();
     }
 
     static String of(Notice notice) {
-        Words spoken = new Words();
-        notice.dispatch(spoken);
-        return spoken.words;
+        GoldenText formatter = new GoldenText();
+        notice.dispatch(formatter);
+        return formatter.text;
     }
 
     static String status(TestServer server) {
@@ -102,23 +102,23 @@ final class Words implements Message.Handler, Notice.Handler {
 
     @Override
     public void onPreVote(PreVote request) {
-        words = "would you vote? last=" + request.last();
+        text = "would you vote? last=" + request.last();
     }
 
     @Override
     public void onPreVoteReply(PreVoteReply reply) {
-        words = "would vote: " + yesOrNo(reply.granted())
+        text = "would vote: " + yesOrNo(reply.granted())
                 + (reply.removedAt() > 0 ? ", but you are out since " + reply.removedAt() : "");
     }
 
     @Override
     public void onRequestVote(RequestVote request) {
-        words = "vote! last=" + request.last() + (request.transfer() ? " as your leader wants" : "");
+        text = "vote! last=" + request.last() + (request.transfer() ? " as your leader wants" : "");
     }
 
     @Override
     public void onRequestVoteReply(RequestVoteReply reply) {
-        words = "vote: " + yesOrNo(reply.granted());
+        text = "vote: " + yesOrNo(reply.granted());
     }
 
     @Override
@@ -127,99 +127,99 @@ final class Words implements Message.Handler, Notice.Handler {
         for (EntryRun run : request.runs()) {
             run.entries().forEach(entry -> terms.add(entry(entry)));
         }
-        words = "append after " + request.previous() + " " + terms + " commit=" + request.leaderCommit();
+        text = "append after " + request.previous() + " " + terms + " commit=" + request.leaderCommit();
     }
 
     @Override
     public void onAppendEntriesAccepted(AppendEntriesAccepted reply) {
-        words = "accepted match=" + reply.matchIndex();
+        text = "accepted match=" + reply.matchIndex();
     }
 
     @Override
     public void onAppendEntriesRejected(AppendEntriesRejected reply) {
-        words = "rejected at=" + reply.rejectedIndex() + " hint=" + reply.hint();
+        text = "rejected at=" + reply.rejectedIndex() + " hint=" + reply.hint();
     }
 
     @Override
     public void onHeartbeat(Heartbeat request) {
-        words = "heartbeat commit=" + request.leaderCommit() + " round=" + request.round();
+        text = "heartbeat commit=" + request.leaderCommit() + " round=" + request.round();
     }
 
     @Override
     public void onHeartbeatReply(HeartbeatReply reply) {
-        words = "heard round=" + reply.round();
+        text = "heard round=" + reply.round();
     }
 
     @Override
     public void onReadRequest(ReadRequest request) {
-        words = "read?"; // omits the random id
+        text = "read?"; // omits the random id
     }
 
     @Override
     public void onReadReply(ReadReply reply) {
-        words = "read index=" + reply.index();
+        text = "read index=" + reply.index();
     }
 
     @Override
     public void onRepairRequest(RepairRequest request) {
-        words = "repair?";
+        text = "repair?";
     }
 
     @Override
     public void onRepairReply(RepairReply reply) {
-        words = "repair last=" + reply.lastIndex();
+        text = "repair last=" + reply.lastIndex();
     }
 
     @Override
     public void onInstallSnapshot(InstallSnapshot request) {
-        words = "snapshot of " + request.snapshot().last() + " from byte " + request.offset() + ": "
+        text = "snapshot of " + request.snapshot().last() + " from byte " + request.offset() + ": "
                 + request.data().size() + " of " + request.snapshot().sizeBytes();
     }
 
     @Override
     public void onInstallSnapshotReply(InstallSnapshotReply reply) {
-        words = "has " + reply.received() + " bytes of snapshot " + reply.snapshot();
+        text = "has " + reply.received() + " bytes of snapshot " + reply.snapshot();
     }
 
     @Override
     public void onTimeoutNow(TimeoutNow request) {
-        words = "take over!";
+        text = "take over!";
     }
 
     @Override
     public void onNodeMessage(NodeMessage message) {
-        words = message.toString();
+        text = message.toString();
     }
 
     @Override
     public void onAppended(Notice.Appended notice) {
-        words = "appends " + notice.count() + " from " + notice.firstIndex() + "/" + notice.term();
+        text = "appends " + notice.count() + " from " + notice.firstIndex() + "/" + notice.term();
     }
 
     @Override
     public void onProposalsRefused(Notice.ProposalsRefused notice) {
-        words = "refuses: " + notice.reason();
+        text = "refuses: " + notice.reason();
     }
 
     @Override
     public void onReadReady(Notice.ReadReady notice) {
-        words = "serves read " + notice.read() + " at " + notice.index();
+        text = "serves read " + notice.read() + " at " + notice.index();
     }
 
     @Override
     public void onReadFailed(Notice.ReadFailed notice) {
-        words = "fails read " + notice.read() + ": " + notice.reason();
+        text = "fails read " + notice.read() + ": " + notice.reason();
     }
 
     @Override
     public void onRoleChanged(Notice.RoleChanged notice) {
-        words = "is " + notice.role() + " of term " + notice.term()
+        text = "is " + notice.role() + " of term " + notice.term()
                 + notice.leader().map(leader -> ", led by " + leader).orElse("");
     }
 
     @Override
     public void onMembershipChanged(Notice.MembershipChanged notice) {
-        words = "has members " + names(notice.membership()) + " from " + notice.index();
+        text = "has members " + names(notice.membership()) + " from " + notice.index();
     }
 
     /** The voters, then any outgoing voters and learners. */
@@ -231,36 +231,36 @@ final class Words implements Message.Handler, Notice.Handler {
 
     @Override
     public void onLeaseReady(Notice.LeaseReady notice) {
-        words = "serves read " + notice.read() + " at " + notice.index() + " by its lease";
+        text = "serves read " + notice.read() + " at " + notice.index() + " by its lease";
     }
 
     @Override
     public void onChangeDone(Notice.ChangeDone notice) {
-        words = "change " + notice.request() + " is done: " + names(notice.membership());
+        text = "change " + notice.request() + " is done: " + names(notice.membership());
     }
 
     @Override
     public void onChangeRefused(Notice.ChangeRefused notice) {
-        words = "refuses change " + notice.request() + ": " + notice.reason();
+        text = "refuses change " + notice.request() + ": " + notice.reason();
     }
 
     @Override
     public void onChangeUnknown(Notice.ChangeUnknown notice) {
-        words = "knows no more of change " + notice.request();
+        text = "knows no more of change " + notice.request();
     }
 
     @Override
     public void onTransferDone(Notice.TransferDone notice) {
-        words = "has handed over to " + notice.leader() + ", request " + notice.request();
+        text = "has handed over to " + notice.leader() + ", request " + notice.request();
     }
 
     @Override
     public void onPeerSilence(Notice.PeerSilence notice) {
-        words = notice.silent() ? "suspects " + notice.peer() : "hears " + notice.peer() + " again";
+        text = notice.silent() ? "suspects " + notice.peer() : "hears " + notice.peer() + " again";
     }
 
     @Override
     public void onStoreLost(Notice.StoreLost notice) {
-        words = "finds that " + notice.peer() + " has lost its store";
+        text = "finds that " + notice.peer() + " has lost its store";
     }
 }

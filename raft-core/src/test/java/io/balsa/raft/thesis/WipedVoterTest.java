@@ -5,17 +5,17 @@ import static io.balsa.raft.core.Setup.HEARTBEAT;
 import static io.balsa.raft.core.Setup.append;
 import static io.balsa.raft.core.Setup.run;
 import static io.balsa.raft.core.Setup.storeOf;
-import static io.balsa.raft.thesis.Operator.begin;
-import static io.balsa.raft.thesis.Operator.change;
-import static io.balsa.raft.thesis.Operator.commits;
-import static io.balsa.raft.thesis.Operator.heard;
-import static io.balsa.raft.thesis.Operator.id;
-import static io.balsa.raft.thesis.Operator.learners;
-import static io.balsa.raft.thesis.Operator.member;
-import static io.balsa.raft.thesis.Operator.nextRound;
-import static io.balsa.raft.thesis.Operator.notices;
-import static io.balsa.raft.thesis.Operator.refusal;
-import static io.balsa.raft.thesis.Operator.voters;
+import static io.balsa.raft.thesis.Actions.begin;
+import static io.balsa.raft.thesis.Actions.change;
+import static io.balsa.raft.thesis.Actions.id;
+import static io.balsa.raft.thesis.Actions.learners;
+import static io.balsa.raft.thesis.Actions.member;
+import static io.balsa.raft.thesis.Actions.nextRound;
+import static io.balsa.raft.thesis.Actions.notices;
+import static io.balsa.raft.thesis.Actions.refusal;
+import static io.balsa.raft.thesis.Actions.replyToHeartbeat;
+import static io.balsa.raft.thesis.Actions.syncAndAcknowledge;
+import static io.balsa.raft.thesis.Actions.voters;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.cluster.ChangeRefusal;
@@ -44,7 +44,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the guard against servers that lose their disk and return with their old id (ADR 0025). */
 @DisplayName("A server that has lost its disk")
-class AmnesiaTest {
+class WipedVoterTest {
 
     private static final NodeId ONE = NodeId.of(1);
     private static final NodeId TWO = NodeId.of(2);
@@ -54,28 +54,28 @@ class AmnesiaTest {
     /** The leader of three servers in term 2. It has committed its whole log, and knows both followers' store ids. */
     private static TestServer leader() {
         TestServer leader = Setup.cluster(3).stores().log(1, 1).leader(1);
-        heard(leader, 2, 1, storeOf(2));
-        heard(leader, 3, 1, storeOf(3));
+        replyToHeartbeat(leader, 2, 1, storeOf(2));
+        replyToHeartbeat(leader, 3, 1, storeOf(3));
         return leader;
     }
 
     /** The next heartbeat is due. */
-    private static void beats(TestServer leader) {
-        heard(leader, 2, nextRound(leader), storeOf(2));
+    private static void advanceOneHeartbeat(TestServer leader) {
+        replyToHeartbeat(leader, 2, nextRound(leader), storeOf(2));
     }
 
     /** The next heartbeat is due, and one follower replies with a new store id. */
-    private static void comesBack(TestServer leader, long follower, long store) {
-        heard(leader, follower, nextRound(leader), store);
+    private static void replyWithStore(TestServer leader, long follower, long store) {
+        replyToHeartbeat(leader, follower, nextRound(leader), store);
     }
 
-    private static void acknowledges(TestServer leader, long follower, long index, long store) {
-        leader.receives(new AppendEntriesAccepted(
+    private static void acknowledgeWithStore(TestServer leader, long follower, long index, long store) {
+        leader.receive(new AppendEntriesAccepted(
                 leader.core().currentTerm(), NodeId.of(follower), leader.self(), index, store));
     }
 
-    private static void votes(TestServer candidate, long voter, long store) {
-        candidate.receives(new RequestVoteReply(
+    private static void grantVote(TestServer candidate, long voter, long store) {
+        candidate.receive(new RequestVoteReply(
                 candidate.core().currentTerm(), NodeId.of(voter), candidate.self(), true, store, 0));
     }
 
@@ -86,9 +86,9 @@ class AmnesiaTest {
     void doesNotCountInElections() {
         TestServer candidate = Setup.cluster(3).stores().candidate(1);
 
-        votes(candidate, 2, NEW_STORE);
+        grantVote(candidate, 2, NEW_STORE);
         assertThat(candidate.core().role()).isEqualTo(RaftRole.CANDIDATE);
-        votes(candidate, 3, storeOf(3));
+        grantVote(candidate, 3, storeOf(3));
 
         assertThat(candidate.core().role()).isEqualTo(RaftRole.LEADER);
     }
@@ -99,11 +99,11 @@ class AmnesiaTest {
         TestServer leader = leader();
         long committed = leader.core().commitIndex();
         Setup.propose(leader, "x");
-        leader.persists();
+        leader.sync();
 
-        acknowledges(leader, 3, committed + 1, NEW_STORE);
+        acknowledgeWithStore(leader, 3, committed + 1, NEW_STORE);
         assertThat(leader.core().commitIndex()).isEqualTo(committed);
-        acknowledges(leader, 2, committed + 1, storeOf(2));
+        acknowledgeWithStore(leader, 2, committed + 1, storeOf(2));
 
         assertThat(leader.core().commitIndex()).isEqualTo(committed + 1);
     }
@@ -114,10 +114,10 @@ class AmnesiaTest {
         TestServer leader = leader();
         Setup.propose(leader, "x");
         long last = leader.core().lastIndex();
-        acknowledges(leader, 3, last, storeOf(3));
+        acknowledgeWithStore(leader, 3, last, storeOf(3));
 
-        comesBack(leader, 3, NEW_STORE);
-        leader.persists();
+        replyWithStore(leader, 3, NEW_STORE);
+        leader.sync();
 
         assertThat(leader.core().commitIndex()).isEqualTo(last - 1);
     }
@@ -126,12 +126,12 @@ class AmnesiaTest {
     @DisplayName("confirms no read")
     void confirmsNoRead() {
         TestServer leader = leader();
-        leader.happens(new Input.ReadRequested(1));
+        leader.handle(new Input.ReadRequested(1));
         long round = leader.takeSent(Heartbeat.class).get(0).round();
 
-        heard(leader, 3, round, NEW_STORE);
+        replyToHeartbeat(leader, 3, round, NEW_STORE);
         assertThat(notices(leader, Notice.ReadReady.class)).isEmpty();
-        heard(leader, 2, round, storeOf(2));
+        replyToHeartbeat(leader, 2, round, storeOf(2));
 
         assertThat(notices(leader, Notice.ReadReady.class)).hasSize(1);
     }
@@ -140,16 +140,16 @@ class AmnesiaTest {
     @DisplayName("is demoted in a cluster of two before it can make the leader step down")
     void isDemotedInAClusterOfTwo() {
         TestServer leader = Setup.cluster(2).stores().log(1, 1).elected(1);
-        heard(leader, 2, 1, storeOf(2));
-        leader.persists();
-        acknowledges(leader, 2, leader.core().lastIndex(), storeOf(2));
-        leader.waits(HEARTBEAT);
-        leader.persists();
-        acknowledges(leader, 2, leader.core().lastIndex(), storeOf(2));
+        replyToHeartbeat(leader, 2, 1, storeOf(2));
+        leader.sync();
+        acknowledgeWithStore(leader, 2, leader.core().lastIndex(), storeOf(2));
+        leader.advanceTime(HEARTBEAT);
+        leader.sync();
+        acknowledgeWithStore(leader, 2, leader.core().lastIndex(), storeOf(2));
 
-        comesBack(leader, 2, NEW_STORE);
-        leader.waits(HEARTBEAT);
-        leader.persists();
+        replyWithStore(leader, 2, NEW_STORE);
+        leader.advanceTime(HEARTBEAT);
+        leader.sync();
 
         assertThat(leader.core().role()).isEqualTo(RaftRole.LEADER);
         assertThat(voters(leader)).containsExactly(1L);
@@ -162,9 +162,9 @@ class AmnesiaTest {
         TestServer leader = leader();
 
         for (long passed = 0; passed + HEARTBEAT < ELECTION_TIMEOUT; passed += HEARTBEAT) {
-            comesBack(leader, 3, NEW_STORE);
+            replyWithStore(leader, 3, NEW_STORE);
         }
-        leader.waits(HEARTBEAT);
+        leader.advanceTime(HEARTBEAT);
 
         assertThat(leader.core().role()).isEqualTo(RaftRole.FOLLOWER);
     }
@@ -173,17 +173,17 @@ class AmnesiaTest {
     @DisplayName("does not count for CheckQuorum, whatever the clock's origin")
     void doesNotCountForCheckQuorumOnAnyClock() {
         TestServer leader = Setup.cluster(3).stores().server(1);
-        leader.waits(Long.MAX_VALUE / 4 * 3);
+        leader.advanceTime(Long.MAX_VALUE / 4 * 3);
         leader.takeSent(PreVote.class)
-                .forEach(request -> leader.receives(new PreVoteReply(1, request.to(), ONE, 1, true)));
-        leader.persists();
-        votes(leader, 2, storeOf(2));
-        leader.persists();
+                .forEach(request -> leader.receive(new PreVoteReply(1, request.to(), ONE, 1, true)));
+        leader.sync();
+        grantVote(leader, 2, storeOf(2));
+        leader.sync();
         assertThat(leader.core().role()).isEqualTo(RaftRole.LEADER);
-        heard(leader, 2, 1, NEW_STORE);
-        heard(leader, 3, 1, NEW_STORE + 1);
+        replyToHeartbeat(leader, 2, 1, NEW_STORE);
+        replyToHeartbeat(leader, 3, 1, NEW_STORE + 1);
 
-        leader.waits(ELECTION_TIMEOUT);
+        leader.advanceTime(ELECTION_TIMEOUT);
 
         assertThat(leader.core().role()).isEqualTo(RaftRole.FOLLOWER);
     }
@@ -192,9 +192,9 @@ class AmnesiaTest {
     @DisplayName("does not permit the removal of intact voters, without which nothing could commit")
     void intactVotersAreNotRemoved() {
         TestServer leader = leader();
-        leader.persists();
-        acknowledges(leader, 2, leader.core().lastIndex(), storeOf(2));
-        comesBack(leader, 3, NEW_STORE);
+        leader.sync();
+        acknowledgeWithStore(leader, 2, leader.core().lastIndex(), storeOf(2));
+        replyWithStore(leader, 3, NEW_STORE);
         long last = leader.core().lastIndex();
 
         change(leader, MembershipChange.begin().remove(NodeId.of(2)));
@@ -209,14 +209,14 @@ class AmnesiaTest {
         Membership membership = Setup.cluster(3).stores().leader(1).core().membership();
         TestServer server = Setup.cluster(3).server(2);
         server.durable().storeId(NEW_STORE);
-        server.restarts(1);
-        server.receives(
+        server.restart(1);
+        server.receive(
                 append(1, LogPosition.ZERO, 0, EntryRun.of(1, 1, EntryKind.MEMBERSHIP, List.of(membership.encode()))));
-        server.persists();
+        server.sync();
         server.takeSent();
 
         for (int i = 0; i < 10; i++) {
-            server.waitsForDeadline();
+            server.advanceToDeadline();
         }
 
         assertThat(server.takeSent()).isEmpty();
@@ -227,10 +227,10 @@ class AmnesiaTest {
     @DisplayName("does not commit new entries at indexes that its lost store acknowledged")
     void oldAcknowledgementsCommitNoNewEntries() {
         TestServer server = Setup.cluster(3).server(2);
-        server.receives(append(1, LogPosition.ZERO, 0, run(1, 1, "of a leader", "long deposed")));
-        server.persists();
+        server.receive(append(1, LogPosition.ZERO, 0, run(1, 1, "of a leader", "long deposed")));
+        server.sync();
 
-        server.receives(new Heartbeat(5, THREE, TWO, 2, 1)); // the store that held two other entries
+        server.receive(new Heartbeat(5, THREE, TWO, 2, 1)); // the store that held two other entries
 
         assertThat(server.core().commitIndex()).isZero();
     }
@@ -243,10 +243,10 @@ class AmnesiaTest {
         TestServer leader = leader();
         leader.takeNotices();
 
-        comesBack(leader, 3, NEW_STORE);
+        replyWithStore(leader, 3, NEW_STORE);
         assertThat(notices(leader, Notice.StoreLost.class))
                 .containsExactly(new Notice.StoreLost(THREE, storeOf(3), NEW_STORE));
-        beats(leader);
+        advanceOneHeartbeat(leader);
 
         assertThat(voters(leader)).containsExactly(1L, 2L);
         assertThat(learners(leader)).containsExactly(3L);
@@ -257,13 +257,13 @@ class AmnesiaTest {
     @DisplayName("is promoted again when it has caught up")
     void getsItsVoteBack() {
         TestServer leader = leader();
-        comesBack(leader, 3, NEW_STORE);
-        beats(leader);
-        leader.persists();
-        acknowledges(leader, 2, leader.core().lastIndex(), storeOf(2));
+        replyWithStore(leader, 3, NEW_STORE);
+        advanceOneHeartbeat(leader);
+        leader.sync();
+        acknowledgeWithStore(leader, 2, leader.core().lastIndex(), storeOf(2));
 
-        acknowledges(leader, 3, leader.core().lastIndex(), NEW_STORE);
-        beats(leader);
+        acknowledgeWithStore(leader, 3, leader.core().lastIndex(), NEW_STORE);
+        advanceOneHeartbeat(leader);
 
         assertThat(voters(leader)).containsExactly(1L, 2L, 3L);
         assertThat(leader.core().membership().storeOf(THREE)).isEqualTo(NEW_STORE);
@@ -274,15 +274,15 @@ class AmnesiaTest {
     void mustCatchUpAgain() {
         TestServer leader = leader();
         for (int i = 0; i < 5; i++) {
-            heard(leader, 3, 1, storeOf(3)); // each answer ends a short round
+            replyToHeartbeat(leader, 3, 1, storeOf(3)); // each answer ends a short round
         }
-        comesBack(leader, 3, NEW_STORE);
-        beats(leader);
-        leader.persists();
-        acknowledges(leader, 2, leader.core().lastIndex(), storeOf(2));
+        replyWithStore(leader, 3, NEW_STORE);
+        advanceOneHeartbeat(leader);
+        leader.sync();
+        acknowledgeWithStore(leader, 2, leader.core().lastIndex(), storeOf(2));
 
-        heard(leader, 3, 1, NEW_STORE);
-        beats(leader);
+        replyToHeartbeat(leader, 3, 1, NEW_STORE);
+        advanceOneHeartbeat(leader);
 
         assertThat(voters(leader)).containsExactly(1L, 2L);
     }
@@ -292,11 +292,11 @@ class AmnesiaTest {
     void ignoresItsLostStore() {
         TestServer leader = leader();
         Setup.propose(leader, "x");
-        leader.persists();
+        leader.sync();
         long last = leader.core().lastIndex();
-        comesBack(leader, 3, NEW_STORE);
+        replyWithStore(leader, 3, NEW_STORE);
 
-        acknowledges(leader, 3, last, storeOf(3));
+        acknowledgeWithStore(leader, 3, last, storeOf(3));
 
         assertThat(leader.core().commitIndex()).isEqualTo(last - 1);
     }
@@ -305,15 +305,15 @@ class AmnesiaTest {
     @DisplayName("is restored even if the leader hears from its new store before its lost one")
     void isRestoredIfTheNewStoreRepliesFirst() {
         TestServer leader = Setup.cluster(3).stores().log(1, 1).elected(1);
-        acknowledges(leader, 2, leader.core().lastIndex(), storeOf(2));
-        heard(leader, 3, 1, NEW_STORE);
+        acknowledgeWithStore(leader, 2, leader.core().lastIndex(), storeOf(2));
+        replyToHeartbeat(leader, 3, 1, NEW_STORE);
 
-        acknowledges(leader, 3, 2, storeOf(3)); // late
-        beats(leader);
-        leader.persists();
-        acknowledges(leader, 2, leader.core().lastIndex(), storeOf(2));
-        acknowledges(leader, 3, leader.core().lastIndex(), NEW_STORE);
-        beats(leader);
+        acknowledgeWithStore(leader, 3, 2, storeOf(3)); // late
+        advanceOneHeartbeat(leader);
+        leader.sync();
+        acknowledgeWithStore(leader, 2, leader.core().lastIndex(), storeOf(2));
+        acknowledgeWithStore(leader, 3, leader.core().lastIndex(), NEW_STORE);
+        advanceOneHeartbeat(leader);
 
         assertThat(voters(leader)).containsExactly(1L, 2L, 3L);
         assertThat(leader.core().membership().storeOf(THREE)).isEqualTo(NEW_STORE);
@@ -323,13 +323,13 @@ class AmnesiaTest {
     @DisplayName("has its new store id recorded in the membership even as a learner")
     void learnersGetTheirNewStoreId() {
         TestServer leader = leader();
-        comesBack(leader, 3, NEW_STORE);
-        beats(leader);
-        leader.persists();
-        acknowledges(leader, 2, leader.core().lastIndex(), storeOf(2));
+        replyWithStore(leader, 3, NEW_STORE);
+        advanceOneHeartbeat(leader);
+        leader.sync();
+        acknowledgeWithStore(leader, 2, leader.core().lastIndex(), storeOf(2));
 
-        comesBack(leader, 3, NEW_STORE + 1);
-        beats(leader);
+        replyWithStore(leader, 3, NEW_STORE + 1);
+        advanceOneHeartbeat(leader);
 
         assertThat(voters(leader)).containsExactly(1L, 2L);
         assertThat(leader.core().membership().storeOf(THREE)).isEqualTo(NEW_STORE + 1);
@@ -342,10 +342,10 @@ class AmnesiaTest {
     void repliesCarryTheStoreId() {
         TestServer server = Setup.cluster(3).stores().server(2);
 
-        server.receives(new RequestVote(5, ONE, TWO, LogPosition.ZERO));
-        server.receives(append(5, LogPosition.ZERO, 0, run(1, 5, "x")));
-        server.receives(new Heartbeat(5, ONE, TWO, 0, 3));
-        server.persists();
+        server.receive(new RequestVote(5, ONE, TWO, LogPosition.ZERO));
+        server.receive(append(5, LogPosition.ZERO, 0, run(1, 5, "x")));
+        server.receive(new Heartbeat(5, ONE, TWO, 0, 3));
+        server.sync();
 
         assertThat(server.takeSent())
                 .containsExactlyInAnyOrder(
@@ -360,13 +360,13 @@ class AmnesiaTest {
         TestServer leader = Setup.cluster(3).leader(1);
         long before = leader.core().lastIndex();
 
-        heard(leader, 2, 1, storeOf(2));
-        leader.waits(HEARTBEAT);
+        replyToHeartbeat(leader, 2, 1, storeOf(2));
+        leader.advanceTime(HEARTBEAT);
         assertThat(leader.core().lastIndex()).as("one store is no majority").isEqualTo(before);
-        heard(leader, 3, 1, storeOf(3));
+        replyToHeartbeat(leader, 3, 1, storeOf(3));
         for (int i = 0; i < 10; i++) {
-            leader.waits(HEARTBEAT);
-            heard(leader, 2, 1, storeOf(2));
+            leader.advanceTime(HEARTBEAT);
+            replyToHeartbeat(leader, 2, 1, storeOf(2));
         }
 
         assertThat(leader.core().lastIndex()).isEqualTo(before + 1);
@@ -379,10 +379,10 @@ class AmnesiaTest {
     void newVotersComeWithTheirStore() {
         TestServer leader = Setup.cluster(1).stores().leader(1);
         change(leader, begin().addVoter(member(2)));
-        commits(leader);
+        syncAndAcknowledge(leader);
 
-        heard(leader, 2, 1, storeOf(2));
-        acknowledges(leader, 2, leader.core().lastIndex(), storeOf(2));
+        replyToHeartbeat(leader, 2, 1, storeOf(2));
+        acknowledgeWithStore(leader, 2, leader.core().lastIndex(), storeOf(2));
 
         assertThat(voters(leader)).containsExactly(1L, 2L);
         assertThat(leader.core().membership().storeOf(TWO)).isEqualTo(storeOf(2));
@@ -406,9 +406,9 @@ class AmnesiaTest {
         TestServer leader = Setup.of(Setup.membership(Set.of(1L), Set.of(), Set.of(2L)))
                 .stores()
                 .leader(1);
-        heard(leader, 2, 1, storeOf(2));
-        comesBack(leader, 2, NEW_STORE);
-        leader.waits(HEARTBEAT);
+        replyToHeartbeat(leader, 2, 1, storeOf(2));
+        replyWithStore(leader, 2, NEW_STORE);
+        leader.advanceTime(HEARTBEAT);
 
         assertThat(voters(leader)).containsExactly(1L);
         assertThat(leader.core().membershipIndex()).isZero();

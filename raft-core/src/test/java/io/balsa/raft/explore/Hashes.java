@@ -8,23 +8,23 @@ import java.util.function.Function;
  * The hashes of numbered items (server states, messages or histories) under every {@link Renaming}. The hash of a
  * cluster state is derived from the sums of the hashes of its items.
  */
-final class Marks {
+final class Hashes {
 
     private final List<Renaming> renamings;
-    private long[] marks = new long[1 << 8];
+    private long[] hashes = new long[1 << 8];
     private int size;
 
-    Marks(List<Renaming> renamings) {
+    Hashes(List<Renaming> renamings) {
         this.renamings = renamings;
     }
 
     /** Adds the next item, given as a function from a renaming to the item's text. */
-    void add(Function<Renaming, String> words) {
-        if (size + renamings.size() > marks.length) {
-            marks = Arrays.copyOf(marks, 2 * marks.length);
+    void add(Function<Renaming, String> text) {
+        if (size + renamings.size() > hashes.length) {
+            hashes = Arrays.copyOf(hashes, 2 * hashes.length);
         }
         for (Renaming renaming : renamings) {
-            marks[size++] = Mixing.of(words.apply(renaming));
+            hashes[size++] = Hashing.of(text.apply(renaming));
         }
     }
 
@@ -32,7 +32,7 @@ final class Marks {
     void addTo(long[] sums, int item) {
         int from = item * sums.length;
         for (int i = 0; i < sums.length; i++) {
-            sums[i] += marks[from + i];
+            sums[i] += hashes[from + i];
         }
     }
 }
