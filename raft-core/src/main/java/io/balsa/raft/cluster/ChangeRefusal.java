@@ -25,8 +25,8 @@ public enum ChangeRefusal {
     /** No voter would remain. */
     LAST_VOTER,
     /**
-     * Too few voters with intact data would remain to commit. First restore the vote of, or remove, the voter that lost
-     * its disk.
+     * Too few voters with intact data would remain to commit. First remove the voter that lost its disk, or wait until
+     * it has caught up and votes again.
      */
     QUORUM_LOST,
     /** There would be too many members. */
@@ -55,6 +55,9 @@ public enum ChangeRefusal {
     LEVEL_NOT_SUPPORTED,
     /** A requested feature level is lower than the active one. */
     LEVEL_BELOW_ACTIVE,
-    /** A later change withdrew or ruled out this one while it waited. Unless that removed it, a new server stays a learner. */
+    /**
+     * A later change cancelled this one while it waited for a new server to catch up. That server stays a learner,
+     * unless the later change removed it.
+     */
     SUPERSEDED
 }

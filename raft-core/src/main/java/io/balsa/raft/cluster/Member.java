@@ -9,7 +9,8 @@ import java.util.Objects;
  * @param address not blank, at most {@value #MAX_ADDRESS_LENGTH} characters
  * @param priority the election priority, from 0 (the default) to {@value #MAX_PRIORITY}. After losing a leader, a voter
  *     with a lower priority than another delays its first election
- * @param storeId the store whose votes and acknowledgements count; 0 until the cluster knows it
+ * @param storeId the random id of the member's storage, which reveals a wiped disk: only votes and acknowledgements
+ *     from that storage count. It is 0 until the cluster has recorded it
  */
 public record Member(NodeId id, String address, int priority, long storeId) {
 

@@ -105,7 +105,7 @@ public record Membership(
         return ids;
     }
 
-    /** A copy; TreeMap's copy constructor would keep the order that the caller's map happens to have. */
+    /** Copies in id order. TreeMap's copy constructor would keep the caller's comparator. */
     private static SortedMap<NodeId, Member> sortedById(SortedMap<NodeId, Member> members) {
         SortedMap<NodeId, Member> sorted = new TreeMap<>();
         sorted.putAll(members);
@@ -206,7 +206,7 @@ public record Membership(
         } catch (BufferUnderflowException e) {
             throw new IllegalArgumentException("truncated membership", e);
         }
-        // There is one encoding only: no member named twice or out of order, no unknown role, no broken UTF-8.
+        // Accept only the canonical encoding: no duplicate or unordered members, unknown roles or invalid UTF-8.
         if (!Arrays.equals(decoded.encode(), bytes)) {
             throw new IllegalArgumentException("non-canonical encoding of membership " + decoded);
         }
@@ -242,7 +242,7 @@ public record Membership(
     private static String decodeAddress(ByteBuffer in) {
         int length = Short.toUnsignedInt(in.getShort());
         if (length > in.remaining()) {
-            throw new BufferUnderflowException(); // before anything is allocated for it
+            throw new BufferUnderflowException(); // check before allocating
         }
         byte[] address = new byte[length];
         in.get(address);

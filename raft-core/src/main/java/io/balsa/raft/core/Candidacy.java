@@ -9,22 +9,22 @@ import org.jspecify.annotations.Nullable;
  * Decides whether and when this server may campaign, and when a lease forbids it to vote.
  *
  * <p>A server with reason to believe that there is no leader <em>expedites</em> its campaign: it sends pre-votes after
- * short random pauses, until its regular election timeout is reached (ADR 33).
+ * short random pauses, until its regular election timeout is reached (ADR 33). On a multi-group host, a server
+ * campaigns only while the host grants it a <em>turn</em>, which limits the number of concurrent elections.
  */
 final class Candidacy {
 
     private static final int MAX_PRIORITY_DELAYS = 3;
     private static final int CROWDED_DOUBLINGS = 2;
     private static final int MAX_PRE_VOTES = 16; // per election timeout, while expedited
-    private static final int MAX_DOUBLINGS = 4; // of the pause, which then is an election timeout
+    private static final int MAX_DOUBLINGS = 4; // the longest pause is an election timeout
 
-    private static final int FULL_DISK_WAIT_TIMEOUTS =
-            2; // election timeouts in which a node with free space can win first
-    private static final int FULL_DISK_BACKOFF_TIMEOUTS = 16; // election timeouts in which the other nodes can try
+    private static final int FULL_DISK_WAIT_TIMEOUTS = 2; // lets a node with free space win first
+    private static final int FULL_DISK_BACKOFF_TIMEOUTS = 16; // lets the other nodes try
 
     private final RaftCore core;
     private final RaftLog log;
-    private long leaderContactNanos; // of any term; a start counts, as it may follow a heartbeat
+    private long leaderContactNanos; // in any term; initially the start time, as a heartbeat may precede it
     private long backoffUntilNanos; // applies only while the disk is full
     private boolean removed;
     private boolean hasTurn; // the host allows this server to start elections
@@ -58,7 +58,7 @@ final class Candidacy {
         deadLeader = leader;
     }
 
-    /** Returns and clears the dead leader. Only the next election discounts it, because it may restart. */
+    /** Returns and clears the dead leader. Only the next election counts it as a refusal, because it may restart. */
     Optional<NodeId> takeDeadLeader() {
         Optional<NodeId> dead = Optional.ofNullable(deadLeader);
         deadLeader = null;
@@ -71,9 +71,9 @@ final class Candidacy {
     }
 
     /**
-     * Whether a committed membership at this index, which omits this server, proves its removal. It does unless a later
-     * membership made this server a voter. Later memberships that also omit it are no evidence to the contrary, and may
-     * never commit.
+     * Whether a peer's committed membership at this index, which omits this server, proves that the server was removed.
+     * It does unless a later membership made the server a voter. A later membership that also omits the server is not
+     * compared, because it may never commit.
      */
     boolean isRemovedBy(long membershipIndex) {
         boolean isVoterNow = log.membership().isVoter(core.self());
@@ -83,9 +83,9 @@ final class Candidacy {
     }
 
     /**
-     * Whether a peer's committed membership at this index, which lacks this server, supersedes all that this server knows, in any
-     * role. Only the latest membership in a log can be uncommitted. If it follows the peer's, it may add this server again; if
-     * the peer's lies between it and the one before, it belongs to a log that was overwritten.
+     * Like {@link #isRemovedBy}, but for learners too. The peer's membership proves the removal if it is later than the
+     * last one known to be committed here: an uncommitted one in this log is then superseded or was overwritten. If
+     * both are the same, it does so unless an uncommitted one adds this server again.
      */
     boolean isObsoleteBy(long membershipIndex) {
         long committedIndex = committedMembership().index();
@@ -96,7 +96,8 @@ final class Candidacy {
     }
 
     /**
-     * Steps down because a peer has reported this server's removal. It campaigns no more until a leader contacts it.
+     * Steps down because a peer has reported this server's removal. It does not campaign again until a leader contacts
+     * it.
      */
     void onRemoved() {
         removed = true;
@@ -122,21 +123,19 @@ final class Candidacy {
         return core.nowNanos() - leaderContactNanos < leasePromiseNanos() && !log.neverHadAnotherVoter(core.self());
     }
 
-    /**
-     * Whether this server may campaign. With a full disk it can still serve reads, so it campaigns as a last resort.
-     */
+    /** Whether this server may campaign. One with a full disk can still serve reads, so it may as a last resort. */
     boolean mayCampaign() {
         return isEligible() && !removed && !isBoundByLease() && (!core.disk().isFull() || mayLeadWhileFull());
     }
 
-    /** A node with a full disk campaigns last (ADR 84). */
+    /** A node with a full disk waits longer, so that a node with free space usually wins first (ADR 84). */
     private boolean mayLeadWhileFull() {
         long waitNanos = FULL_DISK_WAIT_TIMEOUTS * core.settings().electionTimeoutNanos();
         return isOnlyVoter()
                 || (core.nowNanos() - leaderContactNanos >= waitNanos && core.nowNanos() - backoffUntilNanos >= 0);
     }
 
-    /** This node led with a full disk and could not commit, so another one should try. */
+    /** Delays the next campaign, because this node could not commit as the leader while its disk was full. */
     void backOff() {
         backoffUntilNanos =
                 core.nowNanos() + FULL_DISK_BACKOFF_TIMEOUTS * core.settings().electionTimeoutNanos();
@@ -202,7 +201,7 @@ final class Candidacy {
      * @return the time of the next pre-vote
      */
     long expedite(long deadlineNanos) {
-        // A replica that has just resumed may be overdue, and must not draw a whole new timeout.
+        // The deadline may have passed while the replica was quiescent. Do not replace it with a later one.
         if (!isEligible() || isOnlyVoter() || core.nowNanos() - deadlineNanos >= 0) {
             return deadlineNanos;
         }
@@ -211,7 +210,7 @@ final class Candidacy {
         return drawDeadline();
     }
 
-    /** Resets the count of defeats, which otherwise only a message from another leader does. */
+    /** Resets the count of lost elections. */
     void onElected() {
         defeats = 0;
     }
@@ -232,7 +231,10 @@ final class Candidacy {
         return awaitsTurn;
     }
 
-    /** A turn begins like a start, with a short random pause: several hosts may grant theirs at the same moment. */
+    /**
+     * Grants or withdraws the turn. A waiting campaign starts after a short random pause, because several hosts may
+     * grant turns at the same moment.
+     */
     void setTurn(boolean granted) {
         hasTurn = granted;
         if (hasTurn && awaitsTurn) {
@@ -265,7 +267,8 @@ final class Candidacy {
         long timeout = core.settings().electionTimeoutNanos();
         int delays = hasCampaigned ? 0 : log.membership().prioritiesAbove(core.self(), MAX_PRIORITY_DELAYS);
         if (isExpedited()) {
-            // A crowded host replies late, so a repeated request waits longer, as does a lower priority.
+            // A repeated pre-vote waits one pause longer, and a first one waits a pause for each higher priority. Those
+            // pauses are longer on a crowded host, where replies are slow.
             int pauses = hasCampaigned ? 1 : delays;
             int doublings = core.isCrowded() && pauses > 0 ? Math.max(defeats, CROWDED_DOUBLINGS) : defeats;
             return drawPause((timeout / MAX_PRE_VOTES) << doublings, pauses);

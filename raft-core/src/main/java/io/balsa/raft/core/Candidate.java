@@ -44,7 +44,10 @@ final class Candidate extends Campaigner {
         }
     }
 
-    /** Gives a rival with a more up-to-date log time to retry in a term in which this server has not voted (ADR 42). */
+    /**
+     * Restarts the timer if the rival's log is more up-to-date, so that the rival starts the next term first and can
+     * get this server's vote (ADR 42).
+     */
     @Override
     public void onRequestVote(RequestVote request) {
         super.onRequestVote(request);

@@ -58,9 +58,9 @@ final class ChangedMembership {
     }
 
     /**
-     * Applies a change that an earlier attempt may have made, in part or in full. Completed steps are skipped, but only
-     * in states that such an attempt can have left: a mistyped id must not turn a replacement into a removal or an
-     * addition.
+     * Applies a repeated change, which an earlier attempt may have made in part or in full. Completed steps are
+     * skipped, but only if an earlier attempt could have produced the current membership. Otherwise a mistyped id would
+     * turn a replacement into a plain removal or addition.
      *
      * @param wasMember whether a server is known to have been a member
      */
@@ -111,8 +111,8 @@ final class ChangedMembership {
     }
 
     /**
-     * Applies the differences between {@code base} and {@code requested} to {@code inEffect}, which other changes have
-     * derived from {@code base}.
+     * Rebases a waiting change: applies the differences between {@code base} and {@code requested} to {@code inEffect},
+     * the membership after the changes that overtook it.
      *
      * @param voting the members that must vote in the result
      */
@@ -157,7 +157,7 @@ final class ChangedMembership {
         (source.isVoter(id) ? voters : learners).add(id);
     }
 
-    /** Checks the condition of a conditional change. Differences in store ids do not count. */
+    /** Checks that the membership is still the one that a conditional change expects, ignoring store ids. */
     static void requireSameExceptStores(Membership one, Membership other) throws Refused {
         boolean same = one.voters().equals(other.voters()) && one.learners().equals(other.learners());
         for (Member member : one.members().values()) {

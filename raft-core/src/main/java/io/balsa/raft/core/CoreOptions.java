@@ -12,8 +12,8 @@ package io.balsa.raft.core;
  *     {@link Input.SnapshotTaken} sets another number
  * @param chunkBytes the size of a snapshot chunk
  * @param snapshotBytesPerSecond the snapshot transfer rate per follower; 0 for no limit
- * @param hosted whether the server shares a host with other groups: it then campaigns in turns and caches no committed
- *     entries
+ * @param hosted whether the server shares a host with other groups. It then campaigns only when the host allows it, and
+ *     caches no committed entries
  */
 public record CoreOptions(
         long leaseNanos,
@@ -45,7 +45,7 @@ public record CoreOptions(
                 false);
     }
 
-    /** No leases, no limits. */
+    /** No leases, and no limit on sync time, silence or the snapshot transfer rate. */
     public static final CoreOptions DEFAULT =
             new CoreOptions(0, Long.MAX_VALUE / 4, Long.MAX_VALUE / 4, 300_000_000_000L, 0, 1 << 20, 0);
 }

@@ -31,7 +31,7 @@ final class DiskWatch {
         return full;
     }
 
-    /** Everything up to the Ready of this number is durable. */
+    /** Records that the writes of all Readies up to this number are durable. */
     void persisted(long number) {
         while (pending.hasUpTo(number)) {
             pending.remove();

@@ -126,7 +126,7 @@ final class Follower extends Role {
     /** AppendEntries RPC, receiver implementation (figure 3.1, section 3.5). */
     @Override
     public void onAppendEntries(AppendEntries request) {
-        assert request.term() == core.currentTerm() : "the core settles the term first";
+        assert request.term() == core.currentTerm() : "the core must adopt the request's term first";
         follow(request.from());
 
         // The disk is too far behind, or full. The leader will resend the entries.
@@ -134,8 +134,8 @@ final class Follower extends Role {
             return;
         }
 
-        // Committed entries never change (section 3.6.3), so this request is old or its sender underestimates this log.
-        // Check that the histories agree, and report the commit index.
+        // Committed entries never change (section 3.6.3), so this request is delayed or the leader's nextIndex is too
+        // low. Check that its entries match the committed ones, and report the commit index.
         if (request.previous().index() < log.commitIndex()) {
             log.compareWithCommitted(request.previous(), request.runs());
             accept(request.from(), log.commitIndex());
@@ -188,7 +188,7 @@ final class Follower extends Role {
                 core.currentTerm(), core.self(), request.from(), previous.index(), hint, log.isUnderRepair()));
     }
 
-    /** Reports lost entries unprompted. An idle leader would otherwise keep counting them as replicated. */
+    /** Reports lost entries without waiting for an AppendEntries, which an idle leader would never send. */
     private void reportLostEntries(NodeId leader) {
         core.send(new AppendEntriesRejected(
                 core.currentTerm(), core.self(), leader, log.lastIndex() + 1, log.last(), true));

@@ -45,7 +45,8 @@ final class ForwardedReads {
         if (answered == null) {
             return;
         }
-        // A full disk accepts no commands, so the read would wait until there is space. The leader can serve it now.
+        // With a full disk, this server cannot append the entries up to the read index. Redirect the read to the
+        // leader.
         boolean cannotCatchUp = core.disk().isFull() && reply.index() > core.lastIndex();
         core.emit(
                 cannotCatchUp

@@ -245,7 +245,7 @@ public sealed interface Input {
         }
     }
 
-    /** An input that only the replicas of a multi-group host get. */
+    /** An input from the host of a multi-group server. A standalone node gets only {@link SpaceNeeded}. */
     sealed interface FromHost extends Input {
         @Override
         default void dispatch(Handler handler) {
@@ -259,23 +259,23 @@ public sealed interface Input {
     /**
      * Restarts the timers.
      *
-     * @param silentNanos for each peer that was quiescent too, the time since its host was heard
+     * @param silentNanos for each peer that was quiescent too, the time since the last contact with its host
      */
     record Resumed(SortedMap<NodeId, Long> silentNanos) implements FromHost {}
 
-    /** Counts a beat of the peer's host, at this time, as contact for the election and CheckQuorum timers. */
+    /** The peer's host was alive at this time. That counts as contact for the election and CheckQuorum timers. */
     record HostContact(NodeId peer, long nanos) implements FromHost {}
 
-    /** While many of the host's groups are awake, heartbeats and repeated pre-votes are spaced further apart. */
+    /**
+     * The host is <em>crowded</em> while many of its groups are not quiescent. Heartbeats and repeated pre-votes are
+     * then spaced further apart.
+     */
     record Crowded(boolean crowded) implements FromHost {}
 
-    /** Begins or ends the server's turn to start elections. A hosted server starts without one. */
+    /** Allows or forbids the server to start elections. A hosted server starts with elections forbidden. */
     record ElectionsAllowed(boolean allowed) implements FromHost {}
 
-    /**
-     * The entries that the newest snapshot covers must go, for their space or because they are unreadable. A standalone node's
-     * runtime sends this too.
-     */
+    /** Requests compaction up to the newest snapshot, because those entries are unreadable or their space is needed. */
     record SpaceNeeded() implements FromHost {}
 
     /** One method for each kind of input. */

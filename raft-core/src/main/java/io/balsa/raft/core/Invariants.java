@@ -21,7 +21,6 @@ final class Invariants {
     Invariants(RaftCore core) {
         this.core = core;
         this.log = core.log();
-        remember();
         term = core.currentTerm();
         vote = core.votedFor();
         role = core.role();
@@ -38,26 +37,26 @@ final class Invariants {
     }
 
     private void holdInAnyState() {
-        check(log.baseIndex() <= log.commitIndex(), "committed before the log begins");
-        check(log.commitIndex() <= log.lastIndex(), "committed past the end of the log");
-        check(log.durableIndex() <= log.lastIndex(), "durable past the end of the log");
-        check(log.last().term() <= core.currentTerm(), "an entry of a term that is yet to come");
-        check(log.membershipIndex() <= log.lastIndex(), "a membership past the end of the log");
+        check(log.baseIndex() <= log.commitIndex(), "the commit index is below the log's base");
+        check(log.commitIndex() <= log.lastIndex(), "the commit index is past the end of the log");
+        check(log.durableIndex() <= log.lastIndex(), "the durable index is past the end of the log");
+        check(log.last().term() <= core.currentTerm(), "an entry's term is above the current term");
+        check(log.membershipIndex() <= log.lastIndex(), "the membership index is past the end of the log");
         if (core.role() == RaftRole.LEADER) {
-            check(log.last().term() == core.currentTerm(), "a leader without an entry of its own term");
-            check(core.votedFor().equals(Optional.of(core.self())), "a leader that did not vote for itself");
+            check(log.last().term() == core.currentTerm(), "the leader has no entry of its own term");
+            check(core.votedFor().equals(Optional.of(core.self())), "the leader did not vote for itself");
         }
         if (core.role() == RaftRole.LEADER || core.role() == RaftRole.CANDIDATE) {
-            check(!core.candidacy().isExpedited(), "a candidate or leader is still expediting");
+            check(!core.candidacy().isExpedited(), "a candidate or leader has an expedited campaign pending");
         }
         if (core.role() == RaftRole.CANDIDATE) {
-            check(core.votedFor().equals(Optional.of(core.self())), "a candidate that did not vote for itself");
+            check(core.votedFor().equals(Optional.of(core.self())), "the candidate did not vote for itself");
         }
     }
 
     private void holdBetweenStates() {
-        check(core.currentTerm() >= term, "the term went back");
-        check(log.commitIndex() >= commitIndex, "the commit index went back");
+        check(core.currentTerm() >= term, "the term decreased");
+        check(log.commitIndex() >= commitIndex, "the commit index decreased");
         if (core.currentTerm() == term) {
             check(vote.isEmpty() || core.votedFor().equals(vote), "a vote was changed within a term");
             if (role == RaftRole.LEADER && core.role() == RaftRole.LEADER) {

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /** The role that accepts proposals and reads, replicates the log and commits entries (sections 3.5, 3.6 and 6.4). */
 final class Leader extends Role {
 
-    private static final int FULL_DISK_COMMIT_TIMEOUTS = 3; // election timeouts
+    private static final int FULL_DISK_COMMIT_TIMEOUTS = 3;
 
     private final Replicator replicator;
     private final Commitment commitment;
@@ -108,8 +108,7 @@ final class Leader extends Role {
             core.becomeFollower(null);
         } else if (core.settings().checkQuorum() && core.nowNanos() - quorumDeadlineNanos() >= 0) {
             // "A leader steps down if an election timeout elapses without a successful round of heartbeats to a
-            // majority
-            // of its cluster" (section 6.2).
+            // majority of its cluster" (section 6.2).
             core.becomeFollower(null);
         } else if (isBlockedByFullDisks()) {
             core.candidacy().backOff();
@@ -120,8 +119,9 @@ final class Leader extends Role {
     }
 
     /**
-     * Followers with full disks refuse the commands that precede the no-op entry, so this leader may never serve a read. A node
-     * with a shorter log, which a majority already has, can (ADR 84).
+     * Whether this leader has a full disk and has failed to commit its no-op in time. Followers with full disks refuse
+     * the commands that precede the no-op, so it may never commit or serve a read. A node with a shorter log, which a
+     * majority already has, could do both (ADR 84).
      */
     private boolean isBlockedByFullDisks() {
         return core.disk().isFull()
@@ -132,7 +132,8 @@ final class Leader extends Role {
     }
 
     /**
-     * The time at which a majority will have been silent for an election timeout. Exact only before the next heartbeat.
+     * The time at which a majority will have been silent for an election timeout. The cached value may be too early, so
+     * it is recomputed whenever it would be the next deadline.
      */
     private long quorumDeadlineNanos() {
         if (quorumMembershipIndex != log.membershipIndex()

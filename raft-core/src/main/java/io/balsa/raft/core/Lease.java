@@ -7,8 +7,8 @@ package io.balsa.raft.core;
  */
 final class Lease {
 
-    private static final int ROUNDS = 4096; // enough even if reads start a round in every duty cycle
-    private static final int HOSTED_ROUNDS = 64; // beyond these, a read falls back to a quorum round
+    private static final int ROUNDS = 4096; // send times kept; enough even if reads start rounds constantly
+    private static final int HOSTED_ROUNDS = 64; // fewer on a host; an older round gives no lease
 
     private final long nanos;
     private final long[] sentNanos;

@@ -10,7 +10,7 @@ public sealed interface Load {
     NodeId follower();
 
     /**
-     * Entries that are no longer cached. Read them and step {@link Input.Loaded}.
+     * Entries that are no longer cached. The runtime reads them and replies with {@link Input.Loaded}.
      *
      * @param fromIndex the first index to read
      * @param toIndex the last index to read; all entries up to it are durable
@@ -18,6 +18,6 @@ public sealed interface Load {
      */
     record Entries(NodeId follower, long fromIndex, long toIndex, int maxBytes) implements Load {}
 
-    /** A byte range of a snapshot. Read it and step {@link Input.ChunkLoaded}. */
+    /** A byte range of a snapshot. The runtime reads it and replies with {@link Input.ChunkLoaded}. */
     record Chunk(NodeId follower, SnapshotInfo snapshot, long offset, int length) implements Load {}
 }

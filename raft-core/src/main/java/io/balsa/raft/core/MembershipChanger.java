@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  * Runs a leader's membership changes (chapter 4). New voters are learners until they have caught up. Then the target is
  * appended or, if several votes change, a joint membership, which ends as soon as it is committed.
  *
- * <p>One membership entry is uncommitted at a time. A change that only waits for its learners holds up nothing else (ADR 101).
+ * <p>At most one membership entry is uncommitted. A change that is <em>waiting</em> for its learners to catch up does
+ * not block other changes (ADR 101).
  */
 final class MembershipChanger {
 
@@ -37,7 +38,7 @@ final class MembershipChanger {
         this.leader = leader;
     }
 
-    /** Whether a caller waits for a commit. */
+    /** Whether a requested change is waiting for a membership entry to commit. */
     boolean awaitsCommit() {
         return committing != null || (!waiting.isEmpty() && !isMembershipCommitted());
     }
@@ -118,7 +119,10 @@ final class MembershipChanger {
         }
     }
 
-    /** "A leader must not append a new configuration entry until the previous one is committed", nor before a no-op is. */
+    /**
+     * "A leader must not append a new configuration entry until the previous one is committed", nor before its no-op is
+     * committed.
+     */
     private void requireCanAppend() throws ChangedMembership.Refused {
         if (committing != null || !isMembershipCommitted()) {
             throw new ChangedMembership.Refused(ChangeRefusal.CHANGE_IN_PROGRESS);
@@ -131,7 +135,7 @@ final class MembershipChanger {
         }
     }
 
-    /** A voter that lost its disk counts among the voters, but its acknowledgements do not. */
+    /** Whether a majority of the target's voters have intact stores. The others' acknowledgements do not count. */
     private boolean hasQuorum(Membership target) {
         int intact = 0;
         for (NodeId id : target.voters()) {
@@ -141,7 +145,10 @@ final class MembershipChanger {
         return 2 * intact > target.voters().size();
     }
 
-    /** The servers to which the change gives a vote. An addition waits for its server; a promotion is refused if that lags. */
+    /**
+     * The servers that become voters through the change. The change waits for an added server to catch up, but is
+     * refused if a promoted one lags.
+     */
     private List<NodeId> awaitedVoters(Input.ChangeRequested input, Membership before, Membership target)
             throws ChangedMembership.Refused {
         List<NodeId> awaited = new ArrayList<>();
@@ -161,7 +168,10 @@ final class MembershipChanger {
         return awaited;
     }
 
-    /** A full list still admits a repetition, a correction, or a change that waits for no learner. */
+    /**
+     * Refuses a change if too many are waiting, unless it repeats or supersedes one of them, or need not wait for a
+     * learner.
+     */
     private void requireCapacity(MembershipChange change, List<NodeId> awaited) throws ChangedMembership.Refused {
         if (waiting.size() >= MAX_WAITING
                 && !awaited.isEmpty()
@@ -182,8 +192,8 @@ final class MembershipChanger {
     }
 
     /**
-     * Abandoned requests stay in the list, so a full list drops its oldest attempt at this change, or else its oldest
-     * entry.
+     * Adds a waiting change. Changes that their callers have abandoned also stay in the list, so a full list evicts the
+     * oldest attempt at the same change, or else its oldest entry.
      */
     private void enqueue(PendingChange accepted) {
         if (waiting.size() >= MAX_WAITING) {
@@ -225,8 +235,8 @@ final class MembershipChanger {
     }
 
     /**
-     * Reporting a change as made already is a read (section 6.4): a deposed leader's membership may be out of date. The voters
-     * that the change names must reply too, which shows that they still have their disks.
+     * Confirms by a heartbeat round that a change is already in effect, as for a read (section 6.4): a deposed leader's
+     * membership may be outdated. The change's new voters must reply too, which shows that they still have their disks.
      */
     private boolean isConfirmed(PendingChange change) {
         if (change.confirmingRound == 0) {
@@ -248,7 +258,10 @@ final class MembershipChanger {
         }
     }
 
-    /** Repetitions get the same reply now, because a leader that has removed itself could not give it later. */
+    /**
+     * Completes the change and all waiting repetitions of it. A leader that has removed itself could not complete them
+     * later.
+     */
     private void finish(PendingChange committed) {
         complete(committed.input);
         for (PendingChange other : List.copyOf(waiting)) {
@@ -290,7 +303,10 @@ final class MembershipChanger {
         return oldestNanos - deadlineNanos < 0 ? oldestNanos : deadlineNanos;
     }
 
-    /** Answers all requests when the leader steps down. One that has appended nothing is safe to retry elsewhere. */
+    /**
+     * Answers all requests when the leader steps down. A change that has appended nothing is refused, so that it can be
+     * retried at the new leader.
+     */
     void end() {
         if (committing != null) {
             core.emit(new Notice.ChangeUnknown(committing.input.request()));

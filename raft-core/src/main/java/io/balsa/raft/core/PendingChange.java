@@ -20,7 +20,7 @@ final class PendingChange {
     /** Whether the change has appended a membership, and so can no longer be reported as having had no effect. */
     boolean appended;
 
-    /** The heartbeat round that confirms that nothing remains to do; 0 until that is needed. */
+    /** The heartbeat round that confirms that the change is already in effect; 0 until that is needed. */
     long confirmingRound;
 
     private final Membership base;
@@ -59,8 +59,8 @@ final class PendingChange {
     }
 
     /**
-     * Whether a later change conflicts with this one over a server that both name. A correction must never run beside
-     * the change that it corrects: two replacements by one newcomer would remove two voters.
+     * Whether a later change conflicts with this one over a server that both name. A corrected request must cancel the
+     * original: otherwise "replace A by X" and "replace B by X" would remove two voters.
      */
     boolean isContradictedBy(MembershipChange later, Membership inEffect) {
         List<MembershipChange.Step> own = input.change().steps();

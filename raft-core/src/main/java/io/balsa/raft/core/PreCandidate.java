@@ -50,8 +50,9 @@ final class PreCandidate extends Campaigner {
     }
 
     /**
-     * Two pre-candidates whose requests cross would grant each other's and then split the vote. Among the thousands of groups of
-     * a busy host some always do, so there one of the two withdraws (ADR 0076).
+     * Two pre-candidates whose requests cross would grant each other's pre-vote, and then split the vote. With
+     * thousands of groups on a host, that happens in some of them at every failover. So on a host, the lower-ranked one
+     * withdraws (ADR 76).
      */
     @Override
     public void onPreVote(PreVote request) {
@@ -64,7 +65,7 @@ final class PreCandidate extends Campaigner {
         }
     }
 
-    /** Store ids are random, so no host wins the ties of all groups. */
+    /** Ranks by priority, and then by store id. Store ids are random, so the winners are spread across the hosts. */
     private boolean ranksBelow(NodeId rival) {
         Membership membership = log.membership();
         return membership.isVoter(rival)

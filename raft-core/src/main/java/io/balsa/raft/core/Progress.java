@@ -44,7 +44,7 @@ final class Progress {
     private long leaseRound; // the latest round confirmed with a lease promise
     private long lastReplicationNanos;
     private long storeId; // 0 until the follower reports it
-    private long formerStoreId; // before it was removed and added again; 0 if there is none
+    private long formerStoreId; // its store id before it was removed and added again; otherwise 0
     private long lastStoreReplyRound; // the leader's heartbeat round at the last reply from that store
     private boolean lostStore; // its store differs from the one in the membership
     private boolean silenceReported;
@@ -114,7 +114,10 @@ final class Progress {
         lastQuorumContactNanos = lostStore ? lastQuorumContactNanos : nowNanos;
     }
 
-    /** The time of the last reply that counts for CheckQuorum. Replies after a lost store do not. */
+    /**
+     * The time of the last reply that counts for CheckQuorum. Replies from a follower that has lost its store do not
+     * count.
+     */
     long lastQuorumContactNanos() {
         return lastQuorumContactNanos;
     }
@@ -125,8 +128,8 @@ final class Progress {
      * Whether a reply from this store comes from the follower's current incarnation, as far as the leader can know.
      *
      * <p>A delayed reply from a lost store may arrive after one from its replacement. Only a reply to a heartbeat sent
-     * after the known store was last heard from proves that another store is newer. The first store to reply needs no
-     * proof, even if the membership records another: that record predates all messages of this leader.
+     * after the known store was last heard from proves that another store is newer. The first store to reply is
+     * accepted even if the membership records another, because that record is older than any reply to this leader.
      *
      * @param repliedRound the heartbeat round that the reply acknowledges; 0 for other replies
      */
@@ -221,7 +224,7 @@ final class Progress {
         return hasStopTime && nowNanos - stopNanos >= 0;
     }
 
-    /** Replaces the progress of a node that was removed. Late replies from the store that it had then must not count. */
+    /** Remembers the store that a re-added node had before its removal, because late replies from it must not count. */
     void rememberFormerStore(Progress former, long latestRound) {
         formerStoreId = former.storeId == 0 ? former.formerStoreId : former.storeId;
         lastStoreReplyRound = latestRound;
@@ -229,7 +232,7 @@ final class Progress {
 
     // --- replication ---
 
-    /** Records a heartbeat reply, which includes a lease promise if {@code hasLeasePromise}. */
+    /** Records a heartbeat reply, with or without a lease promise. */
     void confirm(long round, boolean hasLeasePromise) {
         confirmedRound = Math.max(confirmedRound, round);
         leaseRound = hasLeasePromise ? Math.max(leaseRound, round) : leaseRound;
@@ -358,7 +361,7 @@ final class Progress {
         probeFrom(matchIndex + 1);
     }
 
-    /** Whether the follower is still gaining on the log after a snapshot, so that its entries should be retained. */
+    /** Whether the follower is still reducing its lag after a snapshot, so that its entries should be retained. */
     boolean isCatchingUpAfterSnapshot(long lastIndex, long nowNanos, long maxStallNanos) {
         if (snapshotCatchUp != null && !snapshotCatchUp.isGaining(lastIndex - matchIndex, nowNanos, maxStallNanos)) {
             snapshotCatchUp = null;

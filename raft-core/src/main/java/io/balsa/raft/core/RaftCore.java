@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RaftCore implements Input.Handler {
 
-    private static final long QUIESCENT_NANOS = 86_400_000_000_000L; // a day: there is always a deadline
+    private static final long QUIESCENT_NANOS = 86_400_000_000_000L; // a day, in place of no deadline
 
     private final NodeId self;
     private final long storeId;
@@ -82,8 +82,9 @@ public final class RaftCore implements Input.Handler {
     /**
      * Starts from the applied index of a durable state machine. Call before the first step.
      *
-     * @param commitTerm a term in which the index was known to be committed. It may have missed the disk, and a leader of an
-     *     earlier term may lack the entry (figure 3.7), so the server adopts it. It cannot have sent a vote in a lost term
+     * @param commitTerm a term in which the index was known to be committed. The stored term may be lower after a
+     *     crash, and a leader of a lower term may lack the entry (figure 3.7), so the server adopts this one. That is
+     *     safe, because it sent no vote in a term that was not durable
      */
     public void resume(long appliedIndex, long commitTerm) {
         log.commitTo(appliedIndex);
@@ -264,12 +265,15 @@ public final class RaftCore implements Input.Handler {
         return crowded;
     }
 
-    /** Even a crowded host sends two heartbeats within an election timeout, with time to spare. */
+    /** The heartbeat interval. It is longer on a crowded host, but stays below half an election timeout. */
     public long heartbeatIntervalNanos() {
         return Math.max(settings.heartbeatIntervalNanos(), crowded ? settings.electionTimeoutNanos() * 2 / 5 : 0);
     }
 
-    /** Whether nothing waits for a timer. A leader needs a quorum among these followers, and all of them up to date. */
+    /**
+     * Whether the timers may be stopped because no work is pending. On a leader, these followers must also be up to
+     * date, and form a quorum with it.
+     */
     public boolean canQuiesce(Set<NodeId> followers) {
         return log.commitIndex() == log.lastIndex()
                 && log.durableIndex() == log.lastIndex()
@@ -308,7 +312,7 @@ public final class RaftCore implements Input.Handler {
         }
     }
 
-    /** Thousands of caches would not fit. A lagging follower is served from the storage instead. */
+    /** A host has no memory for thousands of entry caches, so it serves lagging followers from the storage. */
     private void evictIfHosted() {
         if (settings.options().hosted()) {
             log.evictCommitted();
@@ -322,7 +326,7 @@ public final class RaftCore implements Input.Handler {
 
     @Override
     public void onTimePassed(Input.TimePassed input) {
-        assert input.nowNanos() - nowNanos >= 0 : "time goes back from " + nowNanos + " to " + input.nowNanos();
+        assert input.nowNanos() - nowNanos >= 0 : "the clock went back from " + nowNanos + " to " + input.nowNanos();
         nowNanos = input.nowNanos();
         if (!quiescent) {
             role.onTimePassed();

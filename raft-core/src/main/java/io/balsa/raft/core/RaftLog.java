@@ -79,7 +79,7 @@ final class RaftLog {
         return !repairTarget.equals(LogPosition.ZERO);
     }
 
-    /** Whether the storage does not know where the log ended, so that any entry of the target's term may be lost. */
+    /** Whether the extent of the loss is unknown, so that any entry up to the repair target's term may be missing. */
     boolean isLossUnbounded() {
         return repairTarget.index() == Long.MAX_VALUE;
     }
@@ -140,7 +140,10 @@ final class RaftLog {
         return memberships.asOf(index);
     }
 
-    /** Whether this server is known to be, or to have been, a member. A restart forgets most from before the snapshot. */
+    /**
+     * Whether this server is known to be, or to have been, a member. After a restart, members from before the snapshot
+     * are unknown, except for the initial ones.
+     */
     boolean wasMember(NodeId id) {
         return memberships.wasMember(id);
     }
@@ -304,8 +307,8 @@ final class RaftLog {
      * durable, so the storage completes the installation after a crash.
      */
     void install(SnapshotInfo received) {
-        assert received.index() > commitIndex : received + " is older than what is committed, " + commitIndex;
-        assert !contains(received.last()) : received + " is of entries that are here";
+        assert received.index() > commitIndex : received + " does not extend past the commit index " + commitIndex;
+        assert !contains(received.last()) : received + " ends at an entry that the log already has";
         snapshot = Optional.of(received);
         restorableIndex = received.index();
         pendingInstall = snapshot;
@@ -394,7 +397,7 @@ final class RaftLog {
         return recent.isCached(index);
     }
 
-    /** Entries from an index that is {@linkplain #isCached held} up to another: see {@link RecentEntries#cachedRuns}. */
+    /** Returns a range of {@linkplain #isCached cached} entries: see {@link RecentEntries#cachedRuns}. */
     List<EntryRun> cachedRuns(long index, long toIndex, long maxBytes) {
         return recent.cachedRuns(index, toIndex, maxBytes);
     }

@@ -16,9 +16,9 @@ import java.util.Optional;
  *   <li>send {@code messages} immediately: a leader may send an entry before it is durable locally (section 10.2.1);
  *   <li>write {@code metadata}, then {@code entries}, each run replacing the log from its first index on, and sync
  *       both;
- *   <li>only then send {@code messagesAfterSync} and step {@link Input.Persisted}. If several Readies share a sync, it
- *       must drop acknowledgements of entries that a later one overwrites, and messages with a term below that of the
- *       last hard state;
+ *   <li>only then send {@code messagesAfterSync} and reply with {@link Input.Persisted}. If several Readies share a
+ *       sync, it must drop acknowledgements of entries that a later one overwrites, and messages with a term below that
+ *       of the last hard state;
  *   <li>perform {@code loads}, and answer each with {@link Input.Loaded} or {@link Input.ChunkLoaded};
  *   <li>carry out {@code snapshots}. An installation is written before the entries and synced with them;
  *   <li>apply the committed entries, at its own pace;
@@ -44,7 +44,7 @@ public record Ready(
         Status status) {
 
     /**
-     * What is stored beside the log.
+     * The persistent state other than the log.
      *
      * @param hardState empty if it is unchanged
      * @param endsRepair whether the storage is to record that its log is complete again

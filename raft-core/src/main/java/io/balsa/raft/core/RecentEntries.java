@@ -84,7 +84,7 @@ final class RecentEntries {
      * {@code maxBytes} as by {@link #fit}.
      */
     List<EntryRun> cachedRuns(long index, long toIndex, long maxBytes) {
-        assert isCached(index) : index + " is not held";
+        assert isCached(index) : index + " is not cached";
         EntryRun newest = runs.get(runs.size() - 1);
         if (newest.firstIndex() == index && newest.lastIndex() <= toIndex) {
             return List.of(newest);

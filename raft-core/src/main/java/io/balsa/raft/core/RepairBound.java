@@ -7,11 +7,12 @@ import io.balsa.raft.storage.LogPosition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ends a repair whose extent the storage does not know, without waiting for a later term (ADR 30). A follower keeps one for
- * the leader it follows.
+ * Ends a follower's log repair when the storage does not know how many entries were lost (ADR 30). Without this, the
+ * repair would end only with an entry of a later term. Each instance serves one leader.
  *
- * <p>A leader only appends. So its last entry at any moment after this server started is at or beyond everything that the
- * server acknowledged in this term, and a log that reaches that entry has lost nothing.
+ * <p>The follower asks for the leader's last position, the <em>bound</em>. A leader only appends, so the bound is at or
+ * beyond every entry that this server acknowledged in this term before it restarted. Once the log reaches the bound,
+ * nothing is missing.
  */
 final class RepairBound {
 

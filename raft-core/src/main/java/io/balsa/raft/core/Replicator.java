@@ -104,7 +104,8 @@ final class Replicator {
     }
 
     /**
-     * A follower that lost its store counts for CheckQuorum for one more election timeout: long enough to demote it.
+     * The last contact that counts for CheckQuorum. It stops advancing when the follower loses its store, which leaves
+     * one election timeout to demote it.
      */
     long lastHeardNanos(NodeId id) {
         Progress follower = followers.get(id);

@@ -132,14 +132,14 @@ abstract sealed class Role implements Message.Handler permits Follower, Campaign
         core.emit(new Notice.ChangeRefused(input.request(), ChangeRefusal.NOT_LEADER));
     }
 
-    /** The sender of this reply is not ready to lead. */
+    /** Called when the sender of this reply reports that it is not ready to lead. */
     void onNotReady(HeartbeatReply reply, Readiness readiness) {}
 
     List<PeerProgress> followerProgress() {
         return List.of();
     }
 
-    /** Limits a compaction up to {@code index} to what this role can spare. */
+    /** Lowers a compaction index to keep the entries that this role still needs. */
     long compactableTo(long index) {
         return index;
     }

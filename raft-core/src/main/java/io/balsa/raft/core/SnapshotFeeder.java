@@ -87,9 +87,9 @@ final class SnapshotFeeder {
     }
 
     /**
-     * Limits a compaction to what the followers can spare. A follower that is receiving a snapshot, or catching up
-     * after one, needs the entries that follow it, or it would need another snapshot straight away. A follower that has
-     * been silent for an election timeout does not hold back an urgent compaction.
+     * Lowers a compaction index to keep the entries that followers need. A follower that is receiving a snapshot, or
+     * catching up after one, needs the entries that follow it, or it would need another snapshot straight away. A
+     * follower that has been silent for an election timeout does not hold back an urgent compaction.
      */
     long compactableTo(Collection<Progress> followers, long index) {
         long to = index;

@@ -59,12 +59,12 @@ final class Snapshots {
         }
     }
 
-    /** Makes the next compaction discard the trailing entries too, up to the newest snapshot; used after corruption. */
+    /** Makes the next compaction discard the trailing entries too, up to the newest snapshot. */
     void dropTrailing() {
         urgentIndex = Math.max(urgentIndex, log.restorableIndex());
     }
 
-    /** Entries up to this index should go soon: they are corrupt, or the shared log needs their space. */
+    /** The index up to which compaction is urgent, because the entries are corrupt or their space is needed. */
     long urgentIndex() {
         return urgentIndex;
     }

@@ -39,7 +39,7 @@ final class StoreTracker {
         return known;
     }
 
-    /** Whether no change waits only for time to pass. */
+    /** Whether no timer is needed: all voters' store ids are recorded, or the wait for them is over. */
     boolean isIdle() {
         return hasWaitedForStoreIds()
                 || log.membership().voters().stream()

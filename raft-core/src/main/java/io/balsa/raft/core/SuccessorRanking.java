@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** What a leader knows about its followers as possible successors. */
+/** Ranks a leader's followers as targets of a leadership transfer. */
 final class SuccessorRanking {
 
     private record Report(long round, Readiness readiness) {}
@@ -14,7 +14,7 @@ final class SuccessorRanking {
     private final RaftCore core;
     private final RaftLog log;
     private final Replicator replicator;
-    private final SortedMap<NodeId, Report> notReady = new TreeMap<>(); // each holds until a later round is confirmed
+    private final SortedMap<NodeId, Report> notReady = new TreeMap<>(); // valid until a later round's reply
 
     SuccessorRanking(RaftCore core, Replicator replicator) {
         this.core = core;
@@ -22,7 +22,7 @@ final class SuccessorRanking {
         this.replicator = replicator;
     }
 
-    /** The follower's reply to this heartbeat round says that it is not ready. */
+    /** Records that the follower reported itself as not ready in its reply to this heartbeat round. */
     void onNotReady(NodeId id, long round, Readiness readiness) {
         notReady.merge(
                 id, new Report(round, readiness), (previous, next) -> next.round >= previous.round ? next : previous);
@@ -53,7 +53,7 @@ final class SuccessorRanking {
                 .toList();
     }
 
-    /** Orders by readiness, and then by falling priority. */
+    /** Orders by readiness, and then by descending priority. */
     Comparator<NodeId> preference() {
         return Comparator.comparing(this::readiness)
                 .thenComparingInt(id -> -log.membership().priorityOf(id));

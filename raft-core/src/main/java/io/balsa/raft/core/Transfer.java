@@ -12,13 +12,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * Transfers a leader's leadership (section 3.10), in two phases of at most an election timeout each (ADR 103).
  *
- * <p>During the search the leader still accepts commands. It waits for a voter that answers a new heartbeat as ready, and has the
- * log as it was at the request. During the hand-over it refuses commands, waits until that voter has the whole log, and tells it to
- * start an election. If that fails and the request named no target, it searches again among the other voters.
+ * <p>During the <em>search</em>, the leader still accepts commands. It waits for a voter that replies to a new
+ * heartbeat as ready, and has all entries from before the request. During the <em>hand-over</em>, it refuses commands,
+ * waits until that voter has the whole log, and sends it TimeoutNow. If that fails and the request named no target, the
+ * leader searches again among the other voters.
  */
 final class Transfer {
 
-    /** A preferred voter that has not answered yet is awaited for an election timeout divided by this. */
+    /** The search waits this fraction of an election timeout for the best voter, before it accepts another. */
     private static final int PREFERRED_WAIT_DIVISOR = 4;
 
     /** A successor must confirm a round after {@code round}, and have the log up to {@code index}. */
@@ -52,12 +53,15 @@ final class Transfer {
         return search != null;
     }
 
-    /** A leader that has appended its own removal also pauses, so that the voters who commit it have the whole log. */
+    /**
+     * Whether proposals are refused: during the hand-over, and once the leader has appended its own removal. The voters
+     * that commit the removal then have the whole log, and can succeed it.
+     */
     boolean pausesCommands() {
         return successor != null || !log.membership().isVoter(core.self());
     }
 
-    /** Returns whether a search has begun, which needs a round of heartbeats. */
+    /** Starts a search or refuses the request. Returns true if it started one, which needs a round of heartbeats. */
     boolean onRequested(Input.TransferRequested input, boolean changeInProgress) {
         Optional<ChangeRefusal> refusal = refusalOf(input, changeInProgress);
         if (refusal.isPresent()) {
@@ -198,9 +202,9 @@ final class Transfer {
     }
 
     /**
-     * A leader whose disk is full takes no commands, so any voter that has the whole log and can serve may take over. The readiest
-     * ones are asked in turn, because an older release does not report its own full disk. If there is none, this node goes on
-     * serving reads.
+     * Offers the leadership to another voter while the disk is full. The leader appends no commands then, so any voter
+     * that has the whole log and can serve may take over. Those with the best readiness are tried in turn, because an
+     * older release does not report its own full disk. If there is none, this leader keeps serving reads.
      */
     void offerIfDiskFull() {
         if (!core.disk().isFull() || isInProgress()) {
@@ -217,7 +221,7 @@ final class Transfer {
         }
     }
 
-    /** This node has lost its vote and steps down in any case, so even a voter that is not ready is better than none. */
+    /** Picks a successor for a leader that is no longer a voter. It steps down anyway, so readiness is not required. */
     void transferAfterRemoval() {
         withWholeLog().stream().findFirst().ifPresent(this::sendTimeoutNow);
     }
@@ -228,7 +232,7 @@ final class Transfer {
                 .toList();
     }
 
-    /** This node no longer leads. The request is answered as soon as the next leader is known. */
+    /** Called when the leader steps down. The request is completed once the next leader is known. */
     void end() {
         if (search != null) {
             core.successors().add(search.request);

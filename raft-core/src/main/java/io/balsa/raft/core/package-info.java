@@ -25,6 +25,16 @@
  *   <tr><td>10.2</td><td>pipelining, parallel disk writes</td><td>Ready, Inflight, ProposalQuota</td></tr>
  * </table>
  *
+ * <p>These terms go beyond the dissertation:
+ *
+ * <ul>
+ *   <li>A <em>run</em> is a batch of consecutive entries of one term and kind.
+ *   <li>A <em>round</em> is one heartbeat to every follower. Rounds are numbered within a term.
+ *   <li>A <em>store</em> is a server's storage. Its random id changes when the disk is wiped.
+ *   <li>A log is <em>under repair</em> from losing acknowledged entries to corruption until a leader has replaced them.
+ *   <li>A <em>host</em> runs the servers of many Raft groups. It stops the timers of an idle, <em>quiescent</em> group.
+ * </ul>
+ *
  * <p>Types enforce the rule of section 3.8: a message that depends on persistent state is an
  * {@link io.balsa.raft.message.AfterSync}, and waits for the disk. A server's own vote and entries also count only once
  * they are durable.

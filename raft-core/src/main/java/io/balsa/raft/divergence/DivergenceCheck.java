@@ -68,7 +68,7 @@ public final class DivergenceCheck {
         this.interval = interval;
     }
 
-    /** Sets the membership that judges later reports, and forgets removed members. */
+    /** Sets the membership whose quorum decides later reports, and forgets removed members. */
     public void membership(Membership next) {
         membership = Objects.requireNonNull(next, "next");
         SortedSet<NodeId> removed = new TreeSet<>(equalUpTo.keySet());
@@ -140,7 +140,7 @@ public final class DivergenceCheck {
         equalUpTo.merge(server, checkpoint, Math::max);
         DivergedServer diverged = divergedServers.get(server);
         if (diverged != null && diverged.differsAt < checkpoint) {
-            divergedServers.remove(server); // its state was replaced: a difference never heals by itself
+            divergedServers.remove(server); // its state was replaced: otherwise its hash could not match again
         }
     }
 
@@ -181,8 +181,8 @@ public final class DivergenceCheck {
     /**
      * Records the recent hashes of a diverged server, or of a majority server as the reference.
      *
-     * @return the first difference of each diverged server, once. That needs its span, and the span of a server that
-     *     agreed with the quorum at the checkpoint where it diverged
+     * @return the newly located first differences. Locating one needs the diverged server's span, and the span of a
+     *     server that agreed with the quorum at the checkpoint of the divergence
      */
     public List<FirstDifference> onSpan(NodeId server, HashSpan span) {
         DivergedServer diverged = divergedServers.get(server);

@@ -50,9 +50,9 @@ public record ForwardedFailure(long term, NodeId from, NodeId to, ForwardId id, 
     }
 
     /**
-     * A validator's refusal. Releases without validators would drop a new reason code, so this is sent as {@link
-     * Reason#TOO_LARGE}, which they also treat as final. It is distinguished by a non-empty leader field, which those
-     * releases ignore for that reason code.
+     * The failure for a command that the application's validator refused. Older releases would drop an unknown reason
+     * code, so this is sent as {@link Reason#TOO_LARGE}, which they also treat as final. A non-empty leader field,
+     * which they ignore for that code, distinguishes the two.
      */
     public static ForwardedFailure invalid(long term, NodeId from, NodeId to, ForwardId id) {
         return new ForwardedFailure(term, from, to, id, Reason.TOO_LARGE, Optional.of(from));

@@ -6,8 +6,10 @@ import io.balsa.raft.storage.LogPosition;
 /**
  * The messages with which a node asks a peer for its feature levels. The consensus core never sees them.
  *
- * <p>A probe is a {@link PreVote} whose term is a nonce that no election reaches. A pre-vote changes no state and every release
- * echoes its term, so even a release without feature levels replies. Later releases put their levels in the reply's stamp.
+ * <p>A probe is a {@link PreVote} whose term is a nonce that no election reaches. A pre-vote changes no state and every
+ * release echoes its term, so even a release without feature levels replies. Later releases put their levels in the
+ * reply's stamp, an optional prefix of the frame (see {@link MessageCodec#STAMPED}). The probes that are sent to all
+ * peers with one nonce form a <em>survey</em>.
  */
 public final class LevelProbe {
 
@@ -31,7 +33,7 @@ public final class LevelProbe {
         return new PreVoteReply(0, from, to, nonce, true, 0);
     }
 
-    /** An unsolicited reply: the sender refuses the receiver's history. */
+    /** An unsolicited reply, which says that the two servers' logs come from different bootstraps of the cluster. */
     public static PreVoteReply refusal(NodeId from, NodeId to) {
         return new PreVoteReply(0, from, to, NO_SURVEY, false, 0);
     }

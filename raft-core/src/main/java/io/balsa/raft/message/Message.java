@@ -37,13 +37,13 @@ public sealed interface Message
         /** A server asks whether it could win an election. */
         void onPreVote(PreVote request);
 
-        /** The answer to {@link #onPreVote}. */
+        /** The reply to {@link #onPreVote}. */
         void onPreVoteReply(PreVoteReply reply);
 
         /** A candidate asks for a vote. */
         void onRequestVote(RequestVote request);
 
-        /** The answer to {@link #onRequestVote}. */
+        /** The reply to {@link #onRequestVote}. */
         void onRequestVoteReply(RequestVoteReply reply);
 
         /** A leader replicates entries. */
@@ -64,13 +64,13 @@ public sealed interface Message
         /** A follower asks for a read index. */
         void onReadRequest(ReadRequest request);
 
-        /** The answer to {@link #onReadRequest}. */
+        /** The reply to {@link #onReadRequest}. */
         void onReadReply(ReadReply reply);
 
         /** A leader sends a chunk of its snapshot. */
         void onInstallSnapshot(InstallSnapshot request);
 
-        /** The answer to {@link #onInstallSnapshot}. */
+        /** The reply to {@link #onInstallSnapshot}. */
         void onInstallSnapshotReply(InstallSnapshotReply reply);
 
         /** A leader asks the receiver to start an election. */
@@ -79,7 +79,7 @@ public sealed interface Message
         /** A follower under repair asks where the leader's log ends. */
         void onRepairRequest(RepairRequest request);
 
-        /** The answer to {@link #onRepairRequest}. */
+        /** The reply to {@link #onRepairRequest}. */
         void onRepairReply(RepairReply reply);
 
         /** A message for the runtime, not for the core. */

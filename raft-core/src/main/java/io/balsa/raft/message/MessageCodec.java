@@ -34,7 +34,10 @@ public final class MessageCodec {
     /** Version of the format. */
     public static final int VERSION = 1;
 
-    /** First byte of a frame in which a history stamp, preceded by its length (u8), comes before the message. */
+    /**
+     * The first byte of a frame that has a <em>stamp</em> before its message. The stamp follows its length (u8), and is
+     * opaque to this codec. The runtime uses it for the sender's history id and feature levels.
+     */
     public static final byte STAMPED = 'S';
 
     /** Far above any real term. A server that adopted a much higher one could overflow it. */
