@@ -26,7 +26,7 @@ class MembershipEncodingTest {
             "00000002", // members
             "0000000000000001", // id
             "06", // outgoing voter, learner
-            "00" + "0000000000000000", // priority, store that is not known
+            "00" + "0000000000000000", // priority 0, unknown store
             "0001" + "61", // address "a"
             "0000000000000002", // id
             "03", // voter, outgoing voter

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @DisplayName("The identity of a running server")
 class NodeIdentityTest {
 
-    @ParameterizedTest(name = "[{0}] is a cluster")
+    @ParameterizedTest(name = "[{0}] is accepted")
     @DisplayName("has a cluster named by letters, digits, dots, underscores and dashes")
     @ValueSource(
             strings = {

@@ -14,6 +14,7 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/** Two hosted servers whose pre-votes cross must not split the vote. */
 final class CrossingPreVotesTest {
 
     private static final long TIMEOUT = 1000;

@@ -26,7 +26,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Formats messages, notices and server state for the golden scripts. */
+/**
+ * Formats messages, notices and server state for the golden scripts. A position is {@code index/term}, an entry is
+ * {@code term:command}, and a no-op's command is {@code -}.
+ */
 final class GoldenText implements Message.Handler, Notice.Handler {
 
     private String text = "";
@@ -96,29 +99,29 @@ final class GoldenText implements Message.Handler, Notice.Handler {
         };
     }
 
-    private static String yesOrNo(boolean granted) {
-        return granted ? "yes" : "no";
+    private static String outcome(boolean granted) {
+        return granted ? "granted" : "refused";
     }
 
     @Override
     public void onPreVote(PreVote request) {
-        text = "would you vote? last=" + request.last();
+        text = "PreVote last=" + request.last();
     }
 
     @Override
     public void onPreVoteReply(PreVoteReply reply) {
-        text = "would vote: " + yesOrNo(reply.granted())
-                + (reply.removedAt() > 0 ? ", but you are out since " + reply.removedAt() : "");
+        text = "PreVoteReply " + outcome(reply.granted())
+                + (reply.removedAt() > 0 ? " removedAt=" + reply.removedAt() : "");
     }
 
     @Override
     public void onRequestVote(RequestVote request) {
-        text = "vote! last=" + request.last() + (request.transfer() ? " as your leader wants" : "");
+        text = "RequestVote last=" + request.last() + (request.transfer() ? " transfer" : "");
     }
 
     @Override
     public void onRequestVoteReply(RequestVoteReply reply) {
-        text = "vote: " + yesOrNo(reply.granted());
+        text = "RequestVoteReply " + outcome(reply.granted());
     }
 
     @Override
@@ -127,63 +130,63 @@ final class GoldenText implements Message.Handler, Notice.Handler {
         for (EntryRun run : request.runs()) {
             run.entries().forEach(entry -> terms.add(entry(entry)));
         }
-        text = "append after " + request.previous() + " " + terms + " commit=" + request.leaderCommit();
+        text = "AppendEntries prev=" + request.previous() + " " + terms + " commit=" + request.leaderCommit();
     }
 
     @Override
     public void onAppendEntriesAccepted(AppendEntriesAccepted reply) {
-        text = "accepted match=" + reply.matchIndex();
+        text = "Accepted match=" + reply.matchIndex();
     }
 
     @Override
     public void onAppendEntriesRejected(AppendEntriesRejected reply) {
-        text = "rejected at=" + reply.rejectedIndex() + " hint=" + reply.hint();
+        text = "Rejected index=" + reply.rejectedIndex() + " hint=" + reply.hint();
     }
 
     @Override
     public void onHeartbeat(Heartbeat request) {
-        text = "heartbeat commit=" + request.leaderCommit() + " round=" + request.round();
+        text = "Heartbeat commit=" + request.leaderCommit() + " round=" + request.round();
     }
 
     @Override
     public void onHeartbeatReply(HeartbeatReply reply) {
-        text = "heard round=" + reply.round();
+        text = "HeartbeatReply round=" + reply.round();
     }
 
     @Override
     public void onReadRequest(ReadRequest request) {
-        text = "read?"; // omits the random id
+        text = "ReadRequest"; // omits the random id
     }
 
     @Override
     public void onReadReply(ReadReply reply) {
-        text = "read index=" + reply.index();
+        text = "ReadReply index=" + reply.index();
     }
 
     @Override
     public void onRepairRequest(RepairRequest request) {
-        text = "repair?";
+        text = "RepairRequest";
     }
 
     @Override
     public void onRepairReply(RepairReply reply) {
-        text = "repair last=" + reply.lastIndex();
+        text = "RepairReply last=" + reply.lastIndex();
     }
 
     @Override
     public void onInstallSnapshot(InstallSnapshot request) {
-        text = "snapshot of " + request.snapshot().last() + " from byte " + request.offset() + ": "
-                + request.data().size() + " of " + request.snapshot().sizeBytes();
+        text = "InstallSnapshot last=" + request.snapshot().last() + " offset=" + request.offset() + " length="
+                + request.data().size() + " size=" + request.snapshot().sizeBytes();
     }
 
     @Override
     public void onInstallSnapshotReply(InstallSnapshotReply reply) {
-        text = "has " + reply.received() + " bytes of snapshot " + reply.snapshot();
+        text = "InstallSnapshotReply last=" + reply.snapshot() + " received=" + reply.received();
     }
 
     @Override
     public void onTimeoutNow(TimeoutNow request) {
-        text = "take over!";
+        text = "TimeoutNow";
     }
 
     @Override
@@ -193,12 +196,12 @@ final class GoldenText implements Message.Handler, Notice.Handler {
 
     @Override
     public void onAppended(Notice.Appended notice) {
-        text = "appends " + notice.count() + " from " + notice.firstIndex() + "/" + notice.term();
+        text = "appends " + notice.count() + " at " + notice.firstIndex() + "/" + notice.term();
     }
 
     @Override
     public void onProposalsRefused(Notice.ProposalsRefused notice) {
-        text = "refuses: " + notice.reason();
+        text = "refuses proposals: " + notice.reason();
     }
 
     @Override
@@ -219,14 +222,14 @@ final class GoldenText implements Message.Handler, Notice.Handler {
 
     @Override
     public void onMembershipChanged(Notice.MembershipChanged notice) {
-        text = "has members " + names(notice.membership()) + " from " + notice.index();
+        text = "uses membership " + names(notice.membership()) + " at " + notice.index();
     }
 
     /** The voters, then any outgoing voters and learners. */
     private static String names(Membership membership) {
         return membership.voters()
-                + (membership.isJoint() ? " and " + membership.outgoingVoters() : "")
-                + (membership.learners().isEmpty() ? "" : " learning " + membership.learners());
+                + (membership.isJoint() ? " outgoing=" + membership.outgoingVoters() : "")
+                + (membership.learners().isEmpty() ? "" : " learners=" + membership.learners());
     }
 
     @Override
@@ -236,7 +239,7 @@ final class GoldenText implements Message.Handler, Notice.Handler {
 
     @Override
     public void onChangeDone(Notice.ChangeDone notice) {
-        text = "change " + notice.request() + " is done: " + names(notice.membership());
+        text = "completes change " + notice.request() + ": " + names(notice.membership());
     }
 
     @Override
@@ -246,17 +249,17 @@ final class GoldenText implements Message.Handler, Notice.Handler {
 
     @Override
     public void onChangeUnknown(Notice.ChangeUnknown notice) {
-        text = "knows no more of change " + notice.request();
+        text = "does not know the outcome of change " + notice.request();
     }
 
     @Override
     public void onTransferDone(Notice.TransferDone notice) {
-        text = "has handed over to " + notice.leader() + ", request " + notice.request();
+        text = "completes transfer " + notice.request() + " to " + notice.leader();
     }
 
     @Override
     public void onPeerSilence(Notice.PeerSilence notice) {
-        text = notice.silent() ? "suspects " + notice.peer() : "hears " + notice.peer() + " again";
+        text = "reports " + notice.peer() + (notice.silent() ? " as silent" : " as responding");
     }
 
     @Override

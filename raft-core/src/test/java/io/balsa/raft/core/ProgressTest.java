@@ -119,8 +119,8 @@ class ProgressTest {
     }
 
     @Test
-    @DisplayName("reports a stall only while entries are in flight")
-    void stalls() {
+    @DisplayName("reports possibly lost entries only while some are in flight")
+    void reportsUnacknowledgedEntriesWhenIdle() {
         Progress follower = replicating(4);
         follower.onSent(5, 10);
 

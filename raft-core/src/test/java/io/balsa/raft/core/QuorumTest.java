@@ -83,8 +83,8 @@ class QuorumTest {
     }
 
     @Test
-    @DisplayName("has reached the highest value that a majority of each half has")
-    void reachesAValue() {
+    @DisplayName("has reached the highest value that a majority of each half has reached")
+    void findsTheHighestValueReached() {
         long[] values = new long[SERVERS];
         for (Membership membership : memberships()) {
             for (int code = 0; code < 81; code++) {
@@ -113,8 +113,8 @@ class QuorumTest {
     }
 
     @Test
-    @DisplayName("of votes counts each voter once, and no learner")
-    void ballot() {
+    @DisplayName("counts each voter's vote once, and no learner's")
+    void countsEachVoterOnce() {
         Membership membership = Setup.membership(Set.of(1L, 2L, 3L), Set.of(), Set.of(4L));
         Ballot ballot = new Ballot();
 

@@ -183,7 +183,7 @@ class RaftLogTest {
     }
 
     @Test
-    @DisplayName("hands out every committed entry once, in order")
+    @DisplayName("returns every committed entry once, in order")
     void returnsEachCommittedEntryOnce() {
         RaftLog log = emptyLog(LogPosition.ZERO);
         log.append(Setup.run(1, 1, "a", "b", "c"));

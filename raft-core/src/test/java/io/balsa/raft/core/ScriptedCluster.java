@@ -24,18 +24,18 @@ import java.util.function.Predicate;
  * writes wait at the disk until they are persisted.
  *
  * <pre>
- *   nodes 3                  servers 1 to 3, all voters; before the commands below
- *   learners 4               further servers as learners; before nodes
- *   no-prevote               elections begin at once; before nodes
- *   stores                   the membership knows the store of each voter; before nodes
- *   strangers 4              further servers that are not members; after nodes
- *   batch 1                  how many bytes of entries go into one message; before nodes
- *   history 2 1 1 3          server 2 has entries of these terms; before anything happens
- *   term 2 5                 server 2 remembers this term; before anything happens
- *   time 50ms, tick 2 50ms   time passes, for all or for one
- *   campaign 1               time passes for one, until it starts an election
- *   propose 1 x y            commands
- *   read 1                   a read
+ *   nodes 3                  starts servers 1 to 3 as voters
+ *   learners 4               adds server 4 as a learner; before nodes
+ *   no-prevote               disables PreVote; before nodes
+ *   stores                   records each voter's store id in the membership; before nodes
+ *   non-members 4            starts server 4 outside the membership; after nodes
+ *   batch 1                  limits the bytes of entries in one message; before nodes
+ *   history 2 1 1 3          gives server 2 entries of these terms; before any event
+ *   term 2 5                 sets the stored term of server 2; before any event
+ *   time 50ms, tick 2 50ms   advances the clock of all servers, or of one
+ *   campaign 1               advances the clock of server 1 until it campaigns
+ *   propose 1 x y            proposes the commands x and y to server 1
+ *   read 1                   requests a read from server 1
  *   change 1 voter:4 learner:5 promote:6 demote:2 remove:3
  *                            requests this change from server 1
  *   transfer 1 2             transfers leadership from server 1 to 2
@@ -45,11 +45,11 @@ import java.util.function.Predicate;
  *   persist, persist 1       syncs the pending writes of all servers, or of one
  *   persist 1 2              syncs the oldest two pending writes of server 1
  *   slow 1                   server 1 syncs only on a persist that names it
- *   load 1                   old entries that a leader asked for are read
+ *   load 1                   completes the pending loads of server 1
  *   deliver, deliver 1->2    delivers all messages, or one link's; likewise drop and duplicate
- *   crash 1, restart 1       loses unsynced writes
+ *   crash 1, restart 1       stops or restarts a server, which loses its unsynced writes
  *   isolate 1, heal          drops a server's messages until healed
- *   stabilize                persist and deliver until nothing happens
+ *   stabilize                persists and delivers until the cluster is idle
  *   log 1, status, network   prints the state
  * </pre>
  */
@@ -87,7 +87,7 @@ final class ScriptedCluster {
             case "campaign" -> each(args[0], ScriptedCluster::untilElection);
             case "propose" -> propose(args);
             case "stores" -> stores = true;
-            case "strangers" -> numbers(args).forEach(this::nonMember);
+            case "non-members" -> numbers(args).forEach(this::nonMember);
             case "change" -> change(args);
             case "transfer" -> {
                 NodeId target = NodeId.of(Long.parseLong(args[1]));

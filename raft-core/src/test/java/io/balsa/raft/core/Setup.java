@@ -78,14 +78,14 @@ public final class Setup {
         return ids;
     }
 
-    /** The terms of the entries in the log; the current term is the last of them, or 1. */
+    /** Fills the log with entries of these terms, and raises the current term to the highest. */
     public Setup log(long... entryTerms) {
         terms = entryTerms.clone();
         currentTerm = Math.max(currentTerm, Arrays.stream(terms).max().orElse(1));
         return this;
     }
 
-    /** The log begins after this position. */
+    /** Starts the log after this position, as if it had been compacted. */
     public Setup base(long index, long term) {
         base = new LogPosition(index, term);
         return this;
@@ -97,13 +97,13 @@ public final class Setup {
         return this;
     }
 
-    /** No PreVote. */
+    /** Disables PreVote. */
     public Setup withoutPreVote() {
         preVote = false;
         return this;
     }
 
-    /** No CheckQuorum. */
+    /** Disables CheckQuorum. */
     public Setup withoutCheckQuorum() {
         checkQuorum = false;
         return this;
@@ -120,7 +120,7 @@ public final class Setup {
         return this;
     }
 
-    /** How many bytes of entries may be in one message. */
+    /** Limits the bytes of entries in one message. */
     public Setup batch(int bytes) {
         maxBatchBytes = bytes;
         return this;
@@ -132,7 +132,7 @@ public final class Setup {
         return this;
     }
 
-    /** How many bytes of entries a server holds in memory. */
+    /** Sets the size of the entry cache. */
     public Setup cache(long bytes) {
         recentBytes = bytes;
         return this;
@@ -143,17 +143,17 @@ public final class Setup {
         return options(nanos, options.maxSyncNanos(), options.silenceNanos(), options.catchUpNanos());
     }
 
-    /** How long a write may wait for the disk. */
+    /** Sets how long a write may wait for the disk. */
     public Setup maxSync(long nanos) {
         return options(options.leaseNanos(), nanos, options.silenceNanos(), options.catchUpNanos());
     }
 
-    /** After how long a silent peer is reported. */
+    /** Sets how long a peer may be silent before it is reported. */
     public Setup silence(long nanos) {
         return options(options.leaseNanos(), options.maxSyncNanos(), nanos, options.catchUpNanos());
     }
 
-    /** How long a new voter may take to catch up. */
+    /** Sets how long a new voter may take to catch up. */
     public Setup catchUp(long nanos) {
         return options(options.leaseNanos(), options.maxSyncNanos(), options.silenceNanos(), nanos);
     }
@@ -194,7 +194,6 @@ public final class Setup {
         return 100 + id;
     }
 
-    /** The initial membership. */
     Membership initialMembership() {
         SortedMap<NodeId, Member> members = new TreeMap<>();
         membership.members().forEach((id, member) -> {

@@ -112,7 +112,7 @@ class TermTableTest {
         while (lowest <= all.size() && !recent.isCached(lowest)) {
             lowest++;
         }
-        assertThat(lowest).as("holds what is not durable").isLessThanOrEqualTo(durable + 1);
+        assertThat(lowest).as("lowest cached index").isLessThanOrEqualTo(durable + 1);
         assertThat(recent.isCached(all.size() + 1L)).isFalse();
         if (lowest > all.size()) {
             return;
@@ -120,7 +120,7 @@ class TermTableTest {
         List<EntryRun> runs = recent.cachedRuns(lowest, all.size(), Long.MAX_VALUE);
         assertThat(runs.stream().mapToLong(EntryRun::sizeBytes).sum()).isEqualTo(recent.bytes());
         assertThat(recent.bytes() <= 300 || runs.get(0).lastIndex() > durable)
-                .as("holds no more than it must")
+                .as("only entries that are not durable exceed the limit")
                 .isTrue();
         long index = lowest;
         for (EntryRun run : runs) {

@@ -16,13 +16,13 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** A naive in-memory storage for tests. */
+/** A naive in-memory storage for tests. The <em>chain value</em> of an index is a hash of the log up to it. */
 public final class TestDisk {
 
     private LogPosition base;
     private long baseChain;
     private final List<LogEntry> entries = new ArrayList<>();
-    private final List<Long> chain = new ArrayList<>(); // a hash of each entry and all before it
+    private final List<Long> chain = new ArrayList<>();
     private final List<LogEntry> memberships = new ArrayList<>();
     private final SortedMap<Long, Long> snapshotChains = new TreeMap<>(); // by index
     private HardState hardState = HardState.INITIAL;
@@ -122,7 +122,7 @@ public final class TestDisk {
     /** Appends a run, replacing the entries from its first index on. */
     public void write(EntryRun run) {
         if (run.firstIndex() <= base.index() || run.firstIndex() > lastIndex() + 1) {
-            throw new AssertionError(run + " does not fit after " + lastIndex());
+            throw new AssertionError(run + " does not continue the log, which ends at " + lastIndex());
         }
         while (lastIndex() >= run.firstIndex()) {
             entries.remove(entries.size() - 1);
@@ -186,7 +186,7 @@ public final class TestDisk {
         return entries.get(Math.toIntExact(index - base.index() - 1));
     }
 
-    /** A number that is the same on two disks if their logs are the same up to {@code index}. */
+    /** The chain value of this index. */
     public long chainAt(long index) {
         return index == base.index() ? baseChain : chain.get(Math.toIntExact(index - base.index() - 1));
     }

@@ -59,23 +59,23 @@ public final class TestServer {
 
     // --- inputs ---
 
-    /** Steps an input. Its output stays pending until {@link #processReadies}. */
+    /** Passes an input to the core. Its output stays pending until {@link #processReadies}. */
     public void step(Input input) {
         core.step(input);
     }
 
-    /** Steps an input, and does all work that needs no disk. */
+    /** Passes an input to the core, and does all resulting work that needs no disk. */
     public void handle(Input input) {
         step(input);
         processReadies();
     }
 
-    /** A message comes in. */
+    /** Handles a message. */
     public void receive(Message message) {
         handle(new Input.Received(message));
     }
 
-    /** Time passes. */
+    /** Advances the clock. */
     public void advanceTime(long nanos) {
         nowNanos += nanos;
         handle(new Input.TimePassed(nowNanos));
@@ -86,7 +86,7 @@ public final class TestServer {
         nowNanos = now;
     }
 
-    /** Time passes until the core has something to do. */
+    /** Advances the clock to the core's next deadline. */
     public void advanceToDeadline() {
         advanceTime(Math.max(0, core.nextDeadlineNanos() - nowNanos));
     }
@@ -248,7 +248,7 @@ public final class TestServer {
             isDurable = isDurable && accepted.matchIndex() <= durable.lastIndex();
         }
         if (!isDurable) {
-            throw new AssertionError(message + " is said but the disk has " + onDisk + ", " + durable.terms());
+            throw new AssertionError(message + " is sent but the disk has " + onDisk + ", " + durable.terms());
         }
         sent.add(message);
     }
@@ -258,7 +258,7 @@ public final class TestServer {
             long first = Math.max(run.firstIndex(), written.baseIndex() + 1);
             for (long index = first; index <= Math.min(run.lastIndex(), ready.commitIndex()); index++) {
                 if (!run.entry(index).equals(written.entry(index))) {
-                    throw new AssertionError("committed " + run + " is not what is in the log at " + index);
+                    throw new AssertionError("committed " + run + " differs from the log at " + index);
                 }
             }
         }
@@ -273,7 +273,7 @@ public final class TestServer {
             if (runs.get(runs.size() - 1).lastIndex() < ready.commitIndex()
                     || ready.commitIndex() == reportedCommitIndex) {
                 throw new AssertionError(
-                        runs + " are handed out for " + reportedCommitIndex + " to " + ready.commitIndex());
+                        runs + " are returned as committed for " + reportedCommitIndex + " to " + ready.commitIndex());
             }
         }
         reportedCommitIndex = ready.commitIndex();
@@ -337,7 +337,6 @@ public final class TestServer {
         return taken;
     }
 
-    /** The cluster's initial membership. */
     Membership initialMembership() {
         return initialMembership;
     }

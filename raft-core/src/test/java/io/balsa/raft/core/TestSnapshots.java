@@ -66,7 +66,7 @@ final class TestSnapshots {
                 ? snapshot.last().hashCode()
                 : Long.reverseBytes(ByteBuffer.wrap(bytes).getLong());
         if (!tiny && !Arrays.equals(bytes, bytes(snapshot, chain).array())) {
-            throw new AssertionError(snapshot + " was put together from the wrong chunks");
+            throw new AssertionError(snapshot + " was assembled from the wrong chunks");
         }
         receiving = null;
         return chain;

@@ -44,20 +44,20 @@ class HashSpanTest {
     }
 
     @ParameterizedTest(
-            name = "ours {0}..{1}, theirs {2}..{3}, other from {4} on, equal up to {5}, differ at {6}: {7}..{8}")
+            name = "ours {0}..{1}, theirs {2}..{3}, different from {4} on, equal up to {5}, differ at {6}: {7}..{8}")
     @DisplayName("finds its first difference from another span")
     @CsvSource({
         // both windows reach back to where the servers agreed
         "1, 16, 1, 16, 11, 8, 16, 11, 11",
         "1, 20, 5, 18, 11, 8, 16, 11, 11",
         "9, 24, 9, 24, 9, 8, 16, 9, 9", // at the first index of a window
-        "9, 16, 9, 16, 16, 8, 16, 16, 16", // at the last
-        "1, 8, 1, 8, 1, 0, 8, 1, 1", // at the first entry of all
+        "9, 16, 9, 16, 16, 8, 16, 16, 16", // at its last index
+        "1, 8, 1, 8, 1, 0, 8, 1, 1", // at index 1
         // a window does not reach back
         "12, 24, 9, 24, 10, 8, 16, 9, 12",
         "9, 24, 13, 24, 16, 8, 16, 16, 16",
         "9, 24, 13, 24, 13, 8, 16, 9, 13",
-        // nor up to the checkpoint
+        // a window ends before the checkpoint
         "1, 12, 1, 16, 14, 8, 16, 13, 16",
         // they have no index in common
         "17, 30, 1, 16, 11, 8, 16, 9, 16",

@@ -101,7 +101,7 @@ class HashWindowTest {
     }
 
     @Test
-    @DisplayName("with a smaller interval keeps the newest hashes of a snapshot")
+    @DisplayName("keeps only the newest hashes of a snapshot that was written with a larger interval")
     void readsAnotherSize() throws IOException {
         HashWindow large = windowAfter(10);
 
@@ -116,7 +116,7 @@ class HashWindowTest {
     }
 
     @Test
-    @DisplayName("restored without hashes stays unknown, and cannot be written")
+    @DisplayName("stays unknown, and cannot be written, after a restore without hashes")
     void staysUnknown() {
         HashWindow window = HashWindow.unknownAfter(100, INTERVAL);
         for (int index = 101; index < 120; index++) {

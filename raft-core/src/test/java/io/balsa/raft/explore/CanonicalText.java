@@ -26,11 +26,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class CanonicalText {
 
-    /** Heartbeat rounds matter only for reads, which are not explored. */
-    /** Fields that matter only for leases, membership changes and slow disks, which are not explored. */
+    /** Classes that matter only for leases, membership changes and slow disks, which are not explored. */
     private static final Set<String> IGNORED_CLASSES =
             Set.of("Lease", "CatchUp", "Candidacy", "StoreTracker", "DiskWatch");
 
+    /** Heartbeat rounds matter only for reads, which are not explored. */
     private static final Set<String> IGNORED_FIELDS = Set.of("round", "confirmedRound");
 
     private static final Set<String> READY_NUMBERS = Set.of("lastNumber", "number", "ownVoteNumber");
@@ -105,7 +105,7 @@ final class CanonicalText {
         }
     }
 
-    /** Never changes within a scope. */
+    /** Whether the value is constant within a scope, or is not explored. */
     private static boolean isIgnored(Object value) {
         return value instanceof Membership
                 || value instanceof CoreSettings
@@ -118,7 +118,7 @@ final class CanonicalText {
         text.append(';');
     }
 
-    /** In an order that does not depend on the server ids. */
+    /** Writes the entries in an order that does not depend on the server ids. */
     private void writeMap(Map<?, ?> map) {
         List<String> entries = new ArrayList<>();
         map.forEach((key, value) -> {
@@ -134,9 +134,10 @@ final class CanonicalText {
     private void writeObject(Object value) {
         Class<?> type = value.getClass();
         if (!type.getName().startsWith("io.balsa.")) {
-            throw new IllegalArgumentException("no way to write a " + type);
+            throw new IllegalArgumentException("cannot serialize a " + type);
         }
-        // Sharing a value object makes no difference, but the parts of a core refer to each other.
+        // Write a repeated object only by name, because the parts of a core refer to each other. Records have no
+        // identity.
         if (!type.isRecord() && seen.putIfAbsent(value, seen.size()) != null) {
             text.append('^').append(type.getSimpleName());
             return;
@@ -166,7 +167,7 @@ final class CanonicalText {
                 write(field.get(owner));
             }
         } catch (IllegalAccessException e) {
-            throw new IllegalStateException("cannot look into " + field, e);
+            throw new IllegalStateException("cannot read " + field, e);
         }
         text.append(';');
     }

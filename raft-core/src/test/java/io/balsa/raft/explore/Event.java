@@ -65,14 +65,14 @@ final class Event {
             return "syncs its oldest " + writesOf(event) + " writes";
         }
         if (isProposal(event)) {
-            return "gets command " + proposalOf(event);
+            return "receives proposal " + proposalOf(event);
         }
         return switch (event) {
             case TIMEOUT -> "times out";
             case SILENCE -> "hears nothing for an election timeout";
-            case CRASH -> "crashes and starts again";
-            case WORK -> "does what is to be done";
-            default -> throw new IllegalArgumentException("no event: " + event);
+            case CRASH -> "crashes and restarts";
+            case WORK -> "processes its Ready";
+            default -> throw new IllegalArgumentException("unknown event: " + event);
         };
     }
 }

@@ -42,7 +42,7 @@ class ExplorationTest {
         System.out.println(result);
 
         assertThat(result.violation()).isEmpty();
-        assertThat(result.isComplete()).as("nothing is left to visit").isTrue();
+        assertThat(result.isComplete()).as("all states were visited").isTrue();
         // Guards against an exploration that passes because nothing happens in it.
         assertThat(result.states()).isGreaterThan(500);
         assertThat(result.mostCommitted()).isGreaterThan(1);
@@ -97,7 +97,7 @@ class ExplorationTest {
     @Test
     @DisplayName("finds a violation if a leader counts its own entries before they are durable")
     void findsCountingOfUnsyncedEntries() {
-        Scope scope = Scope.of("early belief", 2)
+        Scope scope = Scope.of("early durability", 2)
                 .atMost(1, Budget.ELECTIONS)
                 .with(RuntimeBehaviour.REPORTS_DURABLE_TOO_EARLY)
                 .withoutAcknowledgementCheck();

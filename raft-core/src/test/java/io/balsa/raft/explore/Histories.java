@@ -9,7 +9,7 @@ import java.util.Map;
 final class Histories {
 
     /**
-     * One history.
+     * The cluster's history up to one state.
      *
      * @param leaders the leader of each term, from term 1 on; 0 if the term had none
      * @param committed the log up to the highest index that was ever committed

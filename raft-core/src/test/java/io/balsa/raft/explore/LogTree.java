@@ -89,7 +89,7 @@ final class LogTree {
         return true;
     }
 
-    /** A number that two logs share only if they are equal. */
+    /** The hash of a log. */
     long hash(int log) {
         return nodes.get(log).hash;
     }

@@ -52,8 +52,8 @@ final class Properties {
         }
         int ownCommitted = logs.upTo(after.written(), after.commit());
         if (!logs.isPrefix(ownCommitted, known.committed())) {
-            throw new Violation("S6: n" + (server + 1) + " has committed " + logs.text(ownCommitted) + ", others "
-                    + logs.text(known.committed()));
+            throw new Violation("S6: n" + (server + 1) + " has committed " + logs.text(ownCommitted)
+                    + ", but the cluster has committed " + logs.text(known.committed()));
         }
         if (after.durable() != before.durable()) {
             checkCommittedIsDurable(known);
@@ -66,8 +66,8 @@ final class Properties {
         Histories.History known = histories.get(historyId);
         if (before.leads(after.term())) {
             if (!logs.isPrefix(before.written(), after.written())) {
-                throw new Violation("S2: leader n" + (server + 1) + " had " + logs.text(before.written()) + " and has "
-                        + logs.text(after.written()));
+                throw new Violation("S2: leader n" + (server + 1) + " changed its log from "
+                        + logs.text(before.written()) + " to " + logs.text(after.written()));
             }
             return historyId;
         }
@@ -106,7 +106,7 @@ final class Properties {
         View after = views[server];
         int committed = logs.upTo(after.written(), after.commit());
         if (!after.leads()) {
-            throw new Violation("S7: n" + (server + 1) + " commits " + logs.text(committed) + ", which no leader did");
+            throw new Violation("S7: n" + (server + 1) + " commits " + logs.text(committed) + " before any leader has");
         }
         Histories.History next =
                 histories.get(historyId).withCommitted(committed, logs.length(committed), after.term());

@@ -140,7 +140,7 @@ final class ServerGraph {
         try {
             server.handle(event, messages);
         } catch (RuntimeException | AssertionError e) {
-            throw e instanceof Violation violation ? violation : new Violation("the core fails: " + e, e);
+            throw e instanceof Violation violation ? violation : new Violation("the core threw " + e, e);
         }
         return server.takeSent().stream()
                 .filter(message -> scope.hasHeartbeats() || !Messages.isHeartbeat(message))
@@ -161,7 +161,7 @@ final class ServerGraph {
                 String expected = effectOn(merge.known, event);
                 if (!effectOn(merge, event).equals(expected)) {
                     throw new Violation("n" + number + " " + Event.describe(event, messages)
-                            + ": the effect depends on how it came to " + describe(merge.known));
+                            + ": the effect depends on the path to " + describe(merge.known));
                 }
                 compared++;
             }

@@ -58,7 +58,7 @@ final class Steps {
         return new int[servers + 2];
     }
 
-    /** How many different states of single servers there are. */
+    /** The number of distinct single-server states. */
     int serverStates() {
         return Arrays.stream(graphs).mapToInt(ServerGraph::size).sum();
     }
@@ -78,7 +78,7 @@ final class Steps {
         return histories.mostLeaders();
     }
 
-    /** How many different messages there are. */
+    /** The number of distinct messages. */
     int messages() {
         return messages.size();
     }
@@ -205,7 +205,7 @@ final class Steps {
     /** Describes the last step that was taken or attempted. */
     String describeLastStep() {
         return "n" + (server + 1) + " " + Event.describe(event, messages)
-                + (duplicated ? ", which stays on its way" : "");
+                + (duplicated ? ", and a duplicate stays in flight" : "");
     }
 
     /** Describes the server that took the last step, in the given state. */

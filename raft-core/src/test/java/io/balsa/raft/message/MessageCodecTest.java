@@ -117,9 +117,7 @@ class MessageCodecTest {
     private static final SnapshotInfo SNAPSHOT =
             new SnapshotInfo(LAST, 3, Membership.ofVoters(List.of(new Member(ONE, "a", 2, -2))), 1000, 0x12345678);
 
-    // position, size, checksum, index of the membership, its length, and itself: format, count, id, role, priority,
-    // store,
-    // address
+    // position, size, checksum, membership index and length, then format, count, id, role, priority, store, address
     private static final String SNAPSHOT_HEX = LAST_HEX + "00000000000003e8" + "12345678" + "0000000000000003"
             + "0000001a" + "02" + "00000001" + "0000000000000001" + "01" + "02" + "fffffffffffffffe" + "000161";
 
@@ -173,7 +171,7 @@ class MessageCodecTest {
 
     @ParameterizedTest
     @MethodSource("kinds")
-    @DisplayName("that is truncated is malformed, or an AppendEntries with fewer runs")
+    @DisplayName("is malformed when truncated, unless an AppendEntries is cut between two runs")
     void rejectsTruncatedBytes(Message message, String hex) {
         byte[] bytes = HexFormat.of().parseHex(hex);
 
@@ -214,7 +212,7 @@ class MessageCodecTest {
 
     @Tag("long")
     @Test
-    @DisplayName("that is corrupted either decodes or is reported as malformed")
+    @DisplayName("either decodes or is reported as malformed when corrupted")
     void survivesCorruption() {
         Random random = new Random(20_261_122);
         List<byte[]> messages =
@@ -252,7 +250,7 @@ class MessageCodecTest {
     }
 
     @Test
-    @DisplayName("shares the bytes of its entries with all others that carry them")
+    @DisplayName("is encoded without copying its entries")
     void sharesEntries() {
         EntryRun run = EntryRun.of(10, 4, EntryKind.COMMAND, List.of(new byte[100]));
 

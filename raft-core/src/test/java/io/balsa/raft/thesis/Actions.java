@@ -13,7 +13,7 @@ import io.balsa.raft.message.HeartbeatReply;
 import java.util.List;
 import java.util.Optional;
 
-/** Submits an operator's requests to a server and collects the results. */
+/** The operator requests, follower replies and queries that the tests of this package share. */
 final class Actions {
 
     static final long REQUEST = 42;
@@ -58,7 +58,7 @@ final class Actions {
                 .toList();
     }
 
-    /** A follower answers a heartbeat of the leader's term. */
+    /** A follower replies to a heartbeat of the leader's term. */
     static void replyToHeartbeat(TestServer leader, long follower, long round, long storeId) {
         leader.receive(new HeartbeatReply(
                 leader.core().currentTerm(),
@@ -69,7 +69,7 @@ final class Actions {
                 Setup.ELECTION_TIMEOUT));
     }
 
-    /** These followers answer the latest heartbeat, as a transfer requires of its target. */
+    /** These followers reply to the latest heartbeat, as a transfer requires of its target. */
     static void confirmLatestRound(TestServer leader, long... followers) {
         for (long follower : followers) {
             replyToHeartbeat(leader, follower, leader.core().heartbeatRound(), 0);

@@ -47,7 +47,7 @@ class ChangeRefusalTest {
         request.accept(server);
 
         assertThat(refusal(server)).contains(reason);
-        assertThat(server.core().lastIndex()).as("where the log ends").isEqualTo(last);
+        assertThat(server.core().lastIndex()).as("last index").isEqualTo(last);
         assertThat(server.core().membership()).isEqualTo(before);
     }
 
@@ -56,7 +56,7 @@ class ChangeRefusalTest {
     }
 
     @Test
-    @DisplayName("by a server that does not lead")
+    @DisplayName("by a server that is not the leader")
     void notLeader() {
         assertRefused(
                 Setup.cluster(3).server(2),
@@ -75,7 +75,7 @@ class ChangeRefusalTest {
     }
 
     @Test
-    @DisplayName("while another change is under way")
+    @DisplayName("while another change is in progress")
     void changeInProgress() {
         TestServer leader = leader();
         change(leader, begin().demote(id(3)));
@@ -96,7 +96,7 @@ class ChangeRefusalTest {
     }
 
     @Test
-    @DisplayName("while the joint phase that an earlier leader began goes on")
+    @DisplayName("while an earlier leader's joint membership is in effect")
     void changeInProgressOfAnEarlierLeader() {
         TestServer leader = Setup.of(Setup.membership(Set.of(1L, 2L, 3L), Set.of(3L, 4L, 5L), Set.of()))
                 .elected(1);
@@ -165,7 +165,7 @@ class ChangeRefusalTest {
     }
 
     @Test
-    @DisplayName("if it takes another member's address, but not if it keeps an address that is already shared")
+    @DisplayName("only for a new address conflict, and not for an address that is already shared")
     void keepsASharedAddress() {
         TestServer leader = Setup.cluster(1).catchUp(ELECTION_TIMEOUT).leader(1);
         change(leader, begin().alter(Member.of(1, "new")).addVoter(Member.of(2, "n1")));
@@ -238,7 +238,7 @@ class ChangeRefusalTest {
     }
 
     @Test
-    @DisplayName("if a new voter does not catch up in time, which then stays a learner")
+    @DisplayName("if a new voter does not catch up in time; that server stays a learner")
     void catchUpTimedOut() {
         TestServer leader = Setup.cluster(1).catchUp(3 * ELECTION_TIMEOUT).leader(1);
         change(leader, begin().addVoter(member(2)));

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * The cases in which a server need not wait for an election timeout, because it knows of no live leader to disrupt (ADR
- * 0033).
+ * 33). A leader is <em>gone</em> when the transport reports its process as dead.
  */
 @DisplayName("Beyond the dissertation: early elections when the leader is gone")
 class LostLeaderTest {
@@ -144,7 +144,7 @@ class LostLeaderTest {
     }
 
     @Test
-    @DisplayName("a heartbeat shows that the leader is there after all")
+    @DisplayName("a heartbeat from a leader that was reported gone cancels the early pre-vote")
     void aHeartbeatRestoresTheLeader() {
         TestServer server = followerOfADeadLeader(cluster());
 
@@ -157,7 +157,7 @@ class LostLeaderTest {
     }
 
     @Test
-    @DisplayName("the exit of another server does not affect trust in the leader")
+    @DisplayName("a report that another follower is gone starts no pre-vote")
     void onlyTheLeaderMatters() {
         TestServer server = follower(cluster());
 
@@ -169,8 +169,8 @@ class LostLeaderTest {
     }
 
     @Test
-    @DisplayName("the loss of a leader does not affect trust in the leader of a later term")
-    void anotherTerm() {
+    @DisplayName("a report that the leader of an earlier term is gone starts no pre-vote")
+    void ignoresAReportAboutAnEarlierLeader() {
         TestServer server = followerOfADeadLeader(cluster());
 
         server.receive(new Heartbeat(2, THREE, TWO, 0, 1));
@@ -253,7 +253,8 @@ class LostLeaderTest {
     }
 
     @Test
-    @DisplayName("with PreVote disabled, it repeats the pre-vote until its normal timeout starts an election")
+    @DisplayName(
+            "with PreVote disabled, a started server repeats the pre-vote until its normal timeout starts an election")
     void campaignsAtItsNormalTimeout() {
         TestServer server = cluster().withoutPreVote().server(2);
         long deadline = server.core().nextDeadlineNanos();
@@ -270,7 +271,7 @@ class LostLeaderTest {
     }
 
     @Test
-    @DisplayName("with leases enabled, it first waits for any lease from before its restart to expire")
+    @DisplayName("with leases enabled, a started server first waits for any earlier lease to expire")
     void waitsForLeasesAfterItsStart() {
         TestServer server = cluster().leases(ELECTION_TIMEOUT / 2).server(2);
 

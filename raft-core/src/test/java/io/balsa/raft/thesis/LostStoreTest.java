@@ -42,7 +42,7 @@ class LostStoreTest {
         return Setup.cluster(3).log(1, 1).leader(1);
     }
 
-    /** Server 3 answers. */
+    /** Server 3 replies to a heartbeat from this store. */
     private static void replyFromThree(TestServer leader, long round, long store) {
         replyToHeartbeat(leader, 3, round, store);
     }
@@ -97,7 +97,7 @@ class LostStoreTest {
 
         replyFromThree(leader, before, NEW_STORE);
         assertThat(countsForCommit(leader, NEW_STORE))
-                .as("it may be older still")
+                .as("not yet known to be the newer store")
                 .isFalse();
         replyFromThree(leader, nextRound(leader), NEW_STORE);
 
@@ -108,7 +108,7 @@ class LostStoreTest {
     }
 
     @Test
-    @DisplayName("is not promoted by what its lost store acknowledged, if it is added again right after its removal")
+    @DisplayName("is not promoted on its lost store's acknowledgements, if it is added again right after its removal")
     void startsOverWhenAddedAgain() {
         TestServer leader = leaderWithoutStoreIds();
         syncAndAcknowledge(leader, 2);
@@ -158,7 +158,7 @@ class LostStoreTest {
         assertThat(countsForCommit(leader, NEW_STORE)).isFalse();
     }
 
-    // --- its vote ---
+    // --- promotion ---
 
     /** The leader of three servers, of which the third was demoted to a learner with its new store id. */
     private static TestServer successor() {
@@ -214,7 +214,7 @@ class LostStoreTest {
 
     @Test
     @DisplayName("keeps its recorded store id until the joint membership that demotes it ends")
-    void jointlyDemotedVotersHaveAStore() {
+    void keepsItsStoreIdDuringAJointDemotion() {
         TestServer leader = Setup.of(Setup.membership(Set.of(1L, 2L, 3L, 4L, 5L), Set.of(), Set.of()))
                 .stores()
                 .leader(1);

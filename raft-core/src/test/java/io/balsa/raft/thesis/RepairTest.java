@@ -30,10 +30,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
-/**
- * Other servers rely on a server's acknowledgements, even if its disk has since lost the entries (correctness:
- * durability).
- */
+/** Log repair. Other servers rely on a server's acknowledgements, even if its disk has since lost the entries. */
 @DisplayName("A server that has lost acknowledged entries to corruption")
 class RepairTest {
 
@@ -50,8 +47,7 @@ class RepairTest {
     }
 
     private static boolean votesFor(TestServer server, long term, LogPosition last) {
-        server.receive(new RequestVote(
-                term, THREE, TWO, last, true)); // it may have heard from a leader just before the restart
+        server.receive(new RequestVote(term, THREE, TWO, last, true)); // a transfer vote ignores leader stickiness
         server.sync();
         return server.takeSent(RequestVoteReply.class).get(0).granted();
     }
@@ -137,8 +133,8 @@ class RepairTest {
         }
 
         @Test
-        @DisplayName("no earlier if it restarts during the repair")
-        void restartedInBetween() {
+        @DisplayName("at the same point if it restarts during the repair")
+        void survivesARestart() {
             TestServer server = corrupted(2);
             server.receive(append(2, at(1, 1), 0, run(2, 1, "x")));
             server.sync();
@@ -200,7 +196,7 @@ class RepairTest {
         }
     }
 
-    /** Leads in term 2 with entry 1 of term 1 and entry 2 of its own; servers 2 and 3 have acknowledged both. */
+    /** The leader of term 2 has entry 1 of term 1 and its own entry 2. Servers 2 and 3 have acknowledged both. */
     @Nested
     @DisplayName("has a leader that")
     class ItsLeader {

@@ -177,8 +177,8 @@ class RepeatedChangeTest {
         }
 
         @Test
-        @DisplayName("goes on when the voter that it replaces is removed first")
-        void oldRemoved() {
+        @DisplayName("continues if the voter that it replaces is removed first")
+        void continuesAfterTheReplacedVoterIsRemoved() {
             startAndAwaitLearner(REPLACE);
 
             change(begin().remove(id(3)));
@@ -190,7 +190,7 @@ class RepeatedChangeTest {
         }
 
         @Test
-        @DisplayName("ends when another change overtakes it, if it is conditional")
+        @DisplayName("is superseded when another change overtakes it, if it is conditional")
         void conditional() {
             startAndAwaitLearner(ADD.onlyIfAt(0));
 
@@ -214,7 +214,7 @@ class RepeatedChangeTest {
         }
 
         @Test
-        @DisplayName("does not keep a wiped voter from losing its vote and getting it back")
+        @DisplayName("does not block the demotion and promotion of a wiped voter")
         void wipedVoter() {
             startAndAwaitLearner(ADD);
             recordStores();
@@ -262,7 +262,7 @@ class RepeatedChangeTest {
         }
 
         @Test
-        @DisplayName("joins the attempt that still waits, even one that removes the leader")
+        @DisplayName("completes together with the waiting attempt, even one that removes the leader")
         void joins() {
             MembershipChange replaceLeader = begin().remove(id(1)).addVoter(member(4));
             startAndAwaitLearner(replaceLeader);
@@ -274,7 +274,7 @@ class RepeatedChangeTest {
         }
 
         @Test
-        @DisplayName("takes the place of its oldest attempt when too many wait")
+        @DisplayName("evicts its oldest attempt when too many are waiting")
         void bounded() {
             startAndAwaitLearner(ADD);
 

@@ -18,6 +18,7 @@ import io.balsa.raft.message.AppendEntries;
 import io.balsa.raft.message.AppendEntriesRejected;
 import io.balsa.raft.message.Heartbeat;
 import io.balsa.raft.message.HeartbeatReply;
+import io.balsa.raft.message.RequestVoteReply;
 import io.balsa.raft.storage.LogPosition;
 import java.util.List;
 import org.junit.jupiter.api.DisplayName;
@@ -36,7 +37,7 @@ class Section10_2_PipelineTest {
                 .toList();
     }
 
-    /** One heartbeat interval in which server 2 answers. */
+    /** One heartbeat interval in which server 2 replies. */
     private static void heartbeat(TestServer leader) {
         leader.advanceTime(Setup.HEARTBEAT);
         Heartbeat last = leader.takeSent(Heartbeat.class).get(0);
@@ -48,11 +49,11 @@ class Section10_2_PipelineTest {
     }
 
     @Test
-    @DisplayName("sends no more than one message before it knows where the logs agree")
+    @DisplayName("sends only one message until it knows where the logs match")
     void probes() {
         TestServer leader = Setup.cluster(3).log(1).candidate(1);
         leader.takeSent();
-        leader.receive(new io.balsa.raft.message.RequestVoteReply(2, TWO, ONE, true));
+        leader.receive(new RequestVoteReply(2, TWO, ONE, true));
 
         propose(leader, "x");
         propose(leader, "y");
@@ -144,7 +145,7 @@ class Section10_2_PipelineTest {
     }
 
     @Test
-    @DisplayName("lets no follower wait for another")
+    @DisplayName("keeps sending to one follower while another's window is full")
     void sendsInParallel() {
         TestServer leader = Setup.cluster(3).inflight(1, 1 << 20).leader(1);
         propose(leader, "x");
@@ -205,7 +206,7 @@ class Section10_2_PipelineTest {
     }
 
     @Test
-    @DisplayName("finds a lost AppendEntries by heartbeats, without a new proposal")
+    @DisplayName("detects a lost AppendEntries through heartbeats, without a new proposal")
     void recoversALostRequest() {
         TestServer leader = Setup.cluster(3).leader(1);
         propose(leader, "x");
@@ -222,7 +223,7 @@ class Section10_2_PipelineTest {
     }
 
     @Test
-    @DisplayName("finds a lost acknowledgement by heartbeats, without a new proposal")
+    @DisplayName("detects a lost acknowledgement through heartbeats, without a new proposal")
     void recoversALostAcknowledgement() {
         TestServer leader = Setup.cluster(3).leader(1);
         TestServer follower = Setup.cluster(3).log(2).server(2);
@@ -252,8 +253,8 @@ class Section10_2_PipelineTest {
     }
 
     @Test
-    @DisplayName("sends nothing but heartbeats to a follower that has everything")
-    void isQuietWhenAllIsDone() {
+    @DisplayName("sends only heartbeats to an up-to-date follower")
+    void sendsNoEntriesToAnUpToDateFollower() {
         TestServer leader = Setup.cluster(3).leader(1);
 
         heartbeat(leader);
@@ -353,7 +354,7 @@ class Section10_2_PipelineTest {
     }
 
     @Test
-    @DisplayName("tries again with the next heartbeat, not at once, when old entries could not be read")
+    @DisplayName("retries a failed load at the next heartbeat, and not immediately")
     void delaysTheRetryOfAFailedRead() {
         TestServer leader = Setup.cluster(3).log(1, 1, 1).elected(1);
         reject(leader, 3, at(1, 1));

@@ -85,7 +85,7 @@ class Section3_10_TransferTest {
     }
 
     @Test
-    @DisplayName("the leader takes no proposals meanwhile")
+    @DisplayName("the leader refuses proposals once the target has replied")
     void takesNoProposals() {
         TestServer leader = leader();
         long last = leader.core().lastIndex();
@@ -149,11 +149,11 @@ class Section3_10_TransferTest {
             }
         }
 
-        throw new AssertionError("never gives up");
+        throw new AssertionError("the transfer never timed out");
     }
 
     @Test
-    @DisplayName("succeeds when any other server is known to lead")
+    @DisplayName("a transfer succeeds once any other server is known to lead")
     void isDone() {
         TestServer leader = leader();
         transfer(leader, 2);
@@ -168,7 +168,7 @@ class Section3_10_TransferTest {
     }
 
     @Test
-    @DisplayName("fails if no leader is known two election timeouts later")
+    @DisplayName("a transfer fails if no leader is known two election timeouts after the leader stepped down")
     void hasFailed() {
         TestServer leader = leader();
         transfer(leader, 2);
@@ -182,7 +182,7 @@ class Section3_10_TransferTest {
     }
 
     @Test
-    @DisplayName("goes to the voter with the highest priority, and among these to the one that has most of the log")
+    @DisplayName("without a target, the leader picks the voter with the highest priority, and then the longest log")
     void choosesByPriorityThenByLog() {
         Membership membership = Membership.ofVoters(List.of(
                 member(1),
@@ -201,7 +201,7 @@ class Section3_10_TransferTest {
     }
 
     @Test
-    @DisplayName("does not go to a server that was not heard for an election timeout, nor to a learner")
+    @DisplayName("without a target, the leader skips learners and voters that were silent for an election timeout")
     void skipsSilentServers() {
         TestServer leader = Setup.of(Setup.membership(Set.of(1L, 2L, 3L), Set.of(), Set.of(4L)))
                 .leader(1);
@@ -237,7 +237,7 @@ class Section3_10_TransferTest {
 
     @Test
     @DisplayName("a follower with a live leader votes for the transfer target")
-    void isVotedForInSpiteOfTheLeader() {
+    void overridesLeaderStickiness() {
         TestServer follower = follower();
 
         follower.receive(new RequestVote(2, THREE, TWO, new LogPosition(1, 1), true));

@@ -47,7 +47,7 @@ class Section3_3_BasicsTest {
     }
 
     @Test
-    @DisplayName("updates its current term if it is smaller than the other's, and remembers no vote for the new one")
+    @DisplayName("adopts a higher term from a message, with no vote in that term")
     void takesALaterTerm() {
         TestServer server = Setup.cluster(3).currentTerm(4).server(2);
 
@@ -68,7 +68,7 @@ class Section3_3_BasicsTest {
 
     @ParameterizedTest
     @MethodSource("repliesOfTermNine")
-    @DisplayName("that leads reverts to follower when it discovers that its term is out of date")
+    @DisplayName("steps down as leader when it sees a higher term")
     void leaderStepsDown(Message reply) {
         TestServer server = Setup.cluster(3).leader(2);
 
@@ -80,7 +80,7 @@ class Section3_3_BasicsTest {
 
     @ParameterizedTest
     @MethodSource("repliesOfTermNine")
-    @DisplayName("that is a candidate reverts to follower when it discovers that its term is out of date")
+    @DisplayName("steps down as candidate when it sees a higher term")
     void candidateStepsDown(Message reply) {
         TestServer server = Setup.cluster(3).candidate(2);
 
@@ -105,7 +105,7 @@ class Section3_3_BasicsTest {
     }
 
     @Test
-    @DisplayName("answers a stale RequestVote with its current term, which is not a rejection in that term")
+    @DisplayName("replies to a stale RequestVote with its current term, in a form that no election counts")
     void rejectsStaleRequestVote() {
         TestServer server = Setup.cluster(3).currentTerm(5).server(2);
 
@@ -136,7 +136,7 @@ class Section3_3_BasicsTest {
     }
 
     @Test
-    @DisplayName("ignores what is meant for another server")
+    @DisplayName("ignores a message addressed to another server")
     void ignoresMisaddressedMessages() {
         TestServer server = Setup.cluster(3).server(2);
 
@@ -157,7 +157,7 @@ class Section3_3_BasicsTest {
     }
 
     @Test
-    @DisplayName("that leads stops when another leads the same term")
+    @DisplayName("stops as leader when it sees another leader of its term")
     void seesAnotherLeader() {
         TestServer leader = Setup.cluster(3).leader(1);
         Message fromSecondLeader = new Heartbeat(leader.core().currentTerm(), TWO, ONE, 0, 1);

@@ -39,7 +39,7 @@ class Section3_4_ElectionTest {
     }
 
     @Test
-    @DisplayName("a follower that hears nothing increments its term, votes for itself and asks all others")
+    @DisplayName("a follower that times out increments its term, votes for itself and requests votes from all others")
     void beginsAnElection() {
         TestServer server = Setup.cluster(3).log(1, 2).withoutPreVote().server(2);
 
@@ -75,7 +75,7 @@ class Section3_4_ElectionTest {
     }
 
     @Test
-    @DisplayName("a server remains a follower as long as it hears a leader")
+    @DisplayName("a server remains a follower as long as it receives heartbeats")
     void heartbeatsPreventAnElection() {
         TestServer server = Setup.cluster(3).server(2);
 
@@ -88,7 +88,7 @@ class Section3_4_ElectionTest {
     }
 
     @Test
-    @DisplayName("a refused AppendEntries shows that there is a leader, too")
+    @DisplayName("a rejected AppendEntries also resets the election timer")
     void refusedEntriesPreventAnElection() {
         TestServer server = Setup.cluster(3).server(2);
 
@@ -162,7 +162,7 @@ class Section3_4_ElectionTest {
     }
 
     @Test
-    @DisplayName("the answer to a pre-vote does not count as a vote")
+    @DisplayName("a granted pre-vote does not count as a vote")
     void aPreVoteIsNoVote() {
         TestServer server = Setup.cluster(3).candidate(2);
 
@@ -212,7 +212,7 @@ class Section3_4_ElectionTest {
     }
 
     @Test
-    @DisplayName("the same candidate gets the same answer when it asks again")
+    @DisplayName("a candidate that repeats its request gets the vote again")
     void repeatsItsVote() {
         TestServer server = Setup.cluster(3).server(2);
 
@@ -224,7 +224,7 @@ class Section3_4_ElectionTest {
     }
 
     @Test
-    @DisplayName("a candidate that hears of a leader of its own term recognizes it")
+    @DisplayName("a candidate that hears from a leader of its own term follows it")
     void candidateFollowsALeaderOfItsTerm() {
         TestServer server = Setup.cluster(3).candidate(2);
 
@@ -236,7 +236,7 @@ class Section3_4_ElectionTest {
     }
 
     @Test
-    @DisplayName("a candidate that hears of a leader of an earlier term continues")
+    @DisplayName("a candidate ignores a leader of an earlier term")
     void candidateIgnoresALeaderOfAnEarlierTerm() {
         TestServer server = Setup.cluster(3).candidate(2);
 
@@ -276,7 +276,7 @@ class Section3_4_ElectionTest {
     }
 
     @Test
-    @DisplayName("a candidate that a majority refused gives up")
+    @DisplayName("a candidate that a majority has refused becomes a follower")
     void losesAnElection() {
         TestServer server = Setup.cluster(3).candidate(2);
 

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Log replication: the AppendEntries RPC and what is committed by it. */
+/** Log replication: the AppendEntries RPC, and the commit index. */
 @DisplayName("Section 3.5")
 class Section3_5_ReplicationTest {
 
@@ -79,7 +79,7 @@ class Section3_5_ReplicationTest {
     }
 
     @Test
-    @DisplayName("the leader counts itself only with what is on its disk")
+    @DisplayName("the leader counts only its own durable entries")
     void countsItselfWhenPersisted() {
         TestServer leader = Setup.cluster(3).leader(1);
         propose(leader, "x");
@@ -93,7 +93,7 @@ class Section3_5_ReplicationTest {
     }
 
     @Test
-    @DisplayName("a majority without the leader commits before its own disk has the entry (section 10.2.1)")
+    @DisplayName("a majority of followers commits an entry before it is durable on the leader (section 10.2.1)")
     void commitsWithoutItsOwnDisk() {
         TestServer leader = Setup.cluster(3).leader(1);
         propose(leader, "x");
@@ -170,7 +170,7 @@ class Section3_5_ReplicationTest {
     // --- the follower ---
 
     @Test
-    @DisplayName("the follower refuses entries if it has none with the index and term of the one before them")
+    @DisplayName("the follower rejects entries if it lacks the entry at prevLogIndex with prevLogTerm")
     void refusesAGap() {
         TestServer follower = Setup.cluster(3).log(1, 1).server(2);
 
@@ -181,7 +181,7 @@ class Section3_5_ReplicationTest {
     }
 
     @Test
-    @DisplayName("a refusal names the highest position at which the two logs may still agree")
+    @DisplayName("a rejection names the highest position at which the two logs may still match")
     void hintsWhereTheLogsMayAgree() {
         TestServer follower = Setup.cluster(3).log(1, 1, 2, 2, 2).server(2);
 
@@ -278,7 +278,7 @@ class Section3_5_ReplicationTest {
     }
 
     @Test
-    @DisplayName("a follower learns from a heartbeat what is committed")
+    @DisplayName("a heartbeat advances the follower's commit index")
     void heartbeatsCommit() {
         TestServer follower = Setup.cluster(3).log(1, 1).server(2);
         follower.receive(append(1, at(2, 1), 0));
@@ -316,7 +316,7 @@ class Section3_5_ReplicationTest {
     }
 
     @Test
-    @DisplayName("answers to heartbeats commit nothing")
+    @DisplayName("heartbeat replies commit nothing")
     void heartbeatRepliesCommitNothing() {
         TestServer leader = Setup.cluster(3).leader(1);
         propose(leader, "x");

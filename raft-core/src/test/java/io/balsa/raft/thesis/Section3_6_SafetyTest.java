@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The restrictions on elections and on commitment that make the rest safe. */
+/** The election restriction, and the rule for committing entries of earlier terms. */
 @DisplayName("Section 3.6")
 class Section3_6_SafetyTest {
 
@@ -128,7 +128,7 @@ class Section3_6_SafetyTest {
     }
 
     @Test
-    @DisplayName("a server acknowledges up to its commit index, even if the leader's is lower")
+    @DisplayName("a server acknowledges its commit index for a request that starts below it")
     void acknowledgesTheSameHistory() {
         TestServer follower = committed();
 
@@ -141,7 +141,7 @@ class Section3_6_SafetyTest {
     }
 
     @Test
-    @DisplayName("a server does not stop over compacted entries, which it cannot compare")
+    @DisplayName("a server cannot detect a conflict with entries that it has compacted")
     void doesNotCompareCompactedEntries() {
         TestServer follower = committed();
         follower.takeSnapshot(4, 10);

@@ -48,7 +48,7 @@ class Section3_7_CrashesTest {
     }
 
     @Test
-    @DisplayName("after it has answered but before its reply arrived, the same request does no harm: it is idempotent")
+    @DisplayName("a repeated AppendEntries whose reply was lost is idempotent")
     void appendsOnce() {
         TestServer follower = Setup.cluster(3).server(2);
         AppendEntries request = append(1, at(0, 0), 0, run(1, 1, "x", "y"));
@@ -65,7 +65,7 @@ class Section3_7_CrashesTest {
     }
 
     @Test
-    @DisplayName("a candidate that asks again gets the same vote again")
+    @DisplayName("a restarted voter grants a repeated RequestVote again")
     void votesTheSameAgain() {
         TestServer voter = Setup.cluster(3).server(2);
         RequestVote request = new RequestVote(1, ONE, TWO, at(0, 0));
@@ -81,7 +81,7 @@ class Section3_7_CrashesTest {
     }
 
     @Test
-    @DisplayName("it comes back as a follower of the term it had, with the log it had")
+    @DisplayName("it restarts as a follower, with its term and log")
     void comesBackAsAFollower() {
         TestServer candidate = Setup.cluster(3).log(1, 1).withoutPreVote().server(2);
         candidate.advanceToDeadline();

@@ -47,7 +47,7 @@ class Section3_8_PersistenceTest {
 
     @ParameterizedTest
     @MethodSource("requestsThatNeedAWrite")
-    @DisplayName("persists its term, vote and log before it answers votes and entries")
+    @DisplayName("persists its term, vote and log before it replies to RequestVote or AppendEntries")
     void answersWhenPersisted(Message request) {
         TestServer server = Setup.cluster(3).log(1, 1).server(2);
 
@@ -76,7 +76,7 @@ class Section3_8_PersistenceTest {
     }
 
     @Test
-    @DisplayName("counts its own vote only when it is on the disk")
+    @DisplayName("counts its own vote only once it is durable")
     void countsItsOwnVoteWhenPersisted() {
         TestServer server = Setup.cluster(3).withoutPreVote().server(2);
         server.advanceToDeadline();
@@ -121,7 +121,7 @@ class Section3_8_PersistenceTest {
     }
 
     @Test
-    @DisplayName("answers heartbeats and pre-votes at once: they promise nothing")
+    @DisplayName("replies to heartbeats and pre-votes immediately, because those replies promise nothing")
     void answersHeartbeatsAtOnce() {
         TestServer server = Setup.cluster(3).server(2);
 
@@ -167,7 +167,7 @@ class Section3_8_PersistenceTest {
     }
 
     @Test
-    @DisplayName("that is alone commits its no-op only when it is on the disk, not with the write of its vote")
+    @DisplayName("commits its no-op as the only voter when the no-op is durable, not when its vote is")
     void aDurableVoteDoesNotCommitTheNoOp() {
         TestServer server = Setup.cluster(1).server(1);
         server.advanceToDeadline();
@@ -207,7 +207,7 @@ class Section3_8_PersistenceTest {
     }
 
     @Test
-    @DisplayName("writes what is left of a run whose end was overwritten before it was written")
+    @DisplayName("writes the remaining prefix of a run that was truncated before it was written")
     void writesTheRestOfARun() {
         TestServer server = Setup.cluster(3).log(1).server(2);
 
@@ -220,7 +220,7 @@ class Section3_8_PersistenceTest {
     }
 
     @Test
-    @DisplayName("remembers its vote when it is started again")
+    @DisplayName("remembers its vote after a restart")
     void remembersItsVote() {
         TestServer server = Setup.cluster(3).server(2);
         server.receive(new RequestVote(2, ONE, TWO, LogPosition.ZERO));
@@ -261,7 +261,7 @@ class Section3_8_PersistenceTest {
     }
 
     @Test
-    @DisplayName("that has a snapshot restarts with the snapshot's index as its commit index")
+    @DisplayName("restarts with its snapshot's index as its commit index")
     void beginsAfterTheSnapshot() {
         TestServer server = Setup.cluster(3).base(5, 1).log(1).server(2);
 

@@ -95,7 +95,7 @@ class Section4_1_MembershipTest {
     }
 
     @Test
-    @DisplayName("no longer counts when its entry is removed: the server falls back to the one before")
+    @DisplayName("is undone when its entry is truncated")
     void fallsBack() {
         TestServer follower = Setup.cluster(3).server(2);
         follower.receive(append(1, LogPosition.ZERO, 0, entry(1, 1, of(1, 2))));
@@ -106,7 +106,7 @@ class Section4_1_MembershipTest {
     }
 
     @Test
-    @DisplayName("counts after a restart, committed or not")
+    @DisplayName("stays in effect after a restart, committed or not")
     void survivesARestart() {
         TestServer follower = Setup.cluster(3).server(2);
         follower.receive(append(1, LogPosition.ZERO, 0, entry(1, 1, of(1, 2))));
@@ -119,7 +119,7 @@ class Section4_1_MembershipTest {
     }
 
     @Test
-    @DisplayName("may begin when the one before is committed")
+    @DisplayName("may begin once the previous change is committed")
     void oneAfterTheOther() {
         TestServer leader = leader();
         change(leader, begin().demote(id(3)));

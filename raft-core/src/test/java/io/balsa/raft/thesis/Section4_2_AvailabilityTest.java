@@ -118,7 +118,7 @@ class Section4_2_AvailabilityTest {
     // --- 4.2.2 ---
 
     @Test
-    @DisplayName("that removes the leader: it leads without counting itself until the new configuration is committed")
+    @DisplayName("lets a removed leader lead, without counting itself, until the change is committed")
     void aLeavingLeaderDoesNotCountItself() {
         TestServer leader = leader();
         change(leader, begin().remove(id(1)));
@@ -135,7 +135,7 @@ class Section4_2_AvailabilityTest {
     }
 
     @Test
-    @DisplayName("that removes the leader: it announces the commit, and lets a follower campaign immediately")
+    @DisplayName("makes a removed leader announce the commit, and send TimeoutNow to a follower")
     void aRemovedLeaderTransfersLeadership() {
         TestServer leader = leader();
         change(leader, begin().remove(id(1)));
@@ -151,7 +151,7 @@ class Section4_2_AvailabilityTest {
     }
 
     @Test
-    @DisplayName("that removes the leader: it does not campaign afterwards")
+    @DisplayName("keeps a removed leader from campaigning afterwards")
     void aRemovedLeaderIsSilent() {
         TestServer leader = leader();
         change(leader, begin().remove(id(1)));
@@ -203,7 +203,9 @@ class Section4_2_AvailabilityTest {
         server.sync();
         server.advanceToDeadline();
         server.receive(new PreVoteReply(1, ONE, TWO, 1, true));
-        assertThat(server.core().role()).as("one of two, itself not counted").isEqualTo(RaftRole.PRE_CANDIDATE);
+        assertThat(server.core().role())
+                .as("one of two voters; its own vote does not count")
+                .isEqualTo(RaftRole.PRE_CANDIDATE);
         server.receive(new PreVoteReply(1, THREE, TWO, 1, true));
         server.sync();
         server.receive(new RequestVoteReply(2, ONE, TWO, true));
@@ -357,8 +359,8 @@ class Section4_2_AvailabilityTest {
     }
 
     @Test
-    @DisplayName("does not silence a server that was added again, and whose next removal may not be committed")
-    void mayBeNeeded() {
+    @DisplayName("does not stop the campaign of a server that was added again, and whose second removal is uncommitted")
+    void ignoresAReportOfAnEarlierRemoval() {
         TestServer server = Setup.cluster(3).server(3);
         EntryRun removed = entry(1, 1, of(1, 2, 4));
         EntryRun added = entry(2, 1, of(1, 2, 3, 4));
@@ -374,7 +376,7 @@ class Section4_2_AvailabilityTest {
     }
 
     @Test
-    @DisplayName("does not silence a server that has a later membership")
+    @DisplayName("does not stop the campaign of a server that is a voter in a later membership")
     void aLaterMembershipOverridesTheNotice() {
         TestServer server = Setup.cluster(3).server(3);
         server.receive(new AppendEntries(
@@ -389,7 +391,7 @@ class Section4_2_AvailabilityTest {
     }
 
     @Test
-    @DisplayName("lets a silenced server campaign again once a leader contacts it")
+    @DisplayName("lets a server that was reported as removed campaign again once a leader contacts it")
     void campaignsAgainOnceContacted() {
         TestServer removed = Setup.cluster(3).server(3);
         removed.advanceToDeadline();
@@ -413,7 +415,7 @@ class Section4_2_AvailabilityTest {
     }
 
     @Test
-    @DisplayName("lets a learner neither vote nor campaign")
+    @DisplayName("does not let a learner campaign, or count its vote")
     void learnersAreSilent() {
         TestServer learner =
                 Setup.of(Setup.membership(Set.of(1L, 2L), Set.of(), Set.of(3L))).server(3);

@@ -105,7 +105,7 @@ class Section4_3_JointConsensusTest {
     }
 
     @Test
-    @DisplayName("elects by majorities of both")
+    @DisplayName("elects by majorities of both configurations")
     void electsByBothMajorities() {
         TestServer candidate = candidate(3);
 
@@ -144,7 +144,7 @@ class Section4_3_JointConsensusTest {
     }
 
     @Test
-    @DisplayName("is left by the leader as soon as it is committed, and not before")
+    @DisplayName("ends with C_new, which the leader appends as soon as the joint entry is committed")
     void isLeftWhenCommitted() {
         TestServer leader = joint();
         long index = leader.core().lastIndex();
@@ -160,7 +160,7 @@ class Section4_3_JointConsensusTest {
     }
 
     @Test
-    @DisplayName("is over when the new configuration is committed, by its own majority; then the change is done")
+    @DisplayName("completes the change when a majority of C_new commits C_new")
     void isDoneWhenLeft() {
         TestServer leader = joint();
         syncAndAcknowledge(leader, 2, 4);
@@ -177,7 +177,7 @@ class Section4_3_JointConsensusTest {
     }
 
     @Test
-    @DisplayName("is left once")
+    @DisplayName("appends C_new only once")
     void isLeftOnce() {
         TestServer leader = joint();
         long index = leader.core().lastIndex();
@@ -189,8 +189,7 @@ class Section4_3_JointConsensusTest {
     }
 
     @Test
-    @DisplayName(
-            "is left by the next leader if the one that began it has crashed, once it has committed in its own term")
+    @DisplayName("is ended by the next leader after a crash, once that leader has committed in its own term")
     void isLeftByTheNextLeader() {
         TestServer candidate = candidate(3);
         grantVote(candidate, 4);
@@ -217,7 +216,9 @@ class Section4_3_JointConsensusTest {
         assertThat(voters(leader)).containsExactly(2L, 3L, 4L);
 
         syncAndAcknowledge(leader, 2);
-        assertThat(leader.core().role()).as("one of three, itself not counted").isEqualTo(RaftRole.LEADER);
+        assertThat(leader.core().role())
+                .as("one of three voters; the leader does not count")
+                .isEqualTo(RaftRole.LEADER);
         acknowledge(leader, 4, leader.core().lastIndex());
 
         assertThat(leader.core().role()).isEqualTo(RaftRole.LEARNER);
@@ -238,8 +239,8 @@ class Section4_3_JointConsensusTest {
     }
 
     @Test
-    @DisplayName("waits until all newcomers have caught up")
-    void newcomersLearnFirst() {
+    @DisplayName("begins only when all new voters have caught up")
+    void newVotersCatchUpFirst() {
         TestServer leader = leader();
         change(leader, begin().addVoter(member(6)).addVoter(member(7)).remove(id(4)));
         assertThat(leader.core().membership().isJoint()).isFalse();

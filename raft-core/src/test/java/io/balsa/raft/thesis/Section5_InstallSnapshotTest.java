@@ -100,8 +100,8 @@ class Section5_InstallSnapshotTest {
     }
 
     @Test
-    @DisplayName("goes on with the entries after it")
-    void goesOnAfterIt() {
+    @DisplayName("accepts the entries that follow the snapshot")
+    void acceptsLaterEntries() {
         TestServer server = server();
         receiveChunk(server, SNAPSHOT, 0, 6);
 
@@ -142,7 +142,7 @@ class Section5_InstallSnapshotTest {
     }
 
     @Test
-    @DisplayName("keeps the entries that follow the snapshot's last entry if it has that, and needs no snapshot")
+    @DisplayName("skips the snapshot and keeps its log if that contains the snapshot's last entry")
     void keepsLaterEntries() {
         TestServer server = server(1, 1, 1, 1, 2, 2, 2);
 
@@ -169,7 +169,7 @@ class Section5_InstallSnapshotTest {
     }
 
     @Test
-    @DisplayName("does not go back to an older snapshot than what it has committed")
+    @DisplayName("ignores a snapshot below its commit index")
     void doesNotGoBack() {
         TestServer server = server(1, 1);
         server.receive(new AppendEntries(2, ONE, TWO, at(2, 1), List.of(run(3, 2, "a", "b", "c", "d")), 6));
@@ -184,7 +184,7 @@ class Section5_InstallSnapshotTest {
     }
 
     @Test
-    @DisplayName("stops if the snapshot ends with another entry than the one that is committed there")
+    @DisplayName("stops if the snapshot's last entry conflicts with a committed entry")
     void stopsForAnotherHistory() {
         TestServer server = server(1, 1);
         server.receive(new AppendEntries(2, ONE, TWO, at(2, 1), List.of(run(3, 2, "a", "b", "c", "d")), 6));
@@ -250,7 +250,7 @@ class Section5_InstallSnapshotTest {
     // --- memberships (section 5.1, 4.1) ---
 
     @Test
-    @DisplayName("uses the snapshot's membership, and not one of its discarded log")
+    @DisplayName("uses the snapshot's membership instead of the one in its discarded log")
     void usesTheMembershipOfTheSnapshot() {
         TestServer server = Setup.cluster(3).currentTerm(2).server(2);
         Membership alone = Membership.ofVoters(List.of(member(2)));
@@ -266,7 +266,7 @@ class Section5_InstallSnapshotTest {
     }
 
     @Test
-    @DisplayName("uses a later membership than the snapshot's if its log has one, also when it starts again")
+    @DisplayName("uses a later membership in its log instead of the snapshot's, also after a restart")
     void usesALaterMembership() {
         TestServer server = server();
         receiveChunk(server, SNAPSHOT, 0, 6);
@@ -299,7 +299,7 @@ class Section5_InstallSnapshotTest {
     // --- crashes ---
 
     @Test
-    @DisplayName("has installed what it received even if it crashed in between")
+    @DisplayName("completes the installation after a crash")
     void installsAfterACrash() {
         TestServer server = server(1, 1, 1, 1, 1, 1, 1);
         receiveChunk(server, SNAPSHOT, 0, 6);

@@ -33,7 +33,7 @@ class Section5_SnapshotsTest {
     private static final NodeId THREE = NodeId.of(3);
     private static final LogPosition SNAPSHOT = at(4, 2);
 
-    /** Leads term 2, with four committed entries; server 3 has not answered. */
+    /** The leader of term 2, with four committed entries. Server 3 has not replied. */
     private static TestServer leader(Setup setup) {
         TestServer leader = setup.log(1, 1, 1).elected(1);
         acknowledge(leader, 2, 4);
@@ -64,7 +64,7 @@ class Section5_SnapshotsTest {
                 .toList();
     }
 
-    /** Another follower replies, so that the leader keeps its quorum. */
+    /** Advances the clock while server 2 replies, so that the leader keeps its quorum. */
     private static void advanceWithQuorum(TestServer leader, long nanos) {
         for (long left = nanos; left > 0; left -= ELECTION_TIMEOUT / 2) {
             leader.advanceTime(Math.min(left, ELECTION_TIMEOUT / 2));
@@ -86,7 +86,7 @@ class Section5_SnapshotsTest {
     }
 
     @Test
-    @DisplayName("keeps some entries that the snapshot covers, for followers that lag a little")
+    @DisplayName("retains trailing entries behind the snapshot for followers that lag slightly")
     void keepsTrailingEntries() {
         TestServer leader = leader(Setup.cluster(3).snapshots(2, 100, 0));
 
@@ -119,7 +119,7 @@ class Section5_SnapshotsTest {
     }
 
     @Test
-    @DisplayName("sends a chunk when the one before has arrived")
+    @DisplayName("sends the next chunk when the previous one is acknowledged")
     void sendsChunkByChunk() {
         TestServer leader = sendingSnapshot();
         leader.takeSent();
@@ -177,7 +177,7 @@ class Section5_SnapshotsTest {
     }
 
     @Test
-    @DisplayName("sends the entries after the snapshot when that is installed")
+    @DisplayName("sends the entries after the snapshot once the follower has installed it")
     void sendsLaterEntries() {
         TestServer leader = sendingSnapshot();
         propose(leader, "x");
@@ -204,7 +204,7 @@ class Section5_SnapshotsTest {
     }
 
     @Test
-    @DisplayName("keeps them for a silent follower only until their space is needed")
+    @DisplayName("retains entries for a silent follower only until their space is needed")
     void freesSpaceHeldForASilentFollower() {
         TestServer leader = sendingSnapshot();
         propose(leader, "x", "y");
@@ -223,7 +223,7 @@ class Section5_SnapshotsTest {
     }
 
     @Test
-    @DisplayName("does not keep them for a follower that makes no progress")
+    @DisplayName("stops retaining entries for a follower that makes no progress")
     void releasesEntriesOfAStuckFollower() {
         TestServer leader = sendingSnapshot();
         propose(leader, "x", "y");
@@ -237,8 +237,8 @@ class Section5_SnapshotsTest {
     }
 
     @Test
-    @DisplayName("keeps the entries that a follower needs after its snapshot, as long as it is catching up")
-    void keepsEntriesForARejoiningFollower() {
+    @DisplayName("retains the entries that a follower needs after its snapshot, as long as its lag shrinks")
+    void keepsEntriesForAFollowerThatIsCatchingUp() {
         TestServer leader = sendingSnapshot();
         propose(leader, "5", "6", "7", "8");
         acknowledge(leader, 2, 8);
@@ -260,8 +260,8 @@ class Section5_SnapshotsTest {
     }
 
     @Test
-    @DisplayName("keeps nothing for a follower that has caught up once")
-    void forgetsARejoiningFollowerThatHasCaughtUp() {
+    @DisplayName("retains no entries for a follower once it has caught up")
+    void keepsNoEntriesForAFollowerThatHasCaughtUp() {
         TestServer leader = sendingSnapshot();
         acknowledge(leader, 3, 4);
         propose(leader, "5", "6");
@@ -345,7 +345,7 @@ class Section5_SnapshotsTest {
     }
 
     @Test
-    @DisplayName("keeps to the transfer rate limit")
+    @DisplayName("respects the transfer rate limit")
     void keepsToTheRate() {
         TestServer leader = leader(Setup.cluster(3).snapshots(0, 100, 10_000));
         leader.takeSnapshot(4, 250);

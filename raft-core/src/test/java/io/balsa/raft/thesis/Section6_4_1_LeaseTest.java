@@ -68,7 +68,7 @@ class Section6_4_1_LeaseTest {
     // --- the leader ---
 
     @Test
-    @DisplayName("a leader that a majority has answered serves reads without a heartbeat round until its lease ends")
+    @DisplayName("a leader whose heartbeat a majority acknowledged serves reads locally until its lease ends")
     void readsAtOnce() {
         TestServer leader = leader(Setup.cluster(3));
         long sent = leader.nowNanos();
@@ -80,7 +80,7 @@ class Section6_4_1_LeaseTest {
     }
 
     @Test
-    @DisplayName("the lease counts from the sending of a round, not from the answers")
+    @DisplayName("the lease counts from when a round was sent, not from the replies")
     void countsFromTheSending() {
         TestServer leader = leader(Setup.cluster(3));
         long round = round(leader);
@@ -96,7 +96,7 @@ class Section6_4_1_LeaseTest {
     }
 
     @Test
-    @DisplayName("an answer to an old round gives no new lease")
+    @DisplayName("a reply to an old round does not renew the lease")
     void anOldRoundGivesNoLease() {
         TestServer leader = leader(Setup.cluster(3));
         long old = round(leader);
@@ -109,7 +109,7 @@ class Section6_4_1_LeaseTest {
     }
 
     @Test
-    @DisplayName("a minority's answer gives no lease")
+    @DisplayName("replies from a minority give no lease")
     void needsAMajority() {
         TestServer leader = leader(Setup.cluster(5));
 
@@ -141,7 +141,7 @@ class Section6_4_1_LeaseTest {
     }
 
     @Test
-    @DisplayName("a leader that has asked another to take over has no lease for the rest of its term")
+    @DisplayName("a leader that has sent TimeoutNow has no lease for the rest of its term")
     void endsWithATransfer() {
         TestServer leader = leader(Setup.cluster(3));
         transfer(leader, 2);
@@ -169,7 +169,7 @@ class Section6_4_1_LeaseTest {
     }
 
     @Test
-    @DisplayName("the answers of learners give no lease")
+    @DisplayName("replies from learners give no lease")
     void learnersDoNotCount() {
         TestServer leader = leader(Setup.of(Setup.membership(Set.of(1L, 2L, 3L), Set.of(), Set.of(4L))));
 
@@ -179,7 +179,7 @@ class Section6_4_1_LeaseTest {
     }
 
     @Test
-    @DisplayName("a lease holds by the majority of the membership in effect, from the moment it is appended")
+    @DisplayName("a lease needs a majority of a new membership as soon as that is appended")
     void followsTheMembership() {
         TestServer leader = leader(Setup.of(Setup.membership(Set.of(1L, 2L, 3L), Set.of(), Set.of(4L))));
         long round = round(leader);
@@ -215,12 +215,12 @@ class Section6_4_1_LeaseTest {
     }
 
     @Test
-    @DisplayName("a server that learns of a later term is still bound to the leader it has heard")
+    @DisplayName("a server keeps its lease promise after it learns of a later term")
     void aLaterTermDoesNotEndTheLease() {
         TestServer voter = Setup.cluster(3).leases(LEASE).server(2);
         voter.advanceTime(ELECTION_TIMEOUT / 2);
         voter.receive(new Heartbeat(1, ONE, TWO, 0, 1));
-        voter.receive(new PreVoteReply(5, THREE, TWO, 1, false)); // by any means
+        voter.receive(new PreVoteReply(5, THREE, TWO, 1, false)); // raises its term
         voter.advanceTime(ELECTION_TIMEOUT - 1);
 
         voter.receive(new RequestVote(6, THREE, TWO, LogPosition.ZERO));

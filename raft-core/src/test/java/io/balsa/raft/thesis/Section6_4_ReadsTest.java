@@ -56,7 +56,7 @@ class Section6_4_ReadsTest {
     }
 
     @Test
-    @DisplayName("is served when a majority has answered a round of heartbeats that began after it came")
+    @DisplayName("is served when a majority acknowledges a heartbeat round that began after the read arrived")
     void isConfirmedByAMajority() {
         TestServer leader = Setup.cluster(5).leader(1);
 
@@ -71,7 +71,7 @@ class Section6_4_ReadsTest {
     }
 
     @Test
-    @DisplayName("is not confirmed by a round that began before it came")
+    @DisplayName("is not confirmed by a round that began before the read arrived")
     void neverReusesARound() {
         TestServer leader = Setup.cluster(3).leader(1);
         leader.advanceTime(Setup.HEARTBEAT);
@@ -98,7 +98,7 @@ class Section6_4_ReadsTest {
     }
 
     @Test
-    @DisplayName("is not confirmed by the answer to a heartbeat that its leader sent when it led an earlier term")
+    @DisplayName("is not confirmed by the reply to a heartbeat of an earlier term")
     void isNotConfirmedByTheRoundOfAnEarlierTerm() {
         TestServer leader = Setup.cluster(3).leader(1);
         TestServer follower =
@@ -112,8 +112,8 @@ class Section6_4_ReadsTest {
     }
 
     @Test
-    @DisplayName("is confirmed by a later round as well")
-    void aLaterRoundWillDo() {
+    @DisplayName("is also confirmed by a later round")
+    void isConfirmedByALaterRound() {
         TestServer leader = Setup.cluster(3).leader(1);
         read(leader, 8);
         leader.advanceTime(Setup.HEARTBEAT);
@@ -136,7 +136,7 @@ class Section6_4_ReadsTest {
     }
 
     @Test
-    @DisplayName("gets the commit index of the moment when its round begins")
+    @DisplayName("uses the commit index at the start of its round")
     void getsTheCommitIndex() {
         TestServer leader = Setup.cluster(3).leader(1);
         propose(leader, "x");
@@ -151,7 +151,7 @@ class Section6_4_ReadsTest {
     }
 
     @Test
-    @DisplayName("is not confirmed by answers of learners")
+    @DisplayName("is not confirmed by replies from learners")
     void learnersConfirmNothing() {
         TestServer leader = Setup.of(Setup.membership(Set.of(1L, 2L), Set.of(), Set.of(3L, 4L)))
                 .leader(1);
@@ -202,7 +202,7 @@ class Section6_4_ReadsTest {
     }
 
     @Test
-    @DisplayName("is served at once by a server that is alone")
+    @DisplayName("is served immediately in a cluster of one")
     void aSingleServerReadsAtOnce() {
         TestServer server = Setup.cluster(1).server(1);
         server.advanceToDeadline();
@@ -250,7 +250,7 @@ class Section6_4_ReadsTest {
     }
 
     @Test
-    @DisplayName("commits nothing that is not known to be in the leader's log")
+    @DisplayName("at a follower commits only entries that are known to match the leader's")
     void theAnswerCommitsNoTailOfADeposedLeader() {
         TestServer follower = Setup.cluster(3).log(1, 1, 1).currentTerm(2).server(2);
         follower.receive(append(2, at(1, 1), 0));
@@ -297,8 +297,8 @@ class Section6_4_ReadsTest {
     }
 
     @Test
-    @DisplayName("is given up when the leader does not answer in time")
-    void givesUp() {
+    @DisplayName("at a follower times out if the leader does not reply")
+    void timesOut() {
         TestServer follower = follower();
         read(follower, 8);
 

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** PreVote, and with it the stickiness of section 4.2.3 and the stepping down of section 6.2. */
+/** PreVote, leader stickiness (section 4.2.3) and CheckQuorum (section 6.2). */
 @DisplayName("Section 9.6, 4.2.3, 6.2")
 class Section9_6_PreVoteTest {
 
@@ -68,7 +68,7 @@ class Section9_6_PreVoteTest {
     }
 
     @Test
-    @DisplayName("a server that a majority would not vote for goes on waiting")
+    @DisplayName("a server whose pre-vote a majority refuses becomes a follower again")
     void staysAFollower() {
         TestServer server = preCandidate();
 
@@ -92,8 +92,8 @@ class Section9_6_PreVoteTest {
     }
 
     @Test
-    @DisplayName("a reply to an earlier pre-vote does not count")
-    void dropsAnOldAnswer() {
+    @DisplayName("a reply to a pre-vote of an earlier term does not count")
+    void ignoresAReplyOfAnEarlierTerm() {
         TestServer server = preCandidate();
         server.receive(new RequestVoteReply(5, ONE, TWO, false));
         server.advanceToDeadline();
@@ -233,7 +233,7 @@ class Section9_6_PreVoteTest {
     // --- 6.2 ---
 
     @Test
-    @DisplayName("a leader that hears no majority for an election timeout steps down")
+    @DisplayName("a leader steps down after an election timeout without replies from a majority")
     void aLeaderWithoutRepliesStepsDown() {
         TestServer leader = Setup.cluster(3).leader(1);
 
@@ -244,7 +244,7 @@ class Section9_6_PreVoteTest {
     }
 
     @Test
-    @DisplayName("a leader that hears a majority stays, however silent the others are")
+    @DisplayName("a leader keeps leading while a majority replies")
     void aLeaderNeedsOnlyAMajority() {
         TestServer leader = Setup.cluster(3).leader(1);
 
@@ -270,7 +270,7 @@ class Section9_6_PreVoteTest {
     }
 
     @Test
-    @DisplayName("a leader without CheckQuorum stays")
+    @DisplayName("a leader without CheckQuorum keeps leading without replies")
     void staysWithoutCheckQuorum() {
         TestServer leader = Setup.cluster(3).withoutCheckQuorum().leader(1);
 

@@ -101,8 +101,8 @@ class StalledDiskTest {
     }
 
     @Test
-    @DisplayName("a server with a stalled disk asks for no votes until the disk has answered")
-    void aStalledServerDoesNotAsk() {
+    @DisplayName("a server with a stalled disk does not campaign until the write completes")
+    void aStalledServerDoesNotCampaign() {
         TestServer server = Setup.cluster(3).maxSync(MAX_SYNC).server(2);
         server.receive(append(1, LogPosition.ZERO, 0, run(1, 1, "x")));
         server.takeSent();
@@ -119,7 +119,7 @@ class StalledDiskTest {
     }
 
     @Test
-    @DisplayName("a server with a stalled disk still votes, when its disk has answered")
+    @DisplayName("a server with a stalled disk grants its vote once the write completes")
     void aStalledServerVotes() {
         TestServer server = Setup.cluster(3).maxSync(MAX_SYNC).server(2);
         server.receive(new RequestVote(5, THREE, TWO, LogPosition.ZERO));
@@ -137,7 +137,7 @@ class StalledDiskTest {
         return notices(leader, Notice.PeerSilence.class);
     }
 
-    /** Server 2 answers, so that the leader stays. */
+    /** Advances the clock while server 2 replies, so that the leader keeps its quorum. */
     private static void advanceWithQuorum(TestServer leader, long nanos) {
         for (long left = nanos; left > 0; left -= HEARTBEAT) {
             leader.advanceTime(HEARTBEAT);
@@ -146,7 +146,7 @@ class StalledDiskTest {
     }
 
     @Test
-    @DisplayName("a peer that is silent for long is reported once, and once more when it is back")
+    @DisplayName("a silent peer is reported once, and again when it responds")
     void reportsSilence() {
         TestServer leader = Setup.cluster(3).silence(SILENCE).leader(1);
         replyToHeartbeat(leader, 3, 1, 0);
@@ -229,7 +229,7 @@ class StalledDiskTest {
     }
 
     @Test
-    @DisplayName("a voter votes for another of lower priority all the same")
+    @DisplayName("a voter also votes for a candidate with a lower priority")
     void priorityIsNoVeto() {
         TestServer voter = Setup.of(PRIORITIES).server(1);
 

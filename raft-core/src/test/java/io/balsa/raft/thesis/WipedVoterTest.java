@@ -59,12 +59,12 @@ class WipedVoterTest {
         return leader;
     }
 
-    /** The next heartbeat is due. */
+    /** Sends the next heartbeat, to which server 2 replies. */
     private static void advanceOneHeartbeat(TestServer leader) {
         replyToHeartbeat(leader, 2, nextRound(leader), storeOf(2));
     }
 
-    /** The next heartbeat is due, and one follower replies with a new store id. */
+    /** Sends the next heartbeat, to which this follower replies with this store id. */
     private static void replyWithStore(TestServer leader, long follower, long store) {
         replyToHeartbeat(leader, follower, nextRound(leader), store);
     }
@@ -189,7 +189,7 @@ class WipedVoterTest {
     }
 
     @Test
-    @DisplayName("does not permit the removal of intact voters, without which nothing could commit")
+    @DisplayName("blocks the removal of an intact voter that the quorum needs")
     void intactVotersAreNotRemoved() {
         TestServer leader = leader();
         leader.sync();
@@ -230,7 +230,7 @@ class WipedVoterTest {
         server.receive(append(1, LogPosition.ZERO, 0, run(1, 1, "of a leader", "long deposed")));
         server.sync();
 
-        server.receive(new Heartbeat(5, THREE, TWO, 2, 1)); // the store that held two other entries
+        server.receive(new Heartbeat(5, THREE, TWO, 2, 1)); // the lost store had acknowledged two other entries
 
         assertThat(server.core().commitIndex()).isZero();
     }
@@ -270,11 +270,11 @@ class WipedVoterTest {
     }
 
     @Test
-    @DisplayName("is not promoted again because its lost store was up to date")
+    @DisplayName("must catch up again before its promotion, even if its lost store was up to date")
     void mustCatchUpAgain() {
         TestServer leader = leader();
         for (int i = 0; i < 5; i++) {
-            replyToHeartbeat(leader, 3, 1, storeOf(3)); // each answer ends a short round
+            replyToHeartbeat(leader, 3, 1, storeOf(3)); // each reply completes a catch-up round
         }
         replyWithStore(leader, 3, NEW_STORE);
         advanceOneHeartbeat(leader);
@@ -362,7 +362,9 @@ class WipedVoterTest {
 
         replyToHeartbeat(leader, 2, 1, storeOf(2));
         leader.advanceTime(HEARTBEAT);
-        assertThat(leader.core().lastIndex()).as("one store is no majority").isEqualTo(before);
+        assertThat(leader.core().lastIndex())
+                .as("one known store id is not a majority")
+                .isEqualTo(before);
         replyToHeartbeat(leader, 3, 1, storeOf(3));
         for (int i = 0; i < 10; i++) {
             leader.advanceTime(HEARTBEAT);
@@ -401,8 +403,8 @@ class WipedVoterTest {
     }
 
     @Test
-    @DisplayName("is not demoted if it is the last voter")
-    void theLastVoterStays() {
+    @DisplayName("causes no membership change if it is a learner without a recorded store id")
+    void aLearnerWithoutARecordedStoreIsLeftAlone() {
         TestServer leader = Setup.of(Setup.membership(Set.of(1L), Set.of(), Set.of(2L)))
                 .stores()
                 .leader(1);
