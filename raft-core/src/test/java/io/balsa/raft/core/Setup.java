@@ -34,6 +34,10 @@ public final class Setup {
     /** The heartbeat interval of every server under test. */
     public static final long HEARTBEAT = 20_000_000;
 
+    public static final NodeId ONE = NodeId.of(1);
+    public static final NodeId TWO = NodeId.of(2);
+    public static final NodeId THREE = NodeId.of(3);
+
     private final Membership membership;
     private LogPosition base = LogPosition.ZERO;
     private long[] terms = {};

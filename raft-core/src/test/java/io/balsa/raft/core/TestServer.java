@@ -91,6 +91,13 @@ public final class TestServer {
         advanceTime(Math.max(0, core.nextDeadlineNanos() - nowNanos));
     }
 
+    /** Advances the clock through this many deadlines. */
+    public void advanceDeadlines(int count) {
+        for (int i = 0; i < count; i++) {
+            advanceToDeadline();
+        }
+    }
+
     /** Restarts, losing everything that is not durable. */
     public void restart(long seed) {
         unsynced.clear();

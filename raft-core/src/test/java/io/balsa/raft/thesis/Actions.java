@@ -2,6 +2,7 @@ package io.balsa.raft.thesis;
 
 import io.balsa.raft.cluster.ChangeRefusal;
 import io.balsa.raft.cluster.Member;
+import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.MembershipChange;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.core.Input;
@@ -10,8 +11,12 @@ import io.balsa.raft.core.Setup;
 import io.balsa.raft.core.TestServer;
 import io.balsa.raft.message.Heartbeat;
 import io.balsa.raft.message.HeartbeatReply;
+import io.balsa.raft.storage.EntryKind;
+import io.balsa.raft.storage.EntryRun;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** The operator requests, follower replies and queries that the tests of this package share. */
 final class Actions {
@@ -30,6 +35,22 @@ final class Actions {
 
     static NodeId id(long number) {
         return NodeId.of(number);
+    }
+
+    /** A membership of these voters. */
+    static Membership ofVoters(long... ids) {
+        return Membership.ofVoters(Arrays.stream(ids).mapToObj(Actions::member).toList());
+    }
+
+    static EntryRun membershipEntry(long index, long term, Membership membership) {
+        return EntryRun.of(index, term, EntryKind.MEMBERSHIP, List.of(membership.encode()));
+    }
+
+    /** The leader of voters 1 to 3 and learner 4, all of which are up to date. */
+    static TestServer leaderWithLearner() {
+        return Setup.of(Setup.membership(Set.of(1L, 2L, 3L), Set.of(), Set.of(4L)))
+                .log(1, 1)
+                .leader(1);
     }
 
     static void change(TestServer server, MembershipChange change) {

@@ -5,6 +5,7 @@ import static io.balsa.raft.core.Setup.acknowledge;
 import static io.balsa.raft.thesis.Actions.begin;
 import static io.balsa.raft.thesis.Actions.change;
 import static io.balsa.raft.thesis.Actions.id;
+import static io.balsa.raft.thesis.Actions.leaderWithLearner;
 import static io.balsa.raft.thesis.Actions.learners;
 import static io.balsa.raft.thesis.Actions.member;
 import static io.balsa.raft.thesis.Actions.refusal;
@@ -32,13 +33,6 @@ import org.junit.jupiter.api.Test;
 @DisplayName("An operator's request is refused")
 class ChangeRefusalTest {
 
-    /** Servers 1 to 3 are voters and 4 is a learner; all are up to date. */
-    private static TestServer leader() {
-        return Setup.of(Setup.membership(Set.of(1L, 2L, 3L), Set.of(), Set.of(4L)))
-                .log(1, 1)
-                .leader(1);
-    }
-
     private static void assertRefused(TestServer server, Consumer<TestServer> request, ChangeRefusal reason) {
         long last = server.core().lastIndex();
         Membership before = server.core().membership();
@@ -52,7 +46,7 @@ class ChangeRefusalTest {
     }
 
     private static void assertRefused(MembershipChange change, ChangeRefusal reason) {
-        assertRefused(leader(), server -> change(server, change), reason);
+        assertRefused(leaderWithLearner(), server -> change(server, change), reason);
     }
 
     @Test
@@ -77,7 +71,7 @@ class ChangeRefusalTest {
     @Test
     @DisplayName("while another change is in progress")
     void changeInProgress() {
-        TestServer leader = leader();
+        TestServer leader = leaderWithLearner();
         change(leader, begin().demote(id(3)));
 
         assertRefused(
@@ -88,7 +82,7 @@ class ChangeRefusalTest {
     @Test
     @DisplayName("while the same change waits for its new server")
     void changeInProgressWhileCatchingUp() {
-        TestServer leader = leader();
+        TestServer leader = leaderWithLearner();
         change(leader, begin().addVoter(member(5)));
         syncAndAcknowledge(leader, 2, 3);
 
@@ -107,7 +101,7 @@ class ChangeRefusalTest {
     @Test
     @DisplayName("during a leadership transfer")
     void transferInProgress() {
-        TestServer leader = leader();
+        TestServer leader = leaderWithLearner();
         transfer(leader, 2);
 
         assertRefused(leader, server -> change(server, begin().demote(id(3))), ChangeRefusal.TRANSFER_IN_PROGRESS);
@@ -119,7 +113,7 @@ class ChangeRefusalTest {
     void membershipHasChanged() {
         assertRefused(begin().demote(id(3)).onlyIfAt(1), ChangeRefusal.MEMBERSHIP_HAS_CHANGED);
 
-        TestServer leader = leader();
+        TestServer leader = leaderWithLearner();
         change(leader, begin().demote(id(3)).onlyIfAt(0));
         assertThat(refusal(leader)).isEmpty();
     }
@@ -141,7 +135,7 @@ class ChangeRefusalTest {
         assertRefused(begin().remove(id(9)), ChangeRefusal.NOT_A_MEMBER);
         assertRefused(begin().alter(member(9)), ChangeRefusal.NOT_A_MEMBER);
         assertRefused(begin().remove(id(3)).demote(id(3)), ChangeRefusal.NOT_A_MEMBER);
-        assertRefused(leader(), server -> transfer(server, 9), ChangeRefusal.NOT_A_MEMBER);
+        assertRefused(leaderWithLearner(), server -> transfer(server, 9), ChangeRefusal.NOT_A_MEMBER);
     }
 
     @Test
@@ -154,7 +148,7 @@ class ChangeRefusalTest {
     @DisplayName("if it demotes a learner, or transfers leadership to one")
     void notAVoter() {
         assertRefused(begin().demote(id(4)), ChangeRefusal.NOT_A_VOTER);
-        assertRefused(leader(), server -> transfer(server, 4), ChangeRefusal.NOT_A_VOTER);
+        assertRefused(leaderWithLearner(), server -> transfer(server, 4), ChangeRefusal.NOT_A_VOTER);
     }
 
     @Test
@@ -228,7 +222,7 @@ class ChangeRefusalTest {
     @Test
     @DisplayName("if it promotes a learner that has been silent")
     void lagsByBeingSilent() {
-        TestServer leader = leader();
+        TestServer leader = leaderWithLearner();
         for (int i = 0; i < 5; i++) {
             leader.advanceTime(ELECTION_TIMEOUT / 4);
             replyToHeartbeat(leader, 2, 1, 0);
@@ -255,7 +249,7 @@ class ChangeRefusalTest {
     @Test
     @DisplayName("if it transfers leadership to the leader")
     void alreadyLeads() {
-        assertRefused(leader(), server -> transfer(server, 1), ChangeRefusal.ALREADY_LEADS);
+        assertRefused(leaderWithLearner(), server -> transfer(server, 1), ChangeRefusal.ALREADY_LEADS);
     }
 
     @Test
@@ -271,7 +265,7 @@ class ChangeRefusalTest {
     @Test
     @DisplayName("if the transfer target does not take over in time; the leader then accepts proposals again")
     void transferTimedOut() {
-        TestServer leader = leader();
+        TestServer leader = leaderWithLearner();
         transfer(leader, 2);
         leader.advanceTime(ELECTION_TIMEOUT / 2);
         acknowledge(leader, 3, leader.core().lastIndex());

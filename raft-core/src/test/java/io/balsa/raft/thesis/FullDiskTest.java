@@ -2,6 +2,9 @@ package io.balsa.raft.thesis;
 
 import static io.balsa.raft.core.Setup.ELECTION_TIMEOUT;
 import static io.balsa.raft.core.Setup.HEARTBEAT;
+import static io.balsa.raft.core.Setup.ONE;
+import static io.balsa.raft.core.Setup.THREE;
+import static io.balsa.raft.core.Setup.TWO;
 import static io.balsa.raft.core.Setup.acknowledge;
 import static io.balsa.raft.core.Setup.append;
 import static io.balsa.raft.core.Setup.at;
@@ -11,7 +14,6 @@ import static io.balsa.raft.thesis.Actions.notices;
 import static io.balsa.raft.thesis.Actions.replyToHeartbeat;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.RaftRole;
 import io.balsa.raft.core.Input;
 import io.balsa.raft.core.Notice;
@@ -35,10 +37,6 @@ import org.junit.jupiter.api.Test;
 /** Full disks, which the dissertation does not cover. */
 @DisplayName("A server whose disk is full")
 class FullDiskTest {
-
-    private static final NodeId ONE = NodeId.of(1);
-    private static final NodeId TWO = NodeId.of(2);
-    private static final NodeId THREE = NodeId.of(3);
 
     private static void fillDisk(TestServer server) {
         server.handle(new Input.DiskSpaceChanged(false));

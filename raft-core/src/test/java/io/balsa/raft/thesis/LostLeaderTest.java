@@ -1,6 +1,9 @@
 package io.balsa.raft.thesis;
 
 import static io.balsa.raft.core.Setup.ELECTION_TIMEOUT;
+import static io.balsa.raft.core.Setup.ONE;
+import static io.balsa.raft.core.Setup.THREE;
+import static io.balsa.raft.core.Setup.TWO;
 import static io.balsa.raft.core.Setup.at;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -27,9 +30,6 @@ import org.junit.jupiter.api.Test;
 @DisplayName("Beyond the dissertation: early elections when the leader is gone")
 class LostLeaderTest {
 
-    private static final NodeId ONE = NodeId.of(1);
-    private static final NodeId TWO = NodeId.of(2);
-    private static final NodeId THREE = NodeId.of(3);
     private static final long SOON = ELECTION_TIMEOUT / 4;
 
     private static Setup cluster() {

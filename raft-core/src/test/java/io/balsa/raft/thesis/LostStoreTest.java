@@ -1,6 +1,7 @@
 package io.balsa.raft.thesis;
 
 import static io.balsa.raft.core.Setup.HEARTBEAT;
+import static io.balsa.raft.core.Setup.THREE;
 import static io.balsa.raft.core.Setup.storeOf;
 import static io.balsa.raft.thesis.Actions.begin;
 import static io.balsa.raft.thesis.Actions.change;
@@ -15,7 +16,6 @@ import static io.balsa.raft.thesis.Actions.voters;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.cluster.Membership;
-import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.core.Input;
 import io.balsa.raft.core.Notice;
 import io.balsa.raft.core.Setup;
@@ -33,7 +33,6 @@ import org.junit.jupiter.api.Test;
 @DisplayName("A follower that was wiped")
 class LostStoreTest {
 
-    private static final NodeId THREE = NodeId.of(3);
     private static final long OLD_STORE = 998;
     private static final long NEW_STORE = 999;
 

@@ -1,11 +1,13 @@
 package io.balsa.raft.thesis;
 
+import static io.balsa.raft.core.Setup.ONE;
+import static io.balsa.raft.core.Setup.THREE;
+import static io.balsa.raft.core.Setup.TWO;
 import static io.balsa.raft.core.Setup.append;
 import static io.balsa.raft.core.Setup.at;
 import static io.balsa.raft.core.Setup.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.core.Setup;
 import io.balsa.raft.core.TestServer;
 import io.balsa.raft.message.Heartbeat;
@@ -20,10 +22,6 @@ import org.junit.jupiter.api.Test;
  * leader stays in term 2.
  */
 class RepairBoundTest {
-
-    private static final NodeId ONE = NodeId.of(1);
-    private static final NodeId TWO = NodeId.of(2);
-    private static final NodeId THREE = NodeId.of(3);
 
     private final TestServer server =
             Setup.cluster(3).withoutPreVote().log(1, 2, 2).currentTerm(2).server(2);

@@ -1,5 +1,8 @@
 package io.balsa.raft.thesis;
 
+import static io.balsa.raft.core.Setup.ONE;
+import static io.balsa.raft.core.Setup.THREE;
+import static io.balsa.raft.core.Setup.TWO;
 import static io.balsa.raft.core.Setup.append;
 import static io.balsa.raft.core.Setup.at;
 import static io.balsa.raft.core.Setup.run;
@@ -33,10 +36,6 @@ import org.junit.jupiter.api.Test;
 /** Log repair. Other servers rely on a server's acknowledgements, even if its disk has since lost the entries. */
 @DisplayName("A server that has lost acknowledged entries to corruption")
 class RepairTest {
-
-    private static final NodeId ONE = NodeId.of(1);
-    private static final NodeId TWO = NodeId.of(2);
-    private static final NodeId THREE = NodeId.of(3);
 
     /** A server in term 2 that had entries 1 and 2 of term 1 and entry 3 of term 2, and lost them from an index on. */
     private static TestServer corrupted(long fromIndex) {

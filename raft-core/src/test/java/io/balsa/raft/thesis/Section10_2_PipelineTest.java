@@ -1,5 +1,7 @@
 package io.balsa.raft.thesis;
 
+import static io.balsa.raft.core.Setup.ONE;
+import static io.balsa.raft.core.Setup.TWO;
 import static io.balsa.raft.core.Setup.acknowledge;
 import static io.balsa.raft.core.Setup.append;
 import static io.balsa.raft.core.Setup.at;
@@ -27,9 +29,6 @@ import org.junit.jupiter.api.Test;
 /** A leader of three servers that pipelines entries to its followers, and backtracks when messages are lost. */
 @DisplayName("Section 10.2: a leader")
 class Section10_2_PipelineTest {
-
-    private static final NodeId ONE = NodeId.of(1);
-    private static final NodeId TWO = NodeId.of(2);
 
     private static List<AppendEntries> sentToTwo(TestServer leader) {
         return leader.takeSent(AppendEntries.class).stream()

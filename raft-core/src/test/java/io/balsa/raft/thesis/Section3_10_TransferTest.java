@@ -2,6 +2,9 @@ package io.balsa.raft.thesis;
 
 import static io.balsa.raft.core.Setup.ELECTION_TIMEOUT;
 import static io.balsa.raft.core.Setup.HEARTBEAT;
+import static io.balsa.raft.core.Setup.ONE;
+import static io.balsa.raft.core.Setup.THREE;
+import static io.balsa.raft.core.Setup.TWO;
 import static io.balsa.raft.core.Setup.acknowledge;
 import static io.balsa.raft.core.Setup.append;
 import static io.balsa.raft.core.Setup.propose;
@@ -36,10 +39,6 @@ import org.junit.jupiter.api.Test;
 /** Section 3.10: leadership transfer. */
 @DisplayName("Section 3.10: leadership transfer")
 class Section3_10_TransferTest {
-
-    private static final NodeId ONE = NodeId.of(1);
-    private static final NodeId TWO = NodeId.of(2);
-    private static final NodeId THREE = NodeId.of(3);
 
     private static TestServer leader() {
         return Setup.cluster(3).log(1, 1).leader(1);
@@ -243,7 +242,7 @@ class Section3_10_TransferTest {
         follower.receive(new RequestVote(2, THREE, TWO, new LogPosition(1, 1), true));
         follower.sync();
 
-        assertThat(follower.takeSent(RequestVoteReply.class)).allMatch(RequestVoteReply::granted);
+        assertThat(follower.takeSent(RequestVoteReply.class)).hasSize(1).allMatch(RequestVoteReply::granted);
     }
 
     @Test

@@ -1,5 +1,7 @@
 package io.balsa.raft.thesis;
 
+import static io.balsa.raft.core.Setup.ONE;
+import static io.balsa.raft.core.Setup.TWO;
 import static io.balsa.raft.core.Setup.append;
 import static io.balsa.raft.core.Setup.at;
 import static io.balsa.raft.core.Setup.run;
@@ -32,9 +34,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** The rules for all servers: how a server handles its own term and the terms in messages. */
 @DisplayName("Section 3.3: a server")
 class Section3_3_BasicsTest {
-
-    private static final NodeId ONE = NodeId.of(1);
-    private static final NodeId TWO = NodeId.of(2);
 
     @Test
     @DisplayName("starts as a follower")

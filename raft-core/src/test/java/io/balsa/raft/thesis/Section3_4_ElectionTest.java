@@ -1,6 +1,9 @@
 package io.balsa.raft.thesis;
 
 import static io.balsa.raft.core.Setup.ELECTION_TIMEOUT;
+import static io.balsa.raft.core.Setup.ONE;
+import static io.balsa.raft.core.Setup.THREE;
+import static io.balsa.raft.core.Setup.TWO;
 import static io.balsa.raft.core.Setup.append;
 import static io.balsa.raft.core.Setup.at;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -29,10 +32,6 @@ import org.junit.jupiter.api.Test;
 /** Leader election, without PreVote, which has a section of its own. */
 @DisplayName("Section 3.4: in an election")
 class Section3_4_ElectionTest {
-
-    private static final NodeId ONE = NodeId.of(1);
-    private static final NodeId TWO = NodeId.of(2);
-    private static final NodeId THREE = NodeId.of(3);
 
     private static RequestVoteReply vote(long term, NodeId from, NodeId to) {
         return new RequestVoteReply(term, from, to, true);

@@ -1,5 +1,8 @@
 package io.balsa.raft.thesis;
 
+import static io.balsa.raft.core.Setup.ONE;
+import static io.balsa.raft.core.Setup.THREE;
+import static io.balsa.raft.core.Setup.TWO;
 import static io.balsa.raft.core.Setup.acknowledge;
 import static io.balsa.raft.core.Setup.append;
 import static io.balsa.raft.core.Setup.at;
@@ -7,7 +10,6 @@ import static io.balsa.raft.core.Setup.propose;
 import static io.balsa.raft.core.Setup.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.RaftRole;
 import io.balsa.raft.core.Notice;
 import io.balsa.raft.core.Setup;
@@ -27,10 +29,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Log replication: the AppendEntries RPC, and the commit index. */
 @DisplayName("Section 3.5")
 class Section3_5_ReplicationTest {
-
-    private static final NodeId ONE = NodeId.of(1);
-    private static final NodeId TWO = NodeId.of(2);
-    private static final NodeId THREE = NodeId.of(3);
 
     private static AppendEntriesAccepted accepted(long term, long matchIndex) {
         return new AppendEntriesAccepted(term, TWO, ONE, matchIndex);

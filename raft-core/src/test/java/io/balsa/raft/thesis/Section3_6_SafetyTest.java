@@ -1,5 +1,7 @@
 package io.balsa.raft.thesis;
 
+import static io.balsa.raft.core.Setup.ONE;
+import static io.balsa.raft.core.Setup.TWO;
 import static io.balsa.raft.core.Setup.acknowledge;
 import static io.balsa.raft.core.Setup.append;
 import static io.balsa.raft.core.Setup.at;
@@ -8,7 +10,6 @@ import static io.balsa.raft.core.Setup.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.core.SafetyViolation;
 import io.balsa.raft.core.Setup;
 import io.balsa.raft.core.TestServer;
@@ -26,9 +27,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** The election restriction, and the rule for committing entries of earlier terms. */
 @DisplayName("Section 3.6")
 class Section3_6_SafetyTest {
-
-    private static final NodeId ONE = NodeId.of(1);
-    private static final NodeId TWO = NodeId.of(2);
 
     @ParameterizedTest(name = "candidate {0}/{1}, voter 3/2: {2}")
     @DisplayName("the voter denies its vote if its own log is more up-to-date than that of the candidate")

@@ -1,5 +1,7 @@
 package io.balsa.raft.thesis;
 
+import static io.balsa.raft.core.Setup.ONE;
+import static io.balsa.raft.core.Setup.TWO;
 import static io.balsa.raft.core.Setup.append;
 import static io.balsa.raft.core.Setup.at;
 import static io.balsa.raft.core.Setup.propose;
@@ -23,9 +25,6 @@ import org.junit.jupiter.api.Test;
 /** Follower and candidate crashes. */
 @DisplayName("Section 3.7: if a follower or candidate crashes")
 class Section3_7_CrashesTest {
-
-    private static final NodeId ONE = NodeId.of(1);
-    private static final NodeId TWO = NodeId.of(2);
 
     @Test
     @DisplayName("the leader retries its AppendEntries indefinitely, until the follower has restarted and answers")

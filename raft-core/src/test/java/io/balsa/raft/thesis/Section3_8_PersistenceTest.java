@@ -1,16 +1,19 @@
 package io.balsa.raft.thesis;
 
+import static io.balsa.raft.core.Setup.ONE;
+import static io.balsa.raft.core.Setup.THREE;
+import static io.balsa.raft.core.Setup.TWO;
 import static io.balsa.raft.core.Setup.append;
 import static io.balsa.raft.core.Setup.at;
 import static io.balsa.raft.core.Setup.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.RaftRole;
 import io.balsa.raft.core.Input;
 import io.balsa.raft.core.Ready;
 import io.balsa.raft.core.Setup;
 import io.balsa.raft.core.TestServer;
+import io.balsa.raft.message.AppendEntries;
 import io.balsa.raft.message.AppendEntriesAccepted;
 import io.balsa.raft.message.AppendEntriesRejected;
 import io.balsa.raft.message.Heartbeat;
@@ -22,6 +25,7 @@ import io.balsa.raft.message.RequestVote;
 import io.balsa.raft.message.RequestVoteReply;
 import io.balsa.raft.storage.HardState;
 import io.balsa.raft.storage.LogPosition;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
@@ -32,10 +36,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** The state that must be durable before a message reports it. */
 @DisplayName("Section 3.8: a server")
 class Section3_8_PersistenceTest {
-
-    private static final NodeId ONE = NodeId.of(1);
-    private static final NodeId TWO = NodeId.of(2);
-    private static final NodeId THREE = NodeId.of(3);
 
     static Stream<Message> requestsThatNeedAWrite() {
         return Stream.of(
@@ -148,7 +148,7 @@ class Section3_8_PersistenceTest {
     void aLateWriteDoesNotMakeNewEntriesDurable() {
         TestServer server = Setup.cluster(3).log(1).server(2);
         server.receive(append(2, at(1, 1), 0, run(2, 2, "a", "b", "c")));
-        server.receive(new AppendEntriesFromThree(3).request());
+        server.receive(replacementFromThree());
 
         server.sync(1);
         long afterTheOldWrite = server.core().durableIndex();
@@ -158,12 +158,9 @@ class Section3_8_PersistenceTest {
         assertThat(server.core().durableIndex()).isEqualTo(3);
     }
 
-    /** Server 3 leads a later term and replaces what server 1 sent. */
-    private record AppendEntriesFromThree(long term) {
-        Message request() {
-            return new io.balsa.raft.message.AppendEntries(
-                    term, THREE, TWO, at(1, 1), java.util.List.of(run(2, term, "x", "y")), 0);
-        }
+    /** Server 3 leads term 3 and replaces the entries that server 1 sent. */
+    private static Message replacementFromThree() {
+        return new AppendEntries(3, THREE, TWO, at(1, 1), List.of(run(2, 3, "x", "y")), 0);
     }
 
     @Test
@@ -186,7 +183,7 @@ class Section3_8_PersistenceTest {
         TestServer server = Setup.cluster(3).log(1).server(2);
 
         server.step(new Input.Received(append(2, at(1, 1), 0, run(2, 2, "a", "b"))));
-        server.step(new Input.Received(new AppendEntriesFromThree(3).request()));
+        server.step(new Input.Received(replacementFromThree()));
         Ready ready = server.core().takeReady();
 
         assertThat(ready.messagesAfterSync()).containsExactly(new AppendEntriesAccepted(3, TWO, THREE, 3));

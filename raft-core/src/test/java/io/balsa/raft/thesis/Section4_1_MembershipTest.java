@@ -1,32 +1,32 @@
 package io.balsa.raft.thesis;
 
+import static io.balsa.raft.core.Setup.ONE;
+import static io.balsa.raft.core.Setup.THREE;
+import static io.balsa.raft.core.Setup.TWO;
 import static io.balsa.raft.core.Setup.acknowledge;
 import static io.balsa.raft.core.Setup.append;
 import static io.balsa.raft.core.Setup.run;
 import static io.balsa.raft.thesis.Actions.begin;
 import static io.balsa.raft.thesis.Actions.change;
 import static io.balsa.raft.thesis.Actions.id;
+import static io.balsa.raft.thesis.Actions.leaderWithLearner;
 import static io.balsa.raft.thesis.Actions.learners;
 import static io.balsa.raft.thesis.Actions.member;
+import static io.balsa.raft.thesis.Actions.membershipEntry;
 import static io.balsa.raft.thesis.Actions.notices;
+import static io.balsa.raft.thesis.Actions.ofVoters;
 import static io.balsa.raft.thesis.Actions.syncAndAcknowledge;
 import static io.balsa.raft.thesis.Actions.voters;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.cluster.ChangeRefusal;
-import io.balsa.raft.cluster.Membership;
-import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.core.Notice;
 import io.balsa.raft.core.Setup;
 import io.balsa.raft.core.TestServer;
 import io.balsa.raft.message.AppendEntries;
 import io.balsa.raft.message.Heartbeat;
-import io.balsa.raft.storage.EntryKind;
-import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.LogPosition;
-import java.util.Arrays;
 import java.util.List;
-import java.util.Set;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
@@ -34,29 +34,10 @@ import org.junit.jupiter.api.Test;
 @DisplayName("Section 4.1: a change of one server")
 class Section4_1_MembershipTest {
 
-    private static final NodeId ONE = NodeId.of(1);
-    private static final NodeId TWO = NodeId.of(2);
-    private static final NodeId THREE = NodeId.of(3);
-
-    private static TestServer leader() {
-        return Setup.of(Setup.membership(Set.of(1L, 2L, 3L), Set.of(), Set.of(4L)))
-                .log(1, 1)
-                .leader(1);
-    }
-
-    private static EntryRun entry(long index, long term, Membership membership) {
-        return EntryRun.of(index, term, EntryKind.MEMBERSHIP, List.of(membership.encode()));
-    }
-
-    private static Membership of(long... voters) {
-        return Membership.ofVoters(
-                Arrays.stream(voters).mapToObj(Actions::member).toList());
-    }
-
     @Test
     @DisplayName("takes effect as soon as it is added to the leader's log")
     void takesEffectWhenAppended() {
-        TestServer leader = leader();
+        TestServer leader = leaderWithLearner();
 
         change(leader, begin().promote(id(4)));
 
@@ -68,7 +49,7 @@ class Section4_1_MembershipTest {
     @Test
     @DisplayName("is committed using a majority of the new configuration")
     void needsTheNewMajority() {
-        TestServer leader = leader();
+        TestServer leader = leaderWithLearner();
         change(leader, begin().promote(id(4)));
         leader.sync();
         long index = leader.core().lastIndex();
@@ -88,7 +69,7 @@ class Section4_1_MembershipTest {
     void takesEffectAtFollowers() {
         TestServer follower = Setup.cluster(3).server(2);
 
-        follower.receive(append(1, LogPosition.ZERO, 0, entry(1, 1, of(1, 2))));
+        follower.receive(append(1, LogPosition.ZERO, 0, membershipEntry(1, 1, ofVoters(1, 2))));
 
         assertThat(voters(follower)).containsExactly(1L, 2L);
         assertThat(notices(follower, Notice.MembershipChanged.class)).hasSize(1);
@@ -98,7 +79,7 @@ class Section4_1_MembershipTest {
     @DisplayName("is undone when its entry is truncated")
     void fallsBack() {
         TestServer follower = Setup.cluster(3).server(2);
-        follower.receive(append(1, LogPosition.ZERO, 0, entry(1, 1, of(1, 2))));
+        follower.receive(append(1, LogPosition.ZERO, 0, membershipEntry(1, 1, ofVoters(1, 2))));
 
         follower.receive(new AppendEntries(2, THREE, TWO, LogPosition.ZERO, List.of(run(1, 2, "x")), 0));
 
@@ -109,7 +90,7 @@ class Section4_1_MembershipTest {
     @DisplayName("stays in effect after a restart, committed or not")
     void survivesARestart() {
         TestServer follower = Setup.cluster(3).server(2);
-        follower.receive(append(1, LogPosition.ZERO, 0, entry(1, 1, of(1, 2))));
+        follower.receive(append(1, LogPosition.ZERO, 0, membershipEntry(1, 1, ofVoters(1, 2))));
         follower.sync();
 
         follower.restart(1);
@@ -121,7 +102,7 @@ class Section4_1_MembershipTest {
     @Test
     @DisplayName("may begin once the previous change is committed")
     void oneAfterTheOther() {
-        TestServer leader = leader();
+        TestServer leader = leaderWithLearner();
         change(leader, begin().demote(id(3)));
         change(leader, begin().promote(id(4)));
         assertThat(Actions.refusal(leader)).contains(ChangeRefusal.CHANGE_IN_PROGRESS);
@@ -136,7 +117,7 @@ class Section4_1_MembershipTest {
     @Test
     @DisplayName("needs no joint phase if it changes only learners and addresses")
     void learnersComeAtOnce() {
-        TestServer leader = leader();
+        TestServer leader = leaderWithLearner();
 
         change(leader, begin().addLearner(member(5)).addLearner(member(6)).remove(id(4)));
 
@@ -149,7 +130,7 @@ class Section4_1_MembershipTest {
     @Test
     @DisplayName("has an unknown outcome if the leader is deposed before it commits")
     void isUnknownWhenDeposed() {
-        TestServer leader = leader();
+        TestServer leader = leaderWithLearner();
         change(leader, begin().demote(id(3)));
 
         leader.receive(new Heartbeat(9, TWO, ONE, 0, 1));

@@ -1,22 +1,27 @@
 package io.balsa.raft.thesis;
 
 import static io.balsa.raft.core.Setup.ELECTION_TIMEOUT;
+import static io.balsa.raft.core.Setup.ONE;
+import static io.balsa.raft.core.Setup.THREE;
+import static io.balsa.raft.core.Setup.TWO;
 import static io.balsa.raft.core.Setup.acknowledge;
 import static io.balsa.raft.core.Setup.append;
 import static io.balsa.raft.core.Setup.run;
 import static io.balsa.raft.thesis.Actions.begin;
 import static io.balsa.raft.thesis.Actions.change;
 import static io.balsa.raft.thesis.Actions.id;
+import static io.balsa.raft.thesis.Actions.leaderWithLearner;
 import static io.balsa.raft.thesis.Actions.learners;
 import static io.balsa.raft.thesis.Actions.member;
+import static io.balsa.raft.thesis.Actions.membershipEntry;
 import static io.balsa.raft.thesis.Actions.notices;
+import static io.balsa.raft.thesis.Actions.ofVoters;
 import static io.balsa.raft.thesis.Actions.replyToHeartbeat;
 import static io.balsa.raft.thesis.Actions.syncAndAcknowledge;
 import static io.balsa.raft.thesis.Actions.voters;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.cluster.Membership;
-import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.RaftRole;
 import io.balsa.raft.core.Notice;
 import io.balsa.raft.core.Setup;
@@ -32,10 +37,8 @@ import io.balsa.raft.message.ReadRequest;
 import io.balsa.raft.message.RequestVote;
 import io.balsa.raft.message.RequestVoteReply;
 import io.balsa.raft.message.TimeoutNow;
-import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.LogPosition;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.DisplayName;
@@ -45,31 +48,12 @@ import org.junit.jupiter.api.Test;
 @DisplayName("Section 4.2: a change of one server")
 class Section4_2_AvailabilityTest {
 
-    private static final NodeId ONE = NodeId.of(1);
-    private static final NodeId TWO = NodeId.of(2);
-    private static final NodeId THREE = NodeId.of(3);
-
-    private static TestServer leader() {
-        return Setup.of(Setup.membership(Set.of(1L, 2L, 3L), Set.of(), Set.of(4L)))
-                .log(1, 1)
-                .leader(1);
-    }
-
-    private static EntryRun entry(long index, long term, Membership membership) {
-        return EntryRun.of(index, term, EntryKind.MEMBERSHIP, List.of(membership.encode()));
-    }
-
-    private static Membership of(long... voters) {
-        return Membership.ofVoters(
-                Arrays.stream(voters).mapToObj(Actions::member).toList());
-    }
-
     // --- 4.2.1 ---
 
     @Test
     @DisplayName("lets a new server catch up before it votes")
     void newServersCatchUpFirst() {
-        TestServer leader = leader();
+        TestServer leader = leaderWithLearner();
 
         change(leader, begin().addVoter(member(5)));
         syncAndAcknowledge(leader, 2, 3);
@@ -85,7 +69,7 @@ class Section4_2_AvailabilityTest {
     @DisplayName(
             "promotes a server whose last catch-up round took less than an election timeout, even if it still lags")
     void promotesAfterAShortRound() {
-        TestServer leader = leader();
+        TestServer leader = leaderWithLearner();
         change(leader, begin().addVoter(member(5)));
         syncAndAcknowledge(leader, 2, 3);
         long goal = leader.core().lastIndex();
@@ -99,7 +83,7 @@ class Section4_2_AvailabilityTest {
     @Test
     @DisplayName("does not promote a server whose last catch-up round took longer")
     void doesNotPromoteAfterALongRound() {
-        TestServer leader = leader();
+        TestServer leader = leaderWithLearner();
         change(leader, begin().addVoter(member(5)));
         syncAndAcknowledge(leader, 2, 3);
         long goal = leader.core().lastIndex();
@@ -120,7 +104,7 @@ class Section4_2_AvailabilityTest {
     @Test
     @DisplayName("lets a removed leader lead, without counting itself, until the change is committed")
     void aLeavingLeaderDoesNotCountItself() {
-        TestServer leader = leader();
+        TestServer leader = leaderWithLearner();
         change(leader, begin().remove(id(1)));
         leader.sync();
         long index = leader.core().lastIndex();
@@ -137,7 +121,7 @@ class Section4_2_AvailabilityTest {
     @Test
     @DisplayName("makes a removed leader announce the commit, and send TimeoutNow to a follower")
     void aRemovedLeaderTransfersLeadership() {
-        TestServer leader = leader();
+        TestServer leader = leaderWithLearner();
         change(leader, begin().remove(id(1)));
         leader.takeSent();
         leader.takeNotices();
@@ -153,14 +137,12 @@ class Section4_2_AvailabilityTest {
     @Test
     @DisplayName("keeps a removed leader from campaigning afterwards")
     void aRemovedLeaderIsSilent() {
-        TestServer leader = leader();
+        TestServer leader = leaderWithLearner();
         change(leader, begin().remove(id(1)));
         syncAndAcknowledge(leader, 2, 3);
         leader.takeSent();
 
-        for (int i = 0; i < 10; i++) {
-            leader.advanceToDeadline();
-        }
+        leader.advanceDeadlines(10);
 
         assertThat(leader.takeSent()).isEmpty();
     }
@@ -169,7 +151,7 @@ class Section4_2_AvailabilityTest {
     @DisplayName("lets the removed server campaign until the change is committed")
     void campaignsUntilItsRemovalIsCommitted() {
         TestServer server = Setup.cluster(3).server(2);
-        server.receive(append(1, LogPosition.ZERO, 0, entry(1, 1, of(1, 3))));
+        server.receive(append(1, LogPosition.ZERO, 0, membershipEntry(1, 1, ofVoters(1, 3))));
         server.sync();
         server.takeSent();
 
@@ -184,8 +166,9 @@ class Section4_2_AvailabilityTest {
         TestServer server =
                 Setup.of(Setup.membership(Set.of(1L), Set.of(), Set.of(2L))).server(2);
         Membership demoted = Setup.membership(Set.of(1L), Set.of(), Set.of(2L));
-        server.receive(new AppendEntries(1, ONE, TWO, LogPosition.ZERO, List.of(entry(1, 1, of(1, 2))), 1));
-        server.receive(append(1, new LogPosition(1, 1), 1, entry(2, 1, demoted)));
+        server.receive(
+                new AppendEntries(1, ONE, TWO, LogPosition.ZERO, List.of(membershipEntry(1, 1, ofVoters(1, 2))), 1));
+        server.receive(append(1, new LogPosition(1, 1), 1, membershipEntry(2, 1, demoted)));
         server.sync();
         server.restart(1);
         assertThat(server.core().commitIndex()).isZero();
@@ -199,7 +182,7 @@ class Section4_2_AvailabilityTest {
     @DisplayName("can be completed by the removed server, which does not count itself")
     void isCompletedByTheRemovedServer() {
         TestServer server = Setup.cluster(3).server(2);
-        server.receive(append(1, LogPosition.ZERO, 0, entry(1, 1, of(1, 3))));
+        server.receive(append(1, LogPosition.ZERO, 0, membershipEntry(1, 1, ofVoters(1, 3))));
         server.sync();
         server.advanceToDeadline();
         server.receive(new PreVoteReply(1, ONE, TWO, 1, true));
@@ -223,7 +206,7 @@ class Section4_2_AvailabilityTest {
     @Test
     @DisplayName("is sent to the removed server before replication to it stops")
     void notifiesTheRemovedServer() {
-        TestServer leader = leader();
+        TestServer leader = leaderWithLearner();
         change(leader, begin().remove(id(3)));
         syncAndAcknowledge(leader, 2);
         leader.takeSent();
@@ -244,7 +227,7 @@ class Section4_2_AvailabilityTest {
     @Test
     @DisplayName("does not depose the leader, even if the removed server replies with a later term")
     void isNotDeposedByTheRemoved() {
-        TestServer leader = leader();
+        TestServer leader = leaderWithLearner();
         long term = leader.core().currentTerm();
         change(leader, begin().remove(id(3)));
         syncAndAcknowledge(leader, 2);
@@ -261,7 +244,7 @@ class Section4_2_AvailabilityTest {
     @Test
     @DisplayName("deposes the leader on a later term from a member, or from a server whose removal is uncommitted")
     void isDeposedByMembers() {
-        TestServer leader = leader();
+        TestServer leader = leaderWithLearner();
         long term = leader.core().currentTerm();
         change(leader, begin().remove(id(3)));
 
@@ -289,9 +272,7 @@ class Section4_2_AvailabilityTest {
         removed.takeSent();
 
         removed.receive(new PreVoteReply(1, ONE, THREE, 1, false, 7));
-        for (int i = 0; i < 10; i++) {
-            removed.advanceToDeadline();
-        }
+        removed.advanceDeadlines(10);
 
         assertThat(removed.takeSent()).isEmpty();
     }
@@ -300,8 +281,9 @@ class Section4_2_AvailabilityTest {
     @DisplayName("is reported to a removed server that campaigns without a pre-vote, by the servers that ignore "
             + "its request")
     void aRemovedCandidateStopsCampaigning() {
-        TestServer voter = Setup.of(of(1, 2)).server(2);
-        voter.receive(new AppendEntries(1, ONE, TWO, LogPosition.ZERO, List.of(entry(1, 1, of(1, 2))), 1));
+        TestServer voter = Setup.of(ofVoters(1, 2)).server(2);
+        voter.receive(
+                new AppendEntries(1, ONE, TWO, LogPosition.ZERO, List.of(membershipEntry(1, 1, ofVoters(1, 2))), 1));
         voter.sync();
         voter.takeSent();
         TestServer removed = Setup.cluster(3).withoutPreVote().candidate(3);
@@ -311,9 +293,7 @@ class Section4_2_AvailabilityTest {
         replies.forEach(reply -> removed.receive(
                 new RequestVoteReply(reply.term(), TWO, THREE, false, reply.storeId(), reply.removedAt())));
         removed.takeSent();
-        for (int i = 0; i < 10; i++) {
-            removed.advanceToDeadline();
-        }
+        removed.advanceDeadlines(10);
 
         assertThat(voter.core().currentTerm()).isEqualTo(1);
         assertThat(replies)
@@ -326,16 +306,15 @@ class Section4_2_AvailabilityTest {
     @DisplayName("is reported to a removed server that has the entry but no longer knows that it is committed")
     void aRestartedRemovedServerStopsCampaigning() {
         TestServer removed = Setup.cluster(3).server(3);
-        removed.receive(new AppendEntries(1, ONE, THREE, LogPosition.ZERO, List.of(entry(1, 1, of(1, 2))), 1));
+        removed.receive(
+                new AppendEntries(1, ONE, THREE, LogPosition.ZERO, List.of(membershipEntry(1, 1, ofVoters(1, 2))), 1));
         removed.sync();
         removed.restart(1);
         removed.advanceToDeadline();
         assertThat(removed.takeSent(PreVote.class)).isNotEmpty();
 
         removed.receive(new PreVoteReply(1, ONE, THREE, 1, false, 1));
-        for (int i = 0; i < 10; i++) {
-            removed.advanceToDeadline();
-        }
+        removed.advanceDeadlines(10);
 
         assertThat(removed.takeSent()).isEmpty();
     }
@@ -345,15 +324,18 @@ class Section4_2_AvailabilityTest {
     void aRemovedServerWithAConflictingLogStopsCampaigning() {
         TestServer removed = Setup.cluster(3).server(3);
         removed.receive(new AppendEntries(
-                1, ONE, THREE, LogPosition.ZERO, List.of(run(1, 1, "x", "y"), entry(3, 1, of(1, 2))), 0));
+                1,
+                ONE,
+                THREE,
+                LogPosition.ZERO,
+                List.of(run(1, 1, "x", "y"), membershipEntry(3, 1, ofVoters(1, 2))),
+                0));
         removed.sync();
         removed.advanceToDeadline();
         removed.takeSent();
 
         removed.receive(new PreVoteReply(1, ONE, THREE, 1, false, 2));
-        for (int i = 0; i < 10; i++) {
-            removed.advanceToDeadline();
-        }
+        removed.advanceDeadlines(10);
 
         assertThat(removed.takeSent()).isEmpty();
     }
@@ -362,9 +344,9 @@ class Section4_2_AvailabilityTest {
     @DisplayName("does not stop the campaign of a server that was added again, and whose second removal is uncommitted")
     void ignoresAReportOfAnEarlierRemoval() {
         TestServer server = Setup.cluster(3).server(3);
-        EntryRun removed = entry(1, 1, of(1, 2, 4));
-        EntryRun added = entry(2, 1, of(1, 2, 3, 4));
-        EntryRun removedAgain = entry(3, 1, of(1, 2, 4));
+        EntryRun removed = membershipEntry(1, 1, ofVoters(1, 2, 4));
+        EntryRun added = membershipEntry(2, 1, ofVoters(1, 2, 3, 4));
+        EntryRun removedAgain = membershipEntry(3, 1, ofVoters(1, 2, 4));
         server.receive(new AppendEntries(1, ONE, THREE, LogPosition.ZERO, List.of(removed, added, removedAgain), 2));
         server.sync();
         server.advanceToDeadline();
@@ -380,7 +362,12 @@ class Section4_2_AvailabilityTest {
     void aLaterMembershipOverridesTheNotice() {
         TestServer server = Setup.cluster(3).server(3);
         server.receive(new AppendEntries(
-                1, ONE, THREE, LogPosition.ZERO, List.of(run(1, 1, "x"), entry(2, 1, of(1, 2, 3, 4))), 0));
+                1,
+                ONE,
+                THREE,
+                LogPosition.ZERO,
+                List.of(run(1, 1, "x"), membershipEntry(2, 1, ofVoters(1, 2, 3, 4))),
+                0));
         server.sync();
         server.advanceToDeadline();
         server.takeSent();

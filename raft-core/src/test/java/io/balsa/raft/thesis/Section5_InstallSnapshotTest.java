@@ -1,8 +1,11 @@
 package io.balsa.raft.thesis;
 
+import static io.balsa.raft.core.Setup.ONE;
+import static io.balsa.raft.core.Setup.TWO;
 import static io.balsa.raft.core.Setup.at;
 import static io.balsa.raft.core.Setup.run;
-import static io.balsa.raft.thesis.Actions.member;
+import static io.balsa.raft.thesis.Actions.membershipEntry;
+import static io.balsa.raft.thesis.Actions.ofVoters;
 import static io.balsa.raft.thesis.Actions.voters;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -21,8 +24,6 @@ import io.balsa.raft.message.InstallSnapshotReply;
 import io.balsa.raft.message.RequestVoteReply;
 import io.balsa.raft.message.SnapshotBytes;
 import io.balsa.raft.message.TimeoutNow;
-import io.balsa.raft.storage.EntryKind;
-import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.SnapshotInfo;
 import java.nio.ByteBuffer;
@@ -34,9 +35,7 @@ import org.junit.jupiter.api.Test;
 @DisplayName("Figure 5.3: a server that receives InstallSnapshot")
 class Section5_InstallSnapshotTest {
 
-    private static final NodeId ONE = NodeId.of(1);
-    private static final NodeId TWO = NodeId.of(2);
-    private static final Membership LATER = Membership.ofVoters(List.of(member(1), member(2), member(3), member(4)));
+    private static final Membership LATER = ofVoters(1, 2, 3, 4);
 
     /** A six-byte snapshot up to index 5 of term 2. */
     private static final SnapshotInfo SNAPSHOT = new SnapshotInfo(at(5, 2), 3, LATER, 6, 0);
@@ -53,10 +52,6 @@ class Section5_InstallSnapshotTest {
 
     private static InstallSnapshotReply replyWithOffset(long bytes) {
         return new InstallSnapshotReply(2, TWO, ONE, SNAPSHOT.last(), bytes);
-    }
-
-    private static EntryRun entry(long index, Membership membership) {
-        return EntryRun.of(index, 2, EntryKind.MEMBERSHIP, List.of(membership.encode()));
     }
 
     @Test
@@ -253,10 +248,9 @@ class Section5_InstallSnapshotTest {
     @DisplayName("uses the snapshot's membership instead of the one in its discarded log")
     void usesTheMembershipOfTheSnapshot() {
         TestServer server = Setup.cluster(3).currentTerm(2).server(2);
-        Membership alone = Membership.ofVoters(List.of(member(2)));
+        Membership alone = ofVoters(2);
         server.receive(new AppendEntries(2, ONE, TWO, LogPosition.ZERO, List.of(run(1, 1, "x")), 0));
-        server.receive(new AppendEntries(
-                2, ONE, TWO, at(1, 1), List.of(EntryRun.of(2, 1, EntryKind.MEMBERSHIP, List.of(alone.encode()))), 0));
+        server.receive(new AppendEntries(2, ONE, TWO, at(1, 1), List.of(membershipEntry(2, 1, alone)), 0));
         assertThat(voters(server)).containsExactly(2L);
 
         receiveChunk(server, SNAPSHOT, 0, 6);
@@ -270,8 +264,8 @@ class Section5_InstallSnapshotTest {
     void usesALaterMembership() {
         TestServer server = server();
         receiveChunk(server, SNAPSHOT, 0, 6);
-        Membership latest = Membership.ofVoters(List.of(member(1), member(2)));
-        server.receive(new AppendEntries(2, ONE, TWO, at(5, 2), List.of(entry(6, latest)), 5));
+        Membership latest = ofVoters(1, 2);
+        server.receive(new AppendEntries(2, ONE, TWO, at(5, 2), List.of(membershipEntry(6, 2, latest)), 5));
         server.sync();
         assertThat(server.core().membership()).isEqualTo(latest);
 
@@ -287,8 +281,7 @@ class Section5_InstallSnapshotTest {
     void fallsBackToTheMembershipOfTheSnapshot() {
         TestServer server = server();
         receiveChunk(server, SNAPSHOT, 0, 6);
-        server.receive(new AppendEntries(
-                2, ONE, TWO, at(5, 2), List.of(entry(6, Membership.ofVoters(List.of(member(2))))), 5));
+        server.receive(new AppendEntries(2, ONE, TWO, at(5, 2), List.of(membershipEntry(6, 2, ofVoters(2))), 5));
 
         server.receive(new AppendEntries(3, NodeId.of(3), TWO, at(5, 2), List.of(run(6, 3, "x")), 5));
 

@@ -2,6 +2,8 @@ package io.balsa.raft.thesis;
 
 import static io.balsa.raft.core.Setup.ELECTION_TIMEOUT;
 import static io.balsa.raft.core.Setup.HEARTBEAT;
+import static io.balsa.raft.core.Setup.ONE;
+import static io.balsa.raft.core.Setup.THREE;
 import static io.balsa.raft.core.Setup.acknowledge;
 import static io.balsa.raft.core.Setup.at;
 import static io.balsa.raft.core.Setup.propose;
@@ -29,8 +31,6 @@ import org.junit.jupiter.api.Test;
 @DisplayName("Section 5: a server that takes and sends snapshots")
 class Section5_SnapshotsTest {
 
-    private static final NodeId ONE = NodeId.of(1);
-    private static final NodeId THREE = NodeId.of(3);
     private static final LogPosition SNAPSHOT = at(4, 2);
 
     /** The leader of term 2, with four committed entries. Server 3 has not replied. */

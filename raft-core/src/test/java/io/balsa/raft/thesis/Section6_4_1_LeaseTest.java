@@ -2,18 +2,21 @@ package io.balsa.raft.thesis;
 
 import static io.balsa.raft.core.Setup.ELECTION_TIMEOUT;
 import static io.balsa.raft.core.Setup.HEARTBEAT;
+import static io.balsa.raft.core.Setup.ONE;
+import static io.balsa.raft.core.Setup.THREE;
+import static io.balsa.raft.core.Setup.TWO;
 import static io.balsa.raft.core.Setup.append;
 import static io.balsa.raft.core.Setup.storeOf;
 import static io.balsa.raft.thesis.Actions.begin;
 import static io.balsa.raft.thesis.Actions.change;
 import static io.balsa.raft.thesis.Actions.id;
-import static io.balsa.raft.thesis.Actions.member;
+import static io.balsa.raft.thesis.Actions.membershipEntry;
+import static io.balsa.raft.thesis.Actions.ofVoters;
 import static io.balsa.raft.thesis.Actions.replyToHeartbeat;
 import static io.balsa.raft.thesis.Actions.transfer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.cluster.Membership;
-import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.RaftRole;
 import io.balsa.raft.core.Input;
 import io.balsa.raft.core.Notice;
@@ -25,8 +28,6 @@ import io.balsa.raft.message.PreVote;
 import io.balsa.raft.message.PreVoteReply;
 import io.balsa.raft.message.RequestVote;
 import io.balsa.raft.message.RequestVoteReply;
-import io.balsa.raft.storage.EntryKind;
-import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.LogPosition;
 import java.util.List;
 import java.util.Set;
@@ -37,9 +38,6 @@ import org.junit.jupiter.api.Test;
 @DisplayName("Section 6.4.1: leases")
 class Section6_4_1_LeaseTest {
 
-    private static final NodeId ONE = NodeId.of(1);
-    private static final NodeId TWO = NodeId.of(2);
-    private static final NodeId THREE = NodeId.of(3);
     private static final long LEASE = ELECTION_TIMEOUT * 9 / 10;
 
     /** The leader of three servers, which has just sent a heartbeat round and has no reply yet. */
@@ -255,9 +253,8 @@ class Section6_4_1_LeaseTest {
     @DisplayName("a server that has become the only voter waits, because the previous leader may still hold a lease")
     void theOnlyVoterLeftWaits() {
         TestServer remaining = Setup.cluster(2).leases(LEASE).server(2);
-        Membership alone = Membership.ofVoters(List.of(member(2)));
-        remaining.receive(
-                append(1, LogPosition.ZERO, 0, EntryRun.of(1, 1, EntryKind.MEMBERSHIP, List.of(alone.encode()))));
+        Membership alone = ofVoters(2);
+        remaining.receive(append(1, LogPosition.ZERO, 0, membershipEntry(1, 1, alone)));
         remaining.sync();
         remaining.restart(1);
 

@@ -1,5 +1,8 @@
 package io.balsa.raft.thesis;
 
+import static io.balsa.raft.core.Setup.ONE;
+import static io.balsa.raft.core.Setup.THREE;
+import static io.balsa.raft.core.Setup.TWO;
 import static io.balsa.raft.core.Setup.acknowledge;
 import static io.balsa.raft.core.Setup.append;
 import static io.balsa.raft.core.Setup.at;
@@ -24,10 +27,6 @@ import org.junit.jupiter.api.Test;
 /** Reads: at the leader, and at followers that ask it. */
 @DisplayName("Section 6.4: a read")
 class Section6_4_ReadsTest {
-
-    private static final NodeId ONE = NodeId.of(1);
-    private static final NodeId TWO = NodeId.of(2);
-    private static final NodeId THREE = NodeId.of(3);
 
     private static void read(TestServer server, long id) {
         server.handle(new Input.ReadRequested(id));

@@ -1,6 +1,9 @@
 package io.balsa.raft.thesis;
 
 import static io.balsa.raft.core.Setup.ELECTION_TIMEOUT;
+import static io.balsa.raft.core.Setup.ONE;
+import static io.balsa.raft.core.Setup.THREE;
+import static io.balsa.raft.core.Setup.TWO;
 import static io.balsa.raft.core.Setup.append;
 import static io.balsa.raft.core.Setup.at;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -24,10 +27,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** PreVote, leader stickiness (section 4.2.3) and CheckQuorum (section 6.2). */
 @DisplayName("Section 9.6, 4.2.3, 6.2")
 class Section9_6_PreVoteTest {
-
-    private static final NodeId ONE = NodeId.of(1);
-    private static final NodeId TWO = NodeId.of(2);
-    private static final NodeId THREE = NodeId.of(3);
 
     private static TestServer preCandidate() {
         TestServer server = Setup.cluster(3).log(1, 1).server(2);

@@ -2,6 +2,8 @@ package io.balsa.raft.thesis;
 
 import static io.balsa.raft.core.Setup.ELECTION_TIMEOUT;
 import static io.balsa.raft.core.Setup.HEARTBEAT;
+import static io.balsa.raft.core.Setup.THREE;
+import static io.balsa.raft.core.Setup.TWO;
 import static io.balsa.raft.core.Setup.append;
 import static io.balsa.raft.core.Setup.propose;
 import static io.balsa.raft.core.Setup.run;
@@ -34,8 +36,6 @@ import org.junit.jupiter.api.Test;
 @DisplayName("Beyond the dissertation")
 class StalledDiskTest {
 
-    private static final NodeId TWO = NodeId.of(2);
-    private static final NodeId THREE = NodeId.of(3);
     private static final long MAX_SYNC = 50_000_000;
     private static final long SILENCE = 5 * ELECTION_TIMEOUT;
 
@@ -106,9 +106,7 @@ class StalledDiskTest {
         TestServer server = Setup.cluster(3).maxSync(MAX_SYNC).server(2);
         server.receive(append(1, LogPosition.ZERO, 0, run(1, 1, "x")));
         server.takeSent();
-        for (int i = 0; i < 10; i++) {
-            server.advanceToDeadline();
-        }
+        server.advanceDeadlines(10);
         assertThat(server.takeSent()).isEmpty();
 
         server.sync();

@@ -2,6 +2,9 @@ package io.balsa.raft.thesis;
 
 import static io.balsa.raft.core.Setup.ELECTION_TIMEOUT;
 import static io.balsa.raft.core.Setup.HEARTBEAT;
+import static io.balsa.raft.core.Setup.ONE;
+import static io.balsa.raft.core.Setup.THREE;
+import static io.balsa.raft.core.Setup.TWO;
 import static io.balsa.raft.core.Setup.append;
 import static io.balsa.raft.core.Setup.run;
 import static io.balsa.raft.core.Setup.storeOf;
@@ -10,6 +13,7 @@ import static io.balsa.raft.thesis.Actions.change;
 import static io.balsa.raft.thesis.Actions.id;
 import static io.balsa.raft.thesis.Actions.learners;
 import static io.balsa.raft.thesis.Actions.member;
+import static io.balsa.raft.thesis.Actions.membershipEntry;
 import static io.balsa.raft.thesis.Actions.nextRound;
 import static io.balsa.raft.thesis.Actions.notices;
 import static io.balsa.raft.thesis.Actions.refusal;
@@ -34,10 +38,7 @@ import io.balsa.raft.message.PreVote;
 import io.balsa.raft.message.PreVoteReply;
 import io.balsa.raft.message.RequestVote;
 import io.balsa.raft.message.RequestVoteReply;
-import io.balsa.raft.storage.EntryKind;
-import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.LogPosition;
-import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -46,9 +47,6 @@ import org.junit.jupiter.api.Test;
 @DisplayName("A server that has lost its disk")
 class WipedVoterTest {
 
-    private static final NodeId ONE = NodeId.of(1);
-    private static final NodeId TWO = NodeId.of(2);
-    private static final NodeId THREE = NodeId.of(3);
     private static final long NEW_STORE = 999;
 
     /** The leader of three servers in term 2. It has committed its whole log, and knows both followers' store ids. */
@@ -210,14 +208,11 @@ class WipedVoterTest {
         TestServer server = Setup.cluster(3).server(2);
         server.durable().storeId(NEW_STORE);
         server.restart(1);
-        server.receive(
-                append(1, LogPosition.ZERO, 0, EntryRun.of(1, 1, EntryKind.MEMBERSHIP, List.of(membership.encode()))));
+        server.receive(append(1, LogPosition.ZERO, 0, membershipEntry(1, 1, membership)));
         server.sync();
         server.takeSent();
 
-        for (int i = 0; i < 10; i++) {
-            server.advanceToDeadline();
-        }
+        server.advanceDeadlines(10);
 
         assertThat(server.takeSent()).isEmpty();
         assertThat(server.core().role()).isEqualTo(RaftRole.FOLLOWER);
