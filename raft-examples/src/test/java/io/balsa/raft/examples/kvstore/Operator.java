@@ -2,12 +2,14 @@ package io.balsa.raft.examples.kvstore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.Outcome;
 import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.examples.kvstore.client.KvClient;
 import io.balsa.raft.examples.kvstore.demo.LocalCluster;
 import io.balsa.raft.examples.kvstore.protocol.Json;
 import io.balsa.raft.remote.admin.HttpAnswer;
 import io.balsa.raft.remote.admin.HttpCallException;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -20,7 +22,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.StreamSupport;
 import tools.jackson.databind.JsonNode;
 
-/** Somebody who changes a cluster of real processes, and asks again when he is told to come back later. */
+/** Changes a cluster of real processes. It repeats a request that is refused for now, and a membership change with an unknown outcome. */
 final class Operator {
 
     private static final Duration PATIENCE = Duration.ofSeconds(90);
@@ -35,37 +37,35 @@ final class Operator {
     }
 
     /** Starts a server that joins, and adds it as a voter. */
-    void startAndAdd(long id) throws Exception {
-        cluster.startJoining(id);
-        cluster.awaitUp(id);
-        done(
-                "POST",
-                MEMBERS,
-                Map.of("id", id, "address", cluster.raftAddress(id).toString()));
+    void startAndAdd(long id) throws IOException {
+        startJoining(id);
+        add(id, Map.of());
     }
 
     /** Starts a server that joins, and adds it without a vote. */
-    void startAndAddLearner(long id) throws Exception {
-        cluster.startJoining(id);
-        cluster.awaitUp(id);
+    void startAndAddLearner(long id) throws IOException {
+        startJoining(id);
         addLearner(id);
     }
 
     void addLearner(long id) {
-        done(
-                "POST",
-                MEMBERS,
-                Map.of("id", id, "address", cluster.raftAddress(id).toString(), "voter", false));
+        add(id, Map.of("voter", false));
     }
 
     /** Starts a server that joins, and puts it in the place of another. */
-    void startAndReplace(long oldId, long id) throws Exception {
+    void startAndReplace(long oldId, long id) throws IOException {
+        startJoining(id);
+        add(id, Map.of("replace", oldId));
+    }
+
+    private void startJoining(long id) throws IOException {
         cluster.startJoining(id);
         cluster.awaitUp(id);
-        Map<String, Object> body = new LinkedHashMap<>();
-        body.put("id", id);
-        body.put("address", cluster.raftAddress(id).toString());
-        body.put("replace", oldId);
+    }
+
+    private void add(long id, Map<String, Object> options) {
+        Map<String, Object> body = new LinkedHashMap<>(options);
+        body.putAll(Map.of("id", id, "address", cluster.raftAddress(id).toString()));
         done("POST", MEMBERS, body);
     }
 
@@ -90,12 +90,17 @@ final class Operator {
         LocalCluster.await(PATIENCE, () -> {
             long leader = awaitLeader();
             KvClient client = new KvClient(List.of(cluster.client(leader)), PATIENCE, KvClient.UnknownOutcome.FAIL);
-            HttpAnswer answer = client.admin()
-                    .http()
-                    .sendLongRunning(
-                            method,
-                            path,
-                            body.isEmpty() ? new byte[0] : Json.write(body).toArray());
+            byte[] bytes = body.isEmpty() ? new byte[0] : Json.write(body).toArray();
+            HttpAnswer answer;
+            try {
+                answer = client.admin().http().sendLongRunning(method, path, bytes);
+            } catch (HttpCallException e) {
+                if (e.outcome() != Outcome.UNKNOWN || !path.startsWith(MEMBERS)) {
+                    throw e;
+                }
+                last.set(e.getMessage());
+                return false; // membership changes are idempotent
+            }
             JsonNode json = answer.json();
             last.set(answer.status() + " " + json);
             if (answer.status() == 200) {
