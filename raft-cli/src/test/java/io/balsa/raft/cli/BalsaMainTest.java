@@ -25,7 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
@@ -42,16 +42,12 @@ class BalsaMainTest {
     @TempDir
     private Path directory;
 
+    @AutoClose
     private CounterCluster cluster;
 
     @BeforeEach
     void create() {
         cluster = new CounterCluster("counter", directory);
-    }
-
-    @AfterEach
-    void stop() {
-        cluster.close();
     }
 
     @Test

@@ -7,6 +7,7 @@ import io.balsa.raft.cli.common.CommandFailure;
 import io.balsa.raft.cli.common.ExitCode;
 import io.balsa.raft.cli.common.Output;
 import io.balsa.raft.cli.common.ProgressOption;
+import io.balsa.raft.cli.common.Subcommand;
 import io.balsa.raft.cli.common.Survey;
 import io.balsa.raft.cli.scan.AllGroupsOption;
 import io.balsa.raft.remote.admin.AdminClient;
@@ -23,17 +24,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.MissingNode;
 
@@ -45,18 +43,13 @@ public final class AdminCommands {
     private AdminCommands() {}
 
     /** What these commands share. */
-    abstract static sealed class AdminCommand implements Callable<Integer>
-            permits Change, Transfer, LevelCommand, Export {
+    abstract static sealed class AdminCommand extends Subcommand permits Change, Transfer, LevelCommand, Export {
 
         @Mixin
         final ClusterOptions options = new ClusterOptions();
 
         @Option(names = "--json", description = "Print the server's JSON response.")
         boolean asJson;
-
-        @Spec
-        @SuppressWarnings("NullAway.Init") // set by picocli
-        CommandSpec spec;
 
         final AdminClient client() {
             return options.client(TAKES_AT_MOST);
@@ -144,10 +137,8 @@ public final class AdminCommands {
                 JsonNode answer = admin.replace(oldId, id, address);
                 if (!answer.path("changed")
                         .asBoolean(true)) { // former members are not stored, so a typo looks the same
-                    spec.commandLine()
-                            .getErr()
-                            .println(spec.root().name() + ": server " + id + " already votes, and server " + oldId
-                                    + " is not a member; if you meant another one, 'remove' it");
+                    warn("server " + id + " already votes, and server " + oldId
+                            + " is not a member; if you meant another one, 'remove' it");
                 }
                 return answer;
             });
@@ -371,9 +362,7 @@ public final class AdminCommands {
             JsonNode status = options.client().status(server);
             long lastIndex = status.path("lastIndex").asLong(0);
             if (!status.path("leaderId").isNumber() && lastIndex > info.index()) {
-                spec.commandLine()
-                        .getErr()
-                        .println(spec.root().name() + ": " + ClusterBackup.leftOut(lastIndex, info.index()));
+                warn(ClusterBackup.leftOut(lastIndex, info.index()));
             }
         }
 

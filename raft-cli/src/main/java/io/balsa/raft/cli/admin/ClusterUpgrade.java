@@ -6,10 +6,11 @@ import io.balsa.raft.cli.common.CommandFailure;
 import io.balsa.raft.cli.common.ExitCode;
 import io.balsa.raft.cli.common.LevelText;
 import io.balsa.raft.cli.common.Output;
+import io.balsa.raft.cli.host.GroupFailure;
+import io.balsa.raft.cli.host.GroupView;
+import io.balsa.raft.cli.host.Hosts;
 import io.balsa.raft.cli.host.Replica;
 import io.balsa.raft.cli.scan.Coverage;
-import io.balsa.raft.cli.scan.FoundGroup;
-import io.balsa.raft.cli.scan.GroupFailure;
 import io.balsa.raft.cli.scan.GroupScan;
 import io.balsa.raft.remote.admin.AdminClient;
 import io.balsa.raft.remote.admin.HttpAnswer;
@@ -39,8 +40,8 @@ final class ClusterUpgrade {
         return report(coverage, coverage.isComplete() ? "" : "INCOMPLETE: these are not all groups");
     }
 
-    private boolean count(FoundGroup group) throws GroupFailure {
-        census.add(group.id(), features(group));
+    private boolean count(Hosts hosts, GroupView group) throws GroupFailure {
+        census.add(group.group(), features(hosts, group));
         return true;
     }
 
@@ -54,7 +55,8 @@ final class ClusterUpgrade {
         if (library.orElse(1) < 1 || application.orElse(1) < 1) {
             throw new CommandFailure(ExitCode.USAGE, "feature levels start at 1");
         }
-        Coverage checked = scan.once(group -> check(group, library, application), output.progress("checking"));
+        Coverage checked =
+                scan.once((hosts, group) -> check(hosts, group, library, application), output.progress("checking"));
         if (!checked.isComplete()) {
             return report(checked, "REFUSED: not every group is ready, so none was changed");
         }
@@ -68,9 +70,10 @@ final class ClusterUpgrade {
                         : "INCOMPLETE: raised " + Output.groups(raised) + "; repeat the command to finish");
     }
 
-    private boolean check(FoundGroup group, OptionalInt library, OptionalInt application) throws GroupFailure {
-        JsonNode features = features(group);
-        census.add(group.id(), features);
+    private boolean check(Hosts hosts, GroupView group, OptionalInt library, OptionalInt application)
+            throws GroupFailure {
+        JsonNode features = features(hosts, group);
+        census.add(group.group(), features);
         Levels active = LevelText.read(features.path("active"));
         Levels wanted = wanted(active, library.orElseGet(census::highestLibrary), application);
         if (!wanted.isAtLeast(active)) {
@@ -89,7 +92,7 @@ final class ClusterUpgrade {
                         "it cannot run at " + wanted + ": server " + member.path("id") + " supports " + supported);
             }
         }
-        group.followingLeader();
+        group.followingLeader(hosts);
         return true;
     }
 
@@ -100,12 +103,12 @@ final class ClusterUpgrade {
     }
 
     /** Asks a current member, because any replica would answer, even an obsolete one. */
-    private JsonNode features(FoundGroup group) throws GroupFailure {
+    private JsonNode features(Hosts hosts, GroupView group) throws GroupFailure {
         HttpAnswer answer = admin.http()
                 .sendTo(
-                        group.server(group.members().get(0)),
+                        hosts.address(group.runningMembers(hosts).get(0).host()),
                         "GET",
-                        "/admin/features" + (scan.isOfHosts() ? "?group=" + group.id() : ""));
+                        "/admin/features" + (scan.isOfHosts() ? "?group=" + group.group() : ""));
         if (answer.status() == 404 && !scan.isOfHosts()) {
             throw new GroupFailure(
                     "the server that answered has no feature levels; upgrade it, or enable its admin API");
@@ -142,21 +145,21 @@ final class ClusterUpgrade {
         }
 
         @Override
-        public boolean visit(FoundGroup group) throws GroupFailure {
-            Optional<Levels> listed = group.freshest().levels();
+        public boolean visit(Hosts hosts, GroupView group) throws GroupFailure {
+            Optional<Levels> listed = group.current().levels();
             Levels active = listed.isPresent()
                     ? listed.get()
-                    : LevelText.read(features(group).path("active"));
+                    : LevelText.read(features(hosts, group).path("active"));
             boolean below = !active.isAtLeast(wanted(active, library, application));
             if (below) {
-                Replica source = group.followingLeader().get(0);
-                admin.http().beginWith(group.server(source));
-                active = LevelText.read(admin.group(group.id())
+                Replica source = group.followingLeader(hosts).get(0);
+                admin.http().beginWith(hosts.address(source.host()));
+                active = LevelText.read(admin.group(group.group())
                         .activate(OptionalInt.of(library), application)
                         .path("active"));
                 raised++;
             }
-            census.addGroup(group.id(), active);
+            census.addGroup(group.group(), active);
             return below;
         }
     }

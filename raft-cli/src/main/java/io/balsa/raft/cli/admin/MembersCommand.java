@@ -5,17 +5,15 @@ import io.balsa.raft.cli.common.CommandFailure;
 import io.balsa.raft.cli.common.ExitCode;
 import io.balsa.raft.cli.common.Output;
 import io.balsa.raft.cli.common.ProgressOption;
+import io.balsa.raft.cli.common.Subcommand;
 import io.balsa.raft.cli.common.Survey;
 import io.balsa.raft.remote.admin.AdminClient;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 import tools.jackson.databind.JsonNode;
 
 /** {@code balsa members}: lists the membership, preferring the leader's view. */
@@ -23,7 +21,7 @@ import tools.jackson.databind.JsonNode;
         name = "members",
         description = "Lists the members. Replication progress is shown if the leader answers. Exits"
                 + " with 1 if no server answers.")
-public final class MembersCommand implements Callable<Integer> {
+public final class MembersCommand extends Subcommand {
 
     private static final String FORMAT = "%4s  %-28s %-13s %-8s %8s %9s %12s";
 
@@ -32,10 +30,6 @@ public final class MembersCommand implements Callable<Integer> {
 
     @Option(names = "--json", description = "Print the server's JSON response.")
     private boolean json;
-
-    @Spec
-    @SuppressWarnings("NullAway.Init") // set by picocli
-    private CommandSpec spec;
 
     @Override
     public Integer call() throws CommandFailure {

@@ -3,6 +3,7 @@ package io.balsa.raft.cli.admin;
 import io.balsa.raft.cli.common.ClusterOptions;
 import io.balsa.raft.cli.common.ExitCode;
 import io.balsa.raft.cli.common.LevelText;
+import io.balsa.raft.cli.common.Subcommand;
 import io.balsa.raft.cli.common.Survey;
 import io.balsa.raft.remote.admin.AdminClient;
 import io.balsa.raft.remote.admin.json.StrictJson;
@@ -10,18 +11,15 @@ import java.io.PrintWriter;
 import java.net.URI;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Help.Ansi;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 import tools.jackson.databind.JsonNode;
 
 /** {@code balsa status}: prints each server's status. */
 @Command(name = "status", description = "Shows each server's status. Exits with 1 if one does not answer.")
-public final class StatusCommand implements Callable<Integer> {
+public final class StatusCommand extends Subcommand {
 
     private static final String FORMAT = "%-28s %4s  %-13s %6s %7s %9s %9s %9s %9s  %s";
     private static final String HOST_FORMAT = "%-28s %4s  %-9s %7s %8s %10s %11s %8s  %s";
@@ -32,15 +30,11 @@ public final class StatusCommand implements Callable<Integer> {
     @Option(names = "--json", description = "Print each server's status in a JSON array.")
     private boolean json;
 
-    @Spec
-    @SuppressWarnings("NullAway.Init") // set by picocli
-    private CommandSpec spec;
-
     @Override
     public Integer call() {
         List<Survey.Response> responses =
                 options.surveyHosts(AdminClient::status).responses();
-        PrintWriter out = spec.commandLine().getOut();
+        PrintWriter out = out();
         if (json) {
             out.println(
                     StrictJson.line(responses.stream().map(StatusCommand::json).toList()));

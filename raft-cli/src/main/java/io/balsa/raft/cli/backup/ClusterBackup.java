@@ -5,10 +5,11 @@ import io.balsa.raft.cli.common.CommandFailure;
 import io.balsa.raft.cli.common.ExitCode;
 import io.balsa.raft.cli.common.GroupProgress;
 import io.balsa.raft.cli.common.Output;
+import io.balsa.raft.cli.host.GroupFailure;
+import io.balsa.raft.cli.host.GroupView;
+import io.balsa.raft.cli.host.Hosts;
 import io.balsa.raft.cli.host.Replica;
 import io.balsa.raft.cli.scan.Coverage;
-import io.balsa.raft.cli.scan.FoundGroup;
-import io.balsa.raft.cli.scan.GroupFailure;
 import io.balsa.raft.cli.scan.GroupScan;
 import io.balsa.raft.remote.admin.AdminClient;
 import io.balsa.raft.remote.admin.HttpCallException;
@@ -129,17 +130,17 @@ public final class ClusterBackup {
     }
 
     /** Cluster names repeat: in a test environment, and after a restore. */
-    private boolean compareHistory(FoundGroup group) throws CommandFailure, GroupFailure {
-        Path file = directory.file(group.id());
+    private boolean compareHistory(Hosts hosts, GroupView group) throws CommandFailure, GroupFailure {
+        Path file = directory.file(group.group());
         if (!Files.exists(file)) {
             return false;
         }
-        ClusterIdentity running = ClusterIdentity.in(
-                admin.group(group.id()).status(group.server(group.members().get(0))));
+        ClusterIdentity running = ClusterIdentity.in(admin.group(group.group())
+                .status(hosts.address(group.runningMembers(hosts).get(0).host())));
         try {
             Optional<String> difference = GroupFile.read(file).identity().differenceFrom(running);
             if (difference.isPresent()) {
-                throw foreign("its group " + group.id() + " " + difference.get());
+                throw foreign("its group " + group.group() + " " + difference.get());
             }
         } catch (IOException e) {
             throw unwritable(e);
@@ -154,23 +155,24 @@ public final class ClusterBackup {
                 "cannot resume the incomplete backup in " + directory + ": " + reason + "; use a new directory");
     }
 
-    private boolean download(FoundGroup group) throws GroupFailure, CommandFailure {
-        Path file = directory.file(group.id());
+    private boolean download(Hosts hosts, GroupView group) throws GroupFailure, CommandFailure {
+        Path file = directory.file(group.group());
         if (Files.exists(file)) {
             return false;
         }
-        List<Replica> sources = new ArrayList<>(policy == ReadPolicy.LOCAL ? group.members() : group.followingLeader());
+        List<Replica> sources = new ArrayList<>(
+                policy == ReadPolicy.LOCAL ? group.runningMembers(hosts) : group.followingLeader(hosts));
         sources.sort(Comparator.comparing(source -> unresponsive.contains(source.host())));
         List<String> errors = new ArrayList<>();
         for (Replica source : sources) {
             try {
-                SnapshotInfo info =
-                        admin.group(group.id()).backup(group.server(source), file, policy, (bytes, total) -> {});
+                SnapshotInfo info = admin.group(group.group())
+                        .backup(hosts.address(source.host()), file, policy, (bytes, total) -> {});
                 if (policy == ReadPolicy.LOCAL
                         && source.leaderId().isEmpty()
                         && source.lastIndex() > info.index()
                         && shortened++ == 0) {
-                    output.warn("group " + group.id() + ": " + leftOut(source.lastIndex(), info.index()));
+                    output.warn("group " + group.group() + ": " + leftOut(source.lastIndex(), info.index()));
                 }
                 return true;
             } catch (HttpCallException e) {

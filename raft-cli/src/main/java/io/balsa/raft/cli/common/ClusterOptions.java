@@ -103,7 +103,8 @@ public final class ClusterOptions {
                 hostReport(impatient, server).orElseGet(() -> questionForNodes.apply(client, server)));
     }
 
-    private static Optional<JsonNode> hostReport(AdminClient client, URI server) {
+    /** The report of a multi-group host; empty if the server is a standalone node. */
+    public static Optional<JsonNode> hostReport(AdminClient client, URI server) {
         try {
             return Optional.of(client.host(server).status()).filter(Survey::isOfHost);
         } catch (HttpCallException e) {

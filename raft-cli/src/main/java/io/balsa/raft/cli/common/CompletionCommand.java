@@ -1,29 +1,22 @@
 package io.balsa.raft.cli.common;
 
 import java.util.Set;
-import java.util.concurrent.Callable;
 import picocli.AutoComplete;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code balsa completion}: lets a shell complete the commands and options of this program. */
 @Command(
         name = "completion",
         description = "Prints a completion script for a program or alias named ${ROOT-COMMAND-NAME}:"
                 + " source <(${ROOT-COMMAND-NAME} completion bash)")
-public final class CompletionCommand implements Callable<Integer> {
+public final class CompletionCommand extends Subcommand {
 
     private static final Set<String> SHELLS = Set.of("bash", "zsh"); // the same script is good for both
 
     @Parameters(index = "0", paramLabel = "SHELL", description = "bash or zsh.")
     private String shell = "";
-
-    @Spec
-    @SuppressWarnings("NullAway.Init") // set by picocli
-    private CommandSpec spec;
 
     @Override
     public Integer call() {
@@ -31,7 +24,7 @@ public final class CompletionCommand implements Callable<Integer> {
             throw new ParameterException(spec.commandLine(), "completion supports bash and zsh, not " + shell);
         }
         var program = spec.commandLine().getParent();
-        spec.commandLine().getOut().println(AutoComplete.bash(program.getCommandName(), program));
+        out().println(AutoComplete.bash(program.getCommandName(), program));
         return ExitCode.OK;
     }
 }

@@ -25,8 +25,6 @@ import java.util.stream.Collectors;
  */
 record Census(Collection<GroupView> groups, Map<Integer, Long> goals) {
 
-    static final Census EMPTY = new Census(List.of(), Map.of());
-
     private static final Duration GRACE = Duration.ofSeconds(2);
     private static final long FIRST_PAUSE_MILLIS = 20;
 

@@ -2,12 +2,12 @@ package io.balsa.raft.cli.doctor;
 
 import io.balsa.raft.Outcome;
 import io.balsa.raft.cli.common.ClusterOptions;
+import io.balsa.raft.cli.common.Subcommand;
 import io.balsa.raft.cli.common.Survey;
 import io.balsa.raft.cli.host.Hosts;
 import io.balsa.raft.cli.host.Replica;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.remote.admin.AdminClient;
-import io.balsa.raft.remote.admin.HostClient;
 import io.balsa.raft.remote.admin.HttpCallException;
 import io.balsa.raft.remote.admin.json.StrictJson;
 import io.balsa.raft.text.Lists;
@@ -21,16 +21,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Help.Ansi;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 import tools.jackson.databind.JsonNode;
 
 /** {@code balsa doctor}: collects health reports and prints a diagnosis. */
@@ -58,7 +55,7 @@ import tools.jackson.databind.JsonNode;
             "24:a server has never been reached at its address",
             "25:--may-stop: a group would lose its quorum"
         })
-public final class DoctorCommand implements Callable<Integer> {
+public final class DoctorCommand extends Subcommand {
 
     /** With these findings, the reports say nothing reliable about any quorum. */
     private static final Set<Doctor.Finding> BLIND =
@@ -84,10 +81,6 @@ public final class DoctorCommand implements Callable<Integer> {
     @Option(names = "--wait", paramLabel = "DURATION", description = "Repeat the check until it passes, for this long.")
     private Duration wait = Duration.ZERO;
 
-    @Spec
-    @SuppressWarnings("NullAway.Init") // set by picocli
-    private CommandSpec spec;
-
     private record Examination(
             Doctor.Diagnosis diagnosis, List<String> problems, List<String> notes, Map<String, Object> answers) {}
 
@@ -112,7 +105,7 @@ public final class DoctorCommand implements Callable<Integer> {
             }
             if (result.diagnosis.finding() != awaited) {
                 awaited = result.diagnosis.finding();
-                spec.commandLine().getErr().println(spec.root().name() + ": waiting: " + result.diagnosis.sentence());
+                warn("waiting: " + result.diagnosis.sentence());
             }
             TimeUnit.MILLISECONDS.sleep(pause);
         }
@@ -155,7 +148,7 @@ public final class DoctorCommand implements Callable<Integer> {
                 if (report.host().isEmpty()) {
                     replicas.add(Replica.ofNode(options.group(), client.health(server)));
                 } else if (report.host().get().live()) {
-                    replicas.addAll(Hosts.list(client.host(server), HostClient.Filter.ALL, 0, Long.MAX_VALUE));
+                    replicas.addAll(Hosts.list(client.host(server)).toList());
                 }
             } catch (HttpCallException e) {
                 reports.remove(server);
@@ -176,7 +169,7 @@ public final class DoctorCommand implements Callable<Integer> {
 
     private void print(
             Doctor.Diagnosis diagnosis, List<String> problems, List<String> notes, Map<String, Object> answers) {
-        PrintWriter out = spec.commandLine().getOut();
+        PrintWriter out = out();
         if (json) {
             Map<String, Object> all = new LinkedHashMap<>();
             all.put("finding", diagnosis.finding().name());

@@ -2,6 +2,7 @@ package io.balsa.raft.cli.doctor;
 
 import io.balsa.raft.cli.common.CommandFailure;
 import io.balsa.raft.cli.common.ExitCode;
+import io.balsa.raft.cli.common.Subcommand;
 import io.balsa.raft.remote.admin.json.StrictJson;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -11,20 +12,17 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code balsa events}: summarizes event logs. */
 @Command(
         name = "events",
         description = "Summarizes JSON event logs: counts by type, a merged timeline of"
                 + " elections, leaders and problems, and the slowest operations.")
-public final class EventsCommand implements Callable<Integer> {
+public final class EventsCommand extends Subcommand {
 
     private static final Set<String> OF_ALL = Set.of("timestamp", "level", "event_type", "node_id", "source", "config");
 
@@ -33,10 +31,6 @@ public final class EventsCommand implements Callable<Integer> {
 
     @Option(names = "--json", description = "Print a JSON object.")
     private boolean json;
-
-    @Spec
-    @SuppressWarnings("NullAway.Init") // set by picocli
-    private CommandSpec spec;
 
     @Override
     public Integer call() throws CommandFailure {
@@ -48,7 +42,7 @@ public final class EventsCommand implements Callable<Integer> {
                 throw new CommandFailure(ExitCode.FAILED, file + " cannot be read: " + e);
             }
         }
-        PrintWriter out = spec.commandLine().getOut();
+        PrintWriter out = out();
         if (json) {
             Map<String, Object> all = new LinkedHashMap<>();
             all.put("counts", analysis.counts());

@@ -2,27 +2,21 @@ package io.balsa.raft.cli.host;
 
 import io.balsa.raft.cli.common.ClusterOptions;
 import io.balsa.raft.cli.common.ExitCode;
+import io.balsa.raft.cli.common.Subcommand;
 import io.balsa.raft.remote.admin.json.StrictJson;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** A command that changes many groups and prints a summary. */
-abstract class BulkCommand implements Callable<Integer> {
+abstract class BulkCommand extends Subcommand {
 
     @Mixin
     final ClusterOptions options = new ClusterOptions();
 
     @Option(names = "--json", description = "Print the counts and the first errors as JSON.")
     private boolean json;
-
-    @Spec
-    @SuppressWarnings("NullAway.Init") // set by picocli
-    CommandSpec spec;
 
     private long nextProgressNanos = System.nanoTime();
 
@@ -36,7 +30,7 @@ abstract class BulkCommand implements Callable<Integer> {
     }
 
     final void print(Object value, String text) {
-        spec.commandLine().getOut().println(json ? StrictJson.line(value) : text);
+        out().println(json ? StrictJson.line(value) : text);
     }
 
     /** Prints at most one line a second. */
@@ -45,9 +39,5 @@ abstract class BulkCommand implements Callable<Integer> {
             nextProgressNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(1);
             warn(line);
         }
-    }
-
-    final void warn(String line) {
-        spec.commandLine().getErr().println(spec.root().name() + ": " + line);
     }
 }

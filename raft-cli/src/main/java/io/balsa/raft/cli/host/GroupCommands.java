@@ -99,7 +99,7 @@ public final class GroupCommands {
         @Override
         public final Integer call() throws CommandFailure, InterruptedException {
             Set<Integer> ids = parseIds(groups);
-            Step step = prepare(new Hosts(options));
+            Step step = prepare(Hosts.find(options));
             Tally tally = new Tally();
             for (int group : ids) {
                 try {

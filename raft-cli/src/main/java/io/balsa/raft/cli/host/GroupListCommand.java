@@ -4,7 +4,9 @@ import io.balsa.raft.cli.common.ClusterOptions;
 import io.balsa.raft.cli.common.CommandFailure;
 import io.balsa.raft.cli.common.ExitCode;
 import io.balsa.raft.cli.common.LevelText;
+import io.balsa.raft.cli.common.Subcommand;
 import io.balsa.raft.remote.admin.HostClient;
+import io.balsa.raft.remote.admin.HttpCallException;
 import io.balsa.raft.remote.admin.json.StrictJson;
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -13,16 +15,12 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.concurrent.Callable;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 import tools.jackson.databind.JsonNode;
 
 /** {@code balsa group list}: prints one page of groups. */
@@ -30,7 +28,7 @@ import tools.jackson.databind.JsonNode;
         name = "list",
         description =
                 "Lists groups, each as its most recent matching replica reports it. Exits with 1 if a host does not answer.")
-final class GroupListCommand implements Callable<Integer> {
+final class GroupListCommand extends Subcommand {
 
     private static final String FORMAT = "%10s %6s %6s %10s %6s  %-16s %s";
 
@@ -52,51 +50,77 @@ final class GroupListCommand implements Callable<Integer> {
     @Option(names = "--json", description = "Print the groups and the id of the next one as JSON.")
     private boolean json;
 
-    @Spec
-    @SuppressWarnings("NullAway.Init") // set by picocli
-    private CommandSpec spec;
-
     @Override
     public Integer call() throws CommandFailure {
         if (from < 0 || limit < 1) {
             throw new CommandFailure(ExitCode.USAGE, "--from must be at least 0, and --limit at least 1");
         }
-        Hosts hosts = new Hosts(options);
+        Hosts hosts = Hosts.find(options);
         HostClient.Filter filter = problems ? HostClient.Filter.PROBLEMS : HostClient.Filter.ALL;
         List<Replica> replicas = new ArrayList<>();
         for (HostClient client : host == null ? hosts.running().values() : List.of(hosts.require(host))) {
-            replicas.addAll(Hosts.list(client, filter, from, limit + 1L));
+            Hosts.list(client, filter, from, (int) Math.min(Hosts.PAGE_ROWS, limit + 1L))
+                    .limit(limit + 1L)
+                    .forEach(replicas::add);
         }
-        Collection<Replica> groups = Hosts.freshest(replicas).values();
-        List<Replica> page = groups.stream().limit(limit).toList();
-        Optional<Integer> next = groups.stream().skip(limit).findFirst().map(Replica::group);
-        PrintWriter out = spec.commandLine().getOut();
+        Collection<GroupView> groups = GroupView.of(replicas).values();
+        List<GroupView> page = groups.stream().limit(limit).toList();
+        Optional<Integer> next = groups.stream().skip(limit).findFirst().map(GroupView::group);
+        Map<Integer, GroupView> unfiltered = unfiltered(hosts, page);
+        UnaryOperator<GroupView> whole = listed -> unfiltered.getOrDefault(listed.group(), listed);
+        PrintWriter out = out();
         if (json) {
-            out.println(StrictJson.line(
-                    Map.of("groups", page.stream().map(Replica::json).toList(), "next", next)));
+            List<JsonNode> rows = page.stream()
+                    .map(listed -> row(listed, whole.apply(listed)))
+                    .toList();
+            out.println(StrictJson.line(Map.of("groups", rows, "next", next)));
         } else {
-            SortedMap<Integer, GroupView> listed = GroupView.of(replicas);
             out.println(String.format(FORMAT, "group", "leader", "term", "committed", "levels", "hosts", "problem"));
-            for (Replica replica : page) {
-                out.println(line(hosts, Objects.requireNonNull(listed.get(replica.group()))));
-            }
+            page.forEach(listed -> out.println(line(listed, whole.apply(listed))));
             next.ifPresent(id -> out.println("more groups follow: use --from " + id + ", --limit or --problems"));
         }
-        hosts.errors()
-                .forEach(
-                        error -> spec.commandLine().getErr().println(spec.root().name() + ": " + error));
+        hosts.errors().forEach(this::warn);
         return host != null || hosts.errors().isEmpty() ? ExitCode.OK : ExitCode.FAILED;
     }
 
-    /** A replica with a problem may be obsolete, which only the others can tell. */
-    private static String line(Hosts hosts, GroupView listed) throws CommandFailure {
+    /** The page's groups with the replicas that a filter hid. Only a comparison of all shows an obsolete one or a second history. */
+    private Map<Integer, GroupView> unfiltered(Hosts hosts, List<GroupView> page) {
+        if (page.isEmpty() || (host == null && !problems)) {
+            return Map.of();
+        }
+        int last = page.get(page.size() - 1).group();
+        List<Replica> replicas = new ArrayList<>();
+        hosts.running().forEach((id, client) -> {
+            try {
+                Hosts.list(client, HostClient.Filter.ALL, page.get(0).group(), Hosts.PAGE_ROWS)
+                        .takeWhile(replica -> replica.group() <= last)
+                        .forEach(replicas::add);
+            } catch (HttpCallException e) {
+                warn("cannot compare with the replicas on host " + id + ": " + e.getMessage());
+            }
+        });
+        return GroupView.of(replicas);
+    }
+
+    private static JsonNode row(GroupView listed, GroupView group) {
+        return listed.current()
+                .json()
+                .deepCopy()
+                .asObject()
+                .put("twoHistories", group.split().isPresent());
+    }
+
+    private static String line(GroupView listed, GroupView group) {
+        Optional<String> split = group.split();
+        if (split.isPresent()) {
+            return line(listed.current(), split.get());
+        }
         List<Replica> troubled = listed.replicas().values().stream()
                 .filter(replica -> !replica.problem().isEmpty())
                 .toList();
         if (troubled.isEmpty()) {
             return line(listed.current(), "");
         }
-        GroupView group = hosts.view(listed.group());
         Replica first = Collections.min(troubled, Comparator.comparing(group::isOutsider));
         String problem = group.isOutsider(first) && first.hasLived() ? "its replica is obsolete" : first.problem();
         return line(group.current(), "host " + first.host() + ": " + problem);

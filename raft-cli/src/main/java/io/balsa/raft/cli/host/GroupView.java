@@ -3,6 +3,7 @@ package io.balsa.raft.cli.host;
 import io.balsa.raft.cluster.Member;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -68,6 +69,72 @@ public record GroupView(Replica current, SortedMap<Long, Replica> replicas) {
         return Optional.of("group " + group() + " exists twice, with different data: on servers " + own + " and on "
                 + others.stream().map(Replica::host).toList()
                 + ". Stop its clients, and back up both sides before you stop the one that does not belong");
+    }
+
+    /** Whether no listed replica is a member, and every member has deleted its own. */
+    public boolean isLeftover(Hosts hosts) {
+        List<Long> members = current.memberIds();
+        return !members.isEmpty()
+                && outsiders().size() == replicas.size()
+                && deletedFrom(hosts).size() == members.size();
+    }
+
+    private List<Long> deletedFrom(Hosts hosts) {
+        return current.memberIds().stream()
+                .filter(host -> on(host).isEmpty() && hosts.hasDeleted(host, group()))
+                .toList();
+    }
+
+    /** The members that can confirm a read with the leader: the healthy ones first, and among them the leader. */
+    public List<Replica> followingLeader(Hosts hosts) throws GroupFailure {
+        List<Replica> members = runningMembers(hosts);
+        List<Replica> sources = members.stream()
+                .filter(replica -> replica.leaderId().isPresent())
+                .sorted(Comparator.comparing(
+                                (Replica replica) -> !replica.problem().isEmpty())
+                        .thenComparing(Replica.FRESHNESS.reversed()))
+                .toList();
+        if (sources.isEmpty()) {
+            throw new GroupFailure("it has no leader; its members are " + current.memberIds() + ", and replicas run on "
+                    + members.stream().map(Replica::host).toList());
+        }
+        return sources;
+    }
+
+    /** The members that run, starting with the one that has applied the most. Fails unless their data is clearly the group's. */
+    public List<Replica> runningMembers(Hosts hosts) throws GroupFailure {
+        requireOneGroup(hosts);
+        List<Replica> members = replicas.values().stream()
+                .filter(replica -> current.member(replica.host()).isPresent())
+                .filter(replica -> !replica.json().path("state").asString("").equals("stopped"))
+                .sorted(Comparator.comparingLong(replica -> -replica.appliedIndex()))
+                .toList();
+        if (members.isEmpty()) {
+            throw new GroupFailure("none of its members runs a replica"
+                    + (current.problem().isEmpty() ? "" : "; host " + current.host() + ": " + current.problem()));
+        }
+        return members;
+    }
+
+    private void requireOneGroup(Hosts hosts) throws GroupFailure {
+        for (Replica other : replicas.values()) {
+            if (other.leads() && Collections.disjoint(other.memberIds(), current.memberIds())) {
+                throw new GroupFailure(
+                        "hosts " + current.host() + " and " + other.host() + " lead different groups with this id");
+            }
+        }
+        Optional<String> split = split();
+        if (split.isPresent()) {
+            throw new GroupFailure(split.get());
+        }
+        // What is left may be a destroyed group's remains or the only copy of its data. Only the operator knows.
+        List<Long> deleted = current.leads() ? List.of() : deletedFrom(hosts);
+        long voters = current.voters().size();
+        if (!deleted.isEmpty() && 2 * deleted.stream().filter(current::hasVoter).count() >= voters) {
+            throw new GroupFailure("its members " + deleted + " have deleted it, but hosts " + replicas.keySet()
+                    + " still have a replica; if it was destroyed, run 'group destroy " + group()
+                    + " --host ID --yes' for them, and if it has moved, add its new hosts to --cluster");
+        }
     }
 
     /** The members from which a new replica on this host learns the group. */

@@ -80,7 +80,7 @@ public final class HostCommands {
 
         @Override
         public Integer call() throws CommandFailure, InterruptedException {
-            Hosts hosts = new Hosts(options);
+            Hosts hosts = Hosts.find(options);
             Tally tally = balance(hosts);
             hosts.errors().forEach(error -> tally.error("skipped a host: " + error));
             hosts.running().forEach((id, host) -> {
@@ -103,7 +103,7 @@ public final class HostCommands {
 
         @Override
         public Integer call() throws CommandFailure, InterruptedException {
-            return report("moved the leader of", drain(new Hosts(options).require(id)));
+            return report("moved the leader of", drain(Hosts.find(options).require(id)));
         }
     }
 
@@ -115,7 +115,7 @@ public final class HostCommands {
 
         @Override
         public Integer call() throws CommandFailure {
-            new Hosts(options).require(id).endDrain();
+            Hosts.find(options).require(id).endDrain();
             print(Map.of("draining", false), "host " + id + " accepts leaders again; run 'host balance'");
             return ExitCode.OK;
         }

@@ -9,70 +9,127 @@ import io.balsa.raft.cluster.Member;
 import io.balsa.raft.remote.admin.AdminClient;
 import io.balsa.raft.remote.admin.HostClient;
 import io.balsa.raft.remote.admin.HttpCallException;
+import io.balsa.raft.remote.admin.ServerUrls;
 import io.balsa.raft.remote.admin.json.AdminJson;
 import io.balsa.raft.text.Numbers;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.BinaryOperator;
+import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
 
-/** The running hosts of one cluster: those in {@code --cluster}, and those that they lead to. */
+/** The running hosts of one cluster, as one survey found them: those in {@code --cluster}, and those that they lead to. */
 public final class Hosts {
 
     static final int PAGE_ROWS = 1000;
     static final Duration DEFAULT_TIMEOUT = Duration.ofMinutes(6);
+    private static final int SCAN_PAGE_ROWS = 250;
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
 
     private final SortedMap<Long, HostClient> clients = new TreeMap<>();
-    private final SortedMap<Long, Member> members = new TreeMap<>();
     private final Map<Long, URI> servers = new TreeMap<>();
+    private final Map<Long, JsonNode> runningReports = new LinkedHashMap<>();
+    private final Map<URI, String> silent = new LinkedHashMap<>();
+    private final List<JsonNode> reports;
     private final ClusterOptions options;
-    private final List<String> errors = new ArrayList<>();
 
-    public Hosts(ClusterOptions options) throws CommandFailure {
-        if (options.namesGroup()) {
-            throw new CommandFailure(ExitCode.USAGE, "this command does not take --group");
-        }
+    private Hosts(ClusterOptions options, AdminClient admin, Survey survey) throws CommandFailure {
         this.options = options;
-        AdminClient admin = options.client(DEFAULT_TIMEOUT);
-        Survey survey = options.surveyHosts(Hosts::notAHost);
         survey.requireOneCluster();
+        reports = survey.reports();
         for (Survey.Response response : survey.responses()) {
+            URI server = response.server();
             Optional<JsonNode> running =
-                    response.report().filter(report -> report.path("live").asBoolean(false));
+                    response.report().filter(report -> report.path("live").asBoolean(true));
             if (running.isPresent()) {
-                clients.putIfAbsent(running.get().path("id").asLong(), admin.host(response.server()));
-                servers.putIfAbsent(running.get().path("id").asLong(), response.server());
-                Replica.membersIn(running.get())
-                        .forEach(member -> members.put(member.id().value(), member));
+                long id = running.get().path("id").asLong();
+                clients.putIfAbsent(id, admin.host(server));
+                servers.putIfAbsent(id, server);
+                runningReports.putIfAbsent(id, running.get());
             } else {
-                errors.add(response.report().isEmpty() ? response.error() : response.server() + " is stopped");
+                silent.put(server, response.report().isEmpty() ? response.error() : server + " is stopped");
             }
         }
         if (clients.isEmpty()) {
-            throw new CommandFailure(ExitCode.FAILED, String.join("; ", errors));
+            throw new CommandFailure(ExitCode.FAILED, String.join("; ", errors()));
+        }
+        if (reports.stream().map(Survey::isOfHost).distinct().count() > 1) {
+            throw new CommandFailure(ExitCode.FAILED, "--cluster names both hosts and standalone nodes");
         }
     }
 
-    private static JsonNode notAHost(AdminClient client, URI server) {
-        throw new HttpCallException(Outcome.NOT_APPLIED, server + " is not the endpoint of a RaftHost");
+    /** Finds the hosts for a command that manages them. */
+    static Hosts find(ClusterOptions options) throws CommandFailure {
+        if (options.namesGroup()) {
+            throw new CommandFailure(ExitCode.USAGE, "this command does not take --group");
+        }
+        return new Hosts(options, options.client(DEFAULT_TIMEOUT), options.surveyHosts((client, server) -> {
+            throw new HttpCallException(Outcome.NOT_APPLIED, server + " is not the endpoint of a RaftHost");
+        }));
+    }
+
+    /** Finds the servers for a scan, which waits only briefly for a hung one. Standalone nodes appear as hosts of group 0. */
+    public static Hosts findForScan(ClusterOptions options) throws CommandFailure {
+        return new Hosts(
+                options,
+                options.cappedClient(REQUEST_TIMEOUT),
+                options.briefSurvey((client, server) ->
+                        ClusterOptions.hostReport(client, server).orElseGet(() -> client.status(server))));
+    }
+
+    /** Whether the servers are the nodes of a single group. */
+    public boolean areStandalone() {
+        return !Survey.isOfHost(reports.get(0));
+    }
+
+    /** The cluster's name; empty if the nodes are too old to report it. */
+    public String cluster() {
+        return reports.stream()
+                .map(report -> report.path("cluster").asString(""))
+                .filter(name -> !name.isEmpty())
+                .findFirst()
+                .orElse("");
     }
 
     public SortedMap<Long, HostClient> running() {
         return clients;
     }
 
+    /** The client address of a running host. */
+    public URI address(long id) {
+        return Objects.requireNonNull(servers.get(id));
+    }
+
     /** Why the other hosts are missing. */
-    public List<String> errors() {
-        return errors;
+    List<String> errors() {
+        return List.copyOf(silent.values());
+    }
+
+    /** Why hosts in {@code --cluster} are missing, except these. An address that was only discovered may be a former member's. */
+    public List<String> errorsOfNamed(Set<Long> excused) {
+        return silent.keySet().stream()
+                .filter(server -> options.servers().contains(server) && !belongsTo(server, excused))
+                .map(server -> silent.get(server) + "; start it, or remove it from --cluster")
+                .toList();
+    }
+
+    private boolean belongsTo(URI server, Set<Long> hosts) {
+        return reports.stream()
+                .flatMap(report -> report.path("members").valueStream())
+                .filter(member -> hosts.contains(member.path("id").asLong()))
+                .flatMap(member ->
+                        ServerUrls.discovered(member.path("clientAddress").asString(""), server).stream())
+                .anyMatch(server::equals);
     }
 
     public HostClient require(long id) throws CommandFailure {
@@ -98,7 +155,11 @@ public final class Hosts {
         if (text.contains("=")) {
             return AdminJson.readMember(text);
         }
-        return Optional.ofNullable(members.get(Numbers.parseLong(text)))
+        long id = Numbers.parseLong(text);
+        return runningReports.values().stream()
+                .flatMap(report -> Replica.membersIn(report).stream())
+                .filter(member -> member.id().value() == id)
+                .reduce((earlier, later) -> later)
                 .orElseThrow(() -> new IllegalArgumentException(
                         "no group knows the peer address of host " + text + ": write " + text + "=ADDRESS"));
     }
@@ -129,28 +190,37 @@ public final class Hosts {
     }
 
     /** Every group that has a replica on a running host. */
-    public SortedMap<Integer, GroupView> groups() {
-        return GroupView.of(clients.values().stream()
-                .flatMap(host -> list(host, HostClient.Filter.ALL, 0, Long.MAX_VALUE).stream())
-                .toList());
+    SortedMap<Integer, GroupView> groups() {
+        return GroupView.of(clients.values().stream().flatMap(Hosts::list).toList());
     }
 
-    /** Up to {@code limit} replicas of a host, from this group id on. */
-    public static List<Replica> list(HostClient host, HostClient.Filter filter, int from, long limit) {
-        List<Replica> replicas = new ArrayList<>();
-        int next = from;
-        while (next >= 0 && replicas.size() < limit) {
-            JsonNode page = host.groups(filter, next, (int) Math.min(PAGE_ROWS, limit - replicas.size()));
-            page.path("groups").forEach(row -> replicas.add(new Replica(row)));
-            next = page.path("next").isNumber() ? page.path("next").asInt() : -1;
-        }
-        return replicas;
+    boolean hasDeleted(long host, int group) {
+        HostClient client = clients.get(host);
+        return client != null && !areStandalone() && new Replica(client.group(group)).isDeleted();
     }
 
-    /** The freshest replica of each group. */
-    public static SortedMap<Integer, Replica> freshest(List<Replica> replicas) {
-        SortedMap<Integer, Replica> groups = new TreeMap<>();
-        replicas.forEach(replica -> groups.merge(replica.group(), replica, BinaryOperator.maxBy(Replica.FRESHNESS)));
-        return groups;
+    /** The stored replicas of a running host in the order of their groups, fetched in small pages. */
+    public Stream<Replica> storedOn(long id) {
+        return areStandalone()
+                ? Stream.of(Replica.ofNode(0, Objects.requireNonNull(runningReports.get(id))))
+                : list(Objects.requireNonNull(clients.get(id)), HostClient.Filter.ALL, 0, SCAN_PAGE_ROWS)
+                        .filter(Replica::isStored);
+    }
+
+    /** All replicas of a host. */
+    public static Stream<Replica> list(HostClient host) {
+        return list(host, HostClient.Filter.ALL, 0, PAGE_ROWS);
+    }
+
+    /** The replicas of a host from this group id on. Each page after the first is fetched when the stream reaches it. */
+    static Stream<Replica> list(HostClient host, HostClient.Filter filter, int from, int pageRows) {
+        return Stream.iterate(
+                        host.groups(filter, from, pageRows),
+                        page -> !page.isMissingNode(),
+                        page -> page.path("next").isNumber()
+                                ? host.groups(filter, page.path("next").asInt(), pageRows)
+                                : MissingNode.getInstance())
+                .flatMap(page -> page.path("groups").valueStream())
+                .map(Replica::new);
     }
 }

@@ -28,7 +28,7 @@ final class RejoinHostCommand extends BulkCommand {
 
     @Override
     public Integer call() throws CommandFailure, InterruptedException {
-        Hosts hosts = new Hosts(options);
+        Hosts hosts = Hosts.find(options);
         HostClient host = hosts.require(id);
         int fewest = Integer.MAX_VALUE;
         long progressNanos = System.nanoTime();

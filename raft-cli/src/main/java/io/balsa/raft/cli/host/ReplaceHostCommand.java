@@ -49,12 +49,10 @@ final class ReplaceHostCommand extends BulkCommand {
         int fewest = Integer.MAX_VALUE;
         long progressNanos = System.nanoTime();
         while (true) {
-            Hosts hosts = new Hosts(options);
+            Hosts hosts = Hosts.find(options);
             HostClient successor = hosts.require(newId);
-            List<Replica> replicas = hosts.running().values().stream()
-                    .flatMap(host -> Hosts.list(host, HostClient.Filter.ALL, 0, Long.MAX_VALUE).stream())
-                    .toList();
-            Collection<Replica> groups = Hosts.freshest(replicas).values();
+            Collection<GroupView> views = hosts.groups().values();
+            List<Replica> groups = views.stream().map(GroupView::current).toList();
             List<Replica> remaining = groups.stream().filter(this::isUnfinished).toList();
             if (affected.isEmpty()) {
                 check(groups, hosts.running().keySet());
@@ -71,9 +69,9 @@ final class ReplaceHostCommand extends BulkCommand {
                             > 0) {
                 return finish(hosts, groups, affected.size() - remaining.size());
             }
-            Set<Integer> joined = replicas.stream()
-                    .filter(replica -> replica.host() == newId)
-                    .map(Replica::group)
+            Set<Integer> joined = views.stream()
+                    .filter(view -> view.on(newId).isPresent())
+                    .map(GroupView::group)
                     .collect(Collectors.toSet());
             for (Replica group : remaining) {
                 if (!joined.contains(group.group())) {

@@ -70,7 +70,7 @@ final class SpreadCommand extends BulkCommand {
             throw new CommandFailure(
                     ExitCode.USAGE, "--replicas must be at least 1, and --parallel from 1 to " + MAX_PARALLEL);
         }
-        Hosts hosts = new Hosts(options);
+        Hosts hosts = Hosts.find(options);
         List<Member> added = items(add).stream().map(hosts::member).toList();
         Set<Long> emptied = items(empty).stream()
                 .map(id -> NodeId.of(Numbers.parseLong(id)).value())

@@ -3,11 +3,14 @@ package io.balsa.raft.cli.scan;
 import io.balsa.raft.cli.common.ClusterOptions;
 import io.balsa.raft.cli.common.CommandFailure;
 import io.balsa.raft.cli.common.GroupProgress;
-import io.balsa.raft.cli.host.Replica;
+import io.balsa.raft.cli.host.GroupFailure;
+import io.balsa.raft.cli.host.GroupView;
+import io.balsa.raft.cli.host.Hosts;
 import io.balsa.raft.remote.admin.HttpCallException;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -30,7 +33,7 @@ public final class GroupScan {
     public interface Visitor {
 
         /** Returns whether there was anything to do. */
-        boolean visit(FoundGroup group) throws GroupFailure, CommandFailure;
+        boolean visit(Hosts hosts, GroupView group) throws GroupFailure, CommandFailure;
 
         /** Called before each pass. */
         default void beginPass() {}
@@ -39,9 +42,9 @@ public final class GroupScan {
     GroupScan(ClusterOptions options, Set<Long> excused) throws CommandFailure {
         this.options = options;
         this.excused = excused;
-        Servers servers = new Servers(options);
-        cluster = servers.cluster();
-        ofHosts = servers.areHosts();
+        Hosts hosts = Hosts.findForScan(options);
+        cluster = hosts.cluster();
+        ofHosts = !hosts.areStandalone();
     }
 
     /** The cluster's name; empty if its nodes are too old to report it. */
@@ -79,9 +82,9 @@ public final class GroupScan {
     /** Makes one pass. */
     public Coverage once(Visitor visitor, GroupProgress progress) throws CommandFailure {
         if (progress.isShown()) {
-            Servers servers = new Servers(options);
+            GroupCursor cursor = new GroupCursor(Hosts.findForScan(options));
             int groups = 0;
-            while (!servers.nextGroup().isEmpty()) {
+            while (cursor.next().isPresent()) {
                 groups++;
             }
             progress.expect(groups);
@@ -92,43 +95,45 @@ public final class GroupScan {
     }
 
     private Coverage pass(Visitor visitor, GroupProgress progress, Set<Integer> failedBefore) throws CommandFailure {
-        Servers servers = new Servers(options);
-        Coverage coverage = new Coverage(servers.ids());
+        Hosts hosts = Hosts.findForScan(options);
+        GroupCursor cursor = new GroupCursor(hosts);
+        Coverage coverage = new Coverage(new TreeSet<>(hosts.running().keySet()));
         SortedSet<Long> members = new TreeSet<>();
         visitor.beginPass();
-        for (List<Replica> replicas = servers.nextGroup(); !replicas.isEmpty(); replicas = servers.nextGroup()) {
-            FoundGroup group = new FoundGroup(servers, replicas);
-            members.addAll(group.freshest().memberIds());
-            failedBefore.remove(group.id());
-            visit(visitor, group, coverage);
+        for (Optional<GroupView> next = cursor.next(); next.isPresent(); next = cursor.next()) {
+            GroupView group = next.get();
+            members.addAll(group.current().memberIds());
+            failedBefore.remove(group.group());
+            visit(visitor, hosts, group, coverage);
             progress.advance();
         }
         failedBefore.forEach(group -> coverage.fail(group, "no running host lists it any more"));
         if (ofHosts) { // a standalone node that is down cannot hide a group
-            members.removeAll(servers.ids());
+            members.removeAll(coverage.hosts());
             members.forEach(host -> reportMissing(host, coverage));
-            servers.errors(excused).forEach(coverage::gap);
+            cursor.errors().forEach(coverage::gap);
+            hosts.errorsOfNamed(excused).forEach(coverage::gap);
         }
         return coverage;
     }
 
-    private static void visit(Visitor visitor, FoundGroup group, Coverage coverage) throws CommandFailure {
+    private static void visit(Visitor visitor, Hosts hosts, GroupView group, Coverage coverage) throws CommandFailure {
         try {
-            if (group.isLeftover()) {
+            if (group.isLeftover(hosts)) {
                 coverage.note(
-                        "skipped group " + group.id() + ": all its members have deleted it, and the replica on host "
-                                + group.freshest().host() + " is obsolete");
+                        "skipped group " + group.group() + ": all its members have deleted it, and the replica on host "
+                                + group.current().host() + " is obsolete");
             } else {
-                visitor.visit(group);
+                visitor.visit(hosts, group);
                 coverage.succeed();
             }
         } catch (GroupFailure e) {
-            coverage.fail(group.id(), String.valueOf(e.getMessage()));
+            coverage.fail(group.group(), String.valueOf(e.getMessage()));
         } catch (HttpCallException e) {
             if (e.isAccessDenied()) {
                 throw e;
             }
-            coverage.fail(group.id(), String.valueOf(e.getMessage()));
+            coverage.fail(group.group(), String.valueOf(e.getMessage()));
         }
     }
 
@@ -153,8 +158,8 @@ public final class GroupScan {
         }
 
         @Override
-        public boolean visit(FoundGroup group) throws GroupFailure, CommandFailure {
-            boolean worked = visitor.visit(group);
+        public boolean visit(Hosts hosts, GroupView group) throws GroupFailure, CommandFailure {
+            boolean worked = visitor.visit(hosts, group);
             if (worked) {
                 workedNanos = System.nanoTime();
             }

@@ -1,6 +1,7 @@
 package io.balsa.raft.cli.store;
 
 import io.balsa.raft.cli.common.ExitCode;
+import io.balsa.raft.cli.common.Subcommand;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.remote.admin.ServerUrls;
@@ -11,13 +12,10 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** {@code balsa force-membership}: the last resort after permanent quorum loss. */
 @Command(
@@ -25,7 +23,7 @@ import picocli.CommandLine.Spec;
         description = "LAST RESORT after permanent quorum loss: makes one stopped server the only member."
                 + " Acknowledged writes may be lost. Run it only on the server with the most up-to-date log;"
                 + " all others must rejoin with empty directories and new ids. See docs/operations.md.")
-public final class ForceMembershipCommand implements Callable<Integer> {
+public final class ForceMembershipCommand extends Subcommand {
 
     @Option(names = "--data", required = true, paramLabel = "DIR", description = "The server's data directory.")
     private Path data = Path.of("");
@@ -45,10 +43,6 @@ public final class ForceMembershipCommand implements Callable<Integer> {
     @Mixin
     private final StoredGroupOption group = new StoredGroupOption();
 
-    @Spec
-    @SuppressWarnings("NullAway.Init") // set by picocli
-    private CommandSpec spec;
-
     @Override
     public Integer call() {
         Member survivor = survivor();
@@ -59,7 +53,7 @@ public final class ForceMembershipCommand implements Callable<Integer> {
                             + " copy this directory, and add --yes");
         }
         ForcedMembership forced = group.store(data).forceMembership(Membership.ofVoters(List.of(survivor)));
-        PrintWriter out = spec.commandLine().getOut();
+        PrintWriter out = out();
         if (json) {
             Map<String, Object> answer = new LinkedHashMap<>();
             answer.put(

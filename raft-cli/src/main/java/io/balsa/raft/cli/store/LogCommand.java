@@ -3,6 +3,7 @@ package io.balsa.raft.cli.store;
 import io.balsa.raft.cli.common.CommandFailure;
 import io.balsa.raft.cli.common.ExitCode;
 import io.balsa.raft.cli.common.ProgressOption;
+import io.balsa.raft.cli.common.Subcommand;
 import io.balsa.raft.remote.admin.json.StrictJson;
 import io.balsa.raft.storage.StorageException;
 import io.balsa.raft.storage.file.CorruptionException;
@@ -12,7 +13,6 @@ import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -50,7 +50,7 @@ public final class LogCommand implements Runnable {
     }
 
     /** What the commands have in common: they open a store and say what they find. */
-    abstract static class Look implements Callable<Integer> {
+    abstract static class Look extends Subcommand {
 
         @Option(names = "--data", required = true, paramLabel = "DIR", description = "The server's data directory.")
         private Path data = Path.of("");
@@ -63,10 +63,6 @@ public final class LogCommand implements Runnable {
 
         @Mixin
         private final ProgressOption progress = new ProgressOption();
-
-        @Spec
-        @SuppressWarnings("NullAway.Init") // set by picocli
-        private CommandSpec spec;
 
         /** Looks, and returns the exit code. */
         abstract int look(StoreInspection store) throws CommandFailure;
@@ -90,10 +86,6 @@ public final class LogCommand implements Runnable {
             return json;
         }
 
-        PrintWriter out() {
-            return spec.commandLine().getOut();
-        }
-
         void printJson(Map<String, @Nullable Object> answer) {
             out().println(StrictJson.line(answer));
         }
@@ -110,12 +102,6 @@ public final class LogCommand implements Runnable {
             }
         }
 
-        void warn(String sentence) {
-            PrintWriter err = spec.commandLine().getErr();
-            err.println(spec.root().name() + ": " + sentence);
-            err.flush();
-        }
-
         /** One sentence on standard error for each damage. */
         int complain(StoreReport report) {
             report.damage().forEach(damage -> warn(String.valueOf(damage.getMessage())));
@@ -125,7 +111,7 @@ public final class LogCommand implements Runnable {
 
     /** {@code balsa log groups}. */
     @Command(name = "groups", description = "Lists the group ids in a host's data directory.")
-    static final class Groups implements Callable<Integer> {
+    static final class Groups extends Subcommand {
 
         @Option(names = "--data", required = true, paramLabel = "DIR", description = "The host's data directory.")
         private Path data = Path.of("");
@@ -133,13 +119,9 @@ public final class LogCommand implements Runnable {
         @Option(names = "--json", description = "Print JSON.")
         private boolean json;
 
-        @Spec
-        @SuppressWarnings("NullAway.Init") // set by picocli
-        private CommandSpec spec;
-
         @Override
         public Integer call() throws CommandFailure {
-            PrintWriter out = spec.commandLine().getOut();
+            PrintWriter out = out();
             try {
                 List<Integer> groups = List.copyOf(StoreInspection.groups(data));
                 if (json) {

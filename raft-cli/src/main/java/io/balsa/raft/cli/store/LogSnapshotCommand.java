@@ -5,6 +5,7 @@ import io.balsa.raft.cli.common.CommandFailure;
 import io.balsa.raft.cli.common.ExitCode;
 import io.balsa.raft.cli.common.Output;
 import io.balsa.raft.cli.common.ProgressOption;
+import io.balsa.raft.cli.common.Subcommand;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.remote.admin.json.StrictJson;
@@ -23,7 +24,6 @@ import java.nio.file.StandardOpenOption;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -169,7 +169,7 @@ final class LogSnapshotCommand implements Runnable {
     }
 
     /** Base class of the commands that create a store from an exported snapshot. */
-    abstract static class Seeding implements Callable<Integer> {
+    abstract static class Seeding extends Subcommand {
 
         @Option(
                 names = "--data",
@@ -202,10 +202,6 @@ final class LogSnapshotCommand implements Runnable {
         @Mixin
         private final ProgressOption progress = new ProgressOption();
 
-        @Spec
-        @SuppressWarnings("NullAway.Init") // set by picocli
-        private CommandSpec spec;
-
         final Output output() {
             return new Output(spec, json, progress);
         }
@@ -237,7 +233,7 @@ final class LogSnapshotCommand implements Runnable {
         }
 
         final void print(ExportedSnapshot planted) {
-            PrintWriter out = spec.commandLine().getOut();
+            PrintWriter out = out();
             if (json) {
                 out.println(StrictJson.line(LogSnapshotCommand.json(planted.cluster(), planted.info())));
             } else {

@@ -4,27 +4,26 @@ import io.balsa.raft.cli.common.ClusterOptions;
 import io.balsa.raft.cli.common.CommandFailure;
 import io.balsa.raft.cli.common.ExitCode;
 import io.balsa.raft.cli.common.Survey;
+import io.balsa.raft.cli.host.GroupView;
+import io.balsa.raft.cli.host.Hosts;
 import io.balsa.raft.cli.host.Replica;
 import io.balsa.raft.remote.admin.AdminClient;
-import io.balsa.raft.remote.admin.HostClient;
 import io.balsa.raft.remote.admin.HttpCallException;
 import java.net.URI;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import tools.jackson.databind.JsonNode;
 
 /** Finds the groups to compare and their replicas: the one that {@code --group} names, or else all that the servers have. */
 final class Discovery {
 
-    private static final int PAGE_ROWS = 1000;
-
-    private final SortedMap<Integer, Map<URI, JsonNode>> reports = new TreeMap<>();
+    private final List<Replica> replicas = new ArrayList<>();
+    private final Map<Long, URI> addresses = new HashMap<>();
     private final List<String> errors = new ArrayList<>();
     private boolean listsHosts;
 
@@ -38,10 +37,12 @@ final class Discovery {
                 listsHosts = true;
                 list(client, response.server());
             } else {
-                add(options.group(), response.server(), response.report().get());
+                add(
+                        response.server(),
+                        Replica.ofNode(options.group(), response.report().get()));
             }
         }
-        if (reports.isEmpty()) {
+        if (replicas.isEmpty()) {
             throw new CommandFailure(
                     ExitCode.FAILED, errors.isEmpty() ? "the hosts have no groups" : String.join("; ", errors));
         }
@@ -49,11 +50,7 @@ final class Discovery {
 
     private void list(AdminClient client, URI server) {
         try {
-            for (int next = 0; next >= 0; ) {
-                JsonNode page = client.host(server).groups(HostClient.Filter.ALL, next, PAGE_ROWS);
-                page.path("groups").forEach(row -> add(row.path("group").asInt(), server, row));
-                next = page.path("next").isNumber() ? page.path("next").asInt() : -1;
-            }
+            Hosts.list(client.host(server)).forEach(replica -> add(server, replica));
         } catch (HttpCallException e) {
             if (e.isAccessDenied()) {
                 throw e;
@@ -62,30 +59,24 @@ final class Discovery {
         }
     }
 
-    private void add(int group, URI server, JsonNode report) {
-        reports.computeIfAbsent(group, id -> new LinkedHashMap<>()).put(server, report);
+    private void add(URI server, Replica replica) {
+        replicas.add(replica);
+        addresses.putIfAbsent(replica.host(), server);
     }
 
     List<Group> groups() {
-        return reports.entrySet().stream()
-                .map(group -> group(group.getKey(), group.getValue()))
-                .toList();
+        return GroupView.of(replicas).values().stream().map(this::group).toList();
     }
 
-    private static Group group(int id, Map<URI, JsonNode> reports) {
-        Replica freshest = reports.values().stream()
-                .map(report -> report.has("host") ? new Replica(report) : Replica.ofNode(id, report))
-                .max(Replica.FRESHNESS)
-                .orElseThrow();
-        SortedMap<Long, URI> servers = new TreeMap<>();
-        reports.forEach((server, report) -> servers.putIfAbsent(
-                report.path(report.has("host") ? "host" : "id").asLong(0), server));
-        SortedSet<Long> members = new TreeSet<>(freshest.memberIds());
+    private Group group(GroupView view) {
+        SortedMap<Long, URI> servers = new TreeMap<>(addresses);
+        servers.keySet().retainAll(view.replicas().keySet());
+        SortedSet<Long> members = new TreeSet<>(view.current().memberIds());
         if (members.isEmpty()) { // no replica could be opened
             members.addAll(servers.keySet());
         }
         servers.keySet().retainAll(members);
-        return new Group(id, Math.max(freshest.commitIndex(), 0), members, servers);
+        return new Group(view.group(), Math.max(view.current().commitIndex(), 0), members, servers);
     }
 
     /** Why some servers gave no report. */

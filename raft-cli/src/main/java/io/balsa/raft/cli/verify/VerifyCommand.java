@@ -2,6 +2,7 @@ package io.balsa.raft.cli.verify;
 
 import io.balsa.raft.cli.common.ClusterOptions;
 import io.balsa.raft.cli.common.CommandFailure;
+import io.balsa.raft.cli.common.Subcommand;
 import io.balsa.raft.remote.admin.AdminClient;
 import io.balsa.raft.remote.admin.json.StrictJson;
 import java.io.PrintWriter;
@@ -9,16 +10,13 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Help.Ansi;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** {@code balsa verify}: compares each group's replicas in turn, and prints the outcome. */
 @Command(
@@ -35,7 +33,7 @@ import picocli.CommandLine.Spec;
             "17:replicas differ",
             "21:no difference was found, but not every replica was compared"
         })
-public final class VerifyCommand implements Callable<Integer> {
+public final class VerifyCommand extends Subcommand {
 
     private static final Duration DEFAULT_TIMEOUT = Duration.ofHours(1);
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10); // well within the servers' lease of a job
@@ -45,10 +43,6 @@ public final class VerifyCommand implements Callable<Integer> {
 
     @Option(names = "--json", description = "Print the result and each replica's digests as JSON.")
     private boolean json;
-
-    @Spec
-    @SuppressWarnings("NullAway.Init") // set by picocli
-    private CommandSpec spec;
 
     @Override
     public Integer call() throws CommandFailure {
@@ -60,7 +54,7 @@ public final class VerifyCommand implements Callable<Integer> {
         Verdict verdict = Verdict.worst(Stream.concat(
                 groups.stream().map(GroupReport::result),
                 Stream.of(discovery.mayLackGroups() ? Verdict.INCOMPLETE : Verdict.EQUAL)));
-        PrintWriter out = spec.commandLine().getOut();
+        PrintWriter out = out();
         if (json) {
             Map<String, Object> all = new LinkedHashMap<>();
             all.put("result", verdict);

@@ -8,7 +8,7 @@ import io.balsa.raft.cluster.Member;
 import io.balsa.raft.remote.RaftClient;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
@@ -21,17 +21,13 @@ class LostDisksTest {
 
     private static final int GROUPS = 3;
 
+    @AutoClose
     private final ShardCluster cluster = new ShardCluster();
 
     @BeforeEach
     void start() {
         cluster.start(1, 2, 3);
         cluster.create(GROUPS, 1, 2, 3);
-    }
-
-    @AfterEach
-    void stop() {
-        cluster.close();
     }
 
     @Test
@@ -92,6 +88,11 @@ class LostDisksTest {
         assertThat(cluster.balsa(1, "backup --all-groups " + directory.resolve("backup")))
                 .contains("group 0 exists twice");
         assertThat(cluster.balsa(1, "host rejoin 2")).contains("exists twice");
+        for (String list : List.of("group list", "group list --host 1", "group list --host 2")) {
+            assertThat(cluster.balsa(0, list)).containsOnlyOnce("exists twice").contains("group 0 exists twice");
+            assertThat(cluster.balsa(0, list + " --json")).containsOnlyOnce("\"twoHistories\":true");
+        }
+        assertThat(cluster.balsa(0, "group list --from 1 --json")).contains("\"twoHistories\":false");
     }
 
     @Test

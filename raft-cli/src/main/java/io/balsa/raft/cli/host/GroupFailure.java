@@ -1,4 +1,4 @@
-package io.balsa.raft.cli.scan;
+package io.balsa.raft.cli.host;
 
 /** A failure of one group, which does not stop the work on the others. */
 public final class GroupFailure extends Exception {

@@ -1,0 +1,25 @@
+package io.balsa.raft.cli.common;
+
+import java.io.PrintWriter;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
+
+/** The base of the commands that print a result and return an exit code. */
+public abstract class Subcommand implements Callable<Integer> {
+
+    @Spec
+    @SuppressWarnings("NullAway.Init") // set by picocli
+    protected CommandSpec spec;
+
+    protected final PrintWriter out() {
+        return spec.commandLine().getOut();
+    }
+
+    /** Prints a line on standard error, after the program's name. */
+    protected final void warn(String line) {
+        PrintWriter err = spec.commandLine().getErr();
+        err.println(spec.root().name() + ": " + line);
+        err.flush();
+    }
+}
