@@ -40,10 +40,14 @@ public final class ExampleProcess implements AutoCloseable {
         ProcessBuilder builder =
                 jvm("-Dlogback.configurationFile=logback.xml", "-cp", System.getProperty("java.class.path"), mainClass);
         builder.command().addAll(List.of(arguments));
+        return start(folder, builder.directory(folder.toFile()));
+    }
+
+    /** Starts a command, and keeps what it prints in files in the folder. */
+    public static ExampleProcess start(Path folder, ProcessBuilder builder) throws IOException {
         Path output = Files.createTempFile(folder, "output", ".txt");
         Path log = Files.createTempFile(folder, "log", ".txt");
-        Process process = builder.directory(folder.toFile())
-                .redirectOutput(output.toFile())
+        Process process = builder.redirectOutput(output.toFile())
                 .redirectError(log.toFile())
                 .start();
         return new ExampleProcess(process, output, log);
@@ -102,6 +106,11 @@ public final class ExampleProcess implements AutoCloseable {
         process.destroyForcibly().onExit().join();
     }
 
+    /** The processes that it has started. */
+    public List<ProcessHandle> children() {
+        return process.children().toList();
+    }
+
     public boolean isAlive() {
         return process.isAlive();
     }
@@ -109,6 +118,7 @@ public final class ExampleProcess implements AutoCloseable {
     /** Waits for its end. */
     public int exitCode() {
         await().atMost(PATIENCE)
+                .pollInterval(Duration.ofMillis(10))
                 .untilAsserted(() -> assertThat(process.isAlive())
                         .as("it still runs, and has printed:%n%s%s", output(), log())
                         .isFalse());

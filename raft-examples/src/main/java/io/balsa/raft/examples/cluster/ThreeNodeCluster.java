@@ -2,6 +2,7 @@ package io.balsa.raft.examples.cluster;
 
 import io.balsa.raft.Applied;
 import io.balsa.raft.RaftNode;
+import io.balsa.raft.examples.Directories;
 import io.balsa.raft.storage.file.FileStorage;
 import io.balsa.raft.transport.http.HttpTransport;
 import java.io.BufferedReader;
@@ -10,12 +11,10 @@ import java.io.InputStreamReader;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
-import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -43,7 +42,7 @@ final class ThreeNodeCluster implements Callable<Integer> {
             start(cluster, directory);
             return typed ? writeWhatIsTyped(cluster) : new SelfTest(cluster).run() ? 0 : 1;
         } finally {
-            delete(directory);
+            Directories.delete(directory);
         }
     }
 
@@ -98,13 +97,5 @@ final class ThreeNodeCluster implements Callable<Integer> {
             }
         }
         return 0;
-    }
-
-    private static void delete(Path directory) throws IOException {
-        try (Stream<Path> all = Files.walk(directory)) {
-            for (Path path : all.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(path);
-            }
-        }
     }
 }

@@ -8,6 +8,7 @@ import io.balsa.raft.RaftNode;
 import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.cli.common.CommandLines;
 import io.balsa.raft.cluster.Member;
+import io.balsa.raft.examples.Directories;
 import io.balsa.raft.remote.RaftClient;
 import io.balsa.raft.storage.file.SharedFileStorage;
 import java.io.BufferedReader;
@@ -18,13 +19,11 @@ import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -148,10 +147,8 @@ final class ShardedStore implements Callable<Integer> {
 
     private void stop(Path directory) {
         servers.forEach(ShardServer::close);
-        try (Stream<Path> files = Files.walk(directory)) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(file);
-            }
+        try {
+            Directories.delete(directory);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -4,18 +4,12 @@ import io.balsa.raft.examples.ExampleProcess;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 
 /** The executable jar, run as a process of its own as a user would run it. */
 public final class Jar {
-
-    private static final Duration LIMIT = Duration.ofMinutes(2);
 
     /** What a run of it left behind. */
     public record Run(int exitCode, String out, String err) {}
@@ -38,33 +32,22 @@ public final class Jar {
     }
 
     /** Runs it to its end; {@code directory} takes its output. */
-    static Run run(Path directory, String... arguments) throws IOException, InterruptedException {
+    static Run run(Path directory, String... arguments) throws IOException {
         return run(directory, Map.of(), arguments);
     }
 
     /** Runs it in an environment that has these, too. */
-    static Run run(Path directory, Map<String, String> environment, String... arguments)
-            throws IOException, InterruptedException {
+    static Run run(Path directory, Map<String, String> environment, String... arguments) throws IOException {
         return run(path(), directory, environment, arguments);
     }
 
     /** Runs another build of the jar. */
-    static Run run(Path jar, Path directory, Map<String, String> environment, String... arguments)
-            throws IOException, InterruptedException {
-        Path out = Files.createTempFile(directory, "out", ".txt");
-        Path err = Files.createTempFile(directory, "err", ".txt");
-        ProcessBuilder builder = ExampleProcess.jvm("-jar", jar.toString())
-                .redirectOutput(out.toFile())
-                .redirectError(err.toFile());
+    static Run run(Path jar, Path directory, Map<String, String> environment, String... arguments) throws IOException {
+        ProcessBuilder builder = ExampleProcess.jvm("-jar", jar.toString());
         builder.command().addAll(List.of(arguments));
         builder.environment().putAll(environment);
-        Process process = builder.start();
-        if (!process.waitFor(LIMIT.toMillis(), TimeUnit.MILLISECONDS)) {
-            process.destroyForcibly().waitFor();
+        try (ExampleProcess process = ExampleProcess.start(directory, builder)) {
+            return new Run(process.exitCode(), process.output(), process.log());
         }
-        return new Run(
-                process.exitValue(),
-                Files.readString(out, StandardCharsets.UTF_8),
-                Files.readString(err, StandardCharsets.UTF_8));
     }
 }

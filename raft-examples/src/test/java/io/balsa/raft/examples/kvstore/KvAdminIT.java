@@ -12,43 +12,29 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
 @Tag("long")
 @DisplayName("kvstore.jar, for operators")
-class KvAdminIT {
+class KvAdminIT extends ProcessClusterFixture {
 
     private static final Duration ELECTION_TIMEOUT = Duration.ofMillis(500);
-
-    @TempDir
-    private Path directory;
-
-    @SuppressWarnings("NullAway.Init") // each test says what it needs
-    private LocalCluster cluster;
 
     private void start(int founders, int slots) throws Exception {
         LocalCluster.Options options = LocalCluster.Options.of(founders, ELECTION_TIMEOUT)
                 .withSlots(slots)
                 .withExtras("--snapshot-trailing", "0", "--lease-reads");
-        cluster = new LocalCluster(directory, Jar.path().toString(), options);
+        create(options);
         cluster.startAll();
-    }
-
-    @AfterEach
-    void stop() {
-        cluster.close();
     }
 
     @Test
     @DisplayName("members, add, promote, demote, transfer, remove: do it, say so, and say why not")
     void changesMembers() throws Exception {
         start(2, 3);
-        Operator operator = new Operator(cluster);
         long leader = operator.awaitLeader();
         cluster.startJoining(3);
         cluster.awaitUp(3);

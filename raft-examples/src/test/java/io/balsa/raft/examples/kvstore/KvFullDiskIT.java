@@ -26,7 +26,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Where small file systems may be mounted, which is usual in containers of a build. What happens is shown without that as well,
@@ -34,24 +33,16 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("long")
 @DisplayName("Three real processes, each on a small file system that fills up")
-class KvFullDiskIT {
+class KvFullDiskIT extends ProcessClusterFixture {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final List<Long> ALL = List.of(1L, 2L, 3L);
     private static final int FILLED_AT_A_TIME = 64 * 1024;
 
-    @TempDir
-    private Path directory;
-
     private final List<Path> mounted = new ArrayList<>();
-    private LocalCluster cluster;
-    private Operator operator;
 
     @BeforeEach
     void start() throws Exception {
-        String classPath = Jar.path().toString();
-        cluster = new LocalCluster(directory, classPath, LocalCluster.Options.of(3, Duration.ofMillis(800)));
-        operator = new Operator(cluster);
+        create(LocalCluster.Options.of(3, Duration.ofMillis(800)));
         for (long id : ALL) {
             Path data = Files.createDirectories(cluster.dataOf(id));
             boolean mounts = run("mount", "-t", "tmpfs", "-o", "size=32m", "tmpfs", data.toString());
@@ -63,8 +54,8 @@ class KvFullDiskIT {
     }
 
     @AfterEach
-    void stop() throws Exception {
-        cluster.close();
+    void unmount() throws Exception {
+        cluster.close(); // a file system that is in use cannot be unmounted
         for (Path data : mounted) {
             assertThat(run("umount", data.toString())).isTrue();
         }
@@ -188,17 +179,5 @@ class KvFullDiskIT {
             Thread.currentThread().interrupt();
             return "interrupted";
         }
-    }
-
-    private void awaitLog(long server, String text) {
-        assertThat(LocalCluster.await(PATIENCE, () -> KvMembershipIT.says(cluster.logOf(server), text)))
-                .as("server %d says: %s", server, text)
-                .isTrue();
-    }
-
-    private static void awaitMore(WriteLoad load) {
-        assertThat(load.awaitMore(300, PATIENCE))
-                .as("more writes are acknowledged")
-                .isTrue();
     }
 }

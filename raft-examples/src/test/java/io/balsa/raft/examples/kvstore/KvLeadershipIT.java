@@ -11,42 +11,27 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 @Tag("alone")
 @Tag("long")
 @DisplayName("The leadership of three real processes")
-class KvLeadershipIT {
+class KvLeadershipIT extends ProcessClusterFixture {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final Duration ELECTION_TIMEOUT = Duration.ofMillis(800);
     private static final List<Long> ALL = List.of(1L, 2L, 3L);
-
-    @TempDir
-    private Path directory;
-
-    private LocalCluster cluster;
-    private Operator operator;
 
     @BeforeEach
     void start() throws IOException {
         LocalCluster.Options options =
                 LocalCluster.Options.of(3, ELECTION_TIMEOUT).withProgram(StallingDiskMain.class.getName());
         String classPath = Path.of("target", "test-classes").toAbsolutePath() + File.pathSeparator + Jar.path();
-        cluster = new LocalCluster(directory, classPath, options);
-        operator = new Operator(cluster);
+        create(classPath, options);
         cluster.startAll();
         operator.awaitLeader();
-    }
-
-    @AfterEach
-    void stop() {
-        cluster.close();
     }
 
     @Test
@@ -150,17 +135,5 @@ class KvLeadershipIT {
                 .isTrue();
         assertThat(operator.awaitLeader()).isEqualTo(leader);
         assertThat(operator.stat(leader, "term")).isEqualTo(term);
-    }
-
-    private void awaitLog(long server, String text) {
-        assertThat(LocalCluster.await(PATIENCE, () -> KvMembershipIT.says(cluster.logOf(server), text)))
-                .as("server %d says: %s", server, text)
-                .isTrue();
-    }
-
-    private static void awaitMore(WriteLoad load) {
-        assertThat(load.awaitMore(300, PATIENCE))
-                .as("more writes are acknowledged")
-                .isTrue();
     }
 }

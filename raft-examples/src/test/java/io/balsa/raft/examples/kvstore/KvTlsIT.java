@@ -6,7 +6,6 @@ import io.balsa.raft.examples.kvstore.demo.LocalCluster;
 import io.balsa.raft.examples.kvstore.demo.WriteLoad;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,38 +16,26 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 @Tag("soak")
 @DisplayName("Three real processes under mutual TLS")
-class KvTlsIT {
+class KvTlsIT extends ProcessClusterFixture {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final Duration ELECTION_TIMEOUT = Duration.ofMillis(800);
     private static final List<Long> ALL = List.of(1L, 2L, 3L);
     private static final String CLUSTER = "balsa";
 
     private final List<Relay> relays = new ArrayList<>();
 
-    @TempDir
-    private Path directory;
-
     private Certificates certificates;
-    private LocalCluster cluster;
-    private Operator operator;
 
     @BeforeEach
     void start() throws Exception {
         certificates = new Certificates(directory);
         String own = directory.resolve("n{id}").toString();
-        cluster = new LocalCluster(
-                directory,
-                Jar.path().toString(),
-                LocalCluster.Options.of(ALL.size(), ELECTION_TIMEOUT)
-                        .withExtras("--tls-certificate", own + ".pem", "--tls-key", own + ".key")
-                        .withExtras(
-                                "--tls-authorities", certificates.authorities().toString()));
-        operator = new Operator(cluster);
+        create(LocalCluster.Options.of(ALL.size(), ELECTION_TIMEOUT)
+                .withExtras("--tls-certificate", own + ".pem", "--tls-key", own + ".key")
+                .withExtras("--tls-authorities", certificates.authorities().toString()));
         for (long id : ALL) {
             certificates.make(CLUSTER, id);
             Relay relay = new Relay(cluster.raftAddress(id));
@@ -59,8 +46,7 @@ class KvTlsIT {
     }
 
     @AfterEach
-    void stop() throws IOException {
-        cluster.close();
+    void closeRelays() throws IOException {
         for (Relay relay : relays) {
             relay.close();
         }
@@ -186,18 +172,6 @@ class KvTlsIT {
         } catch (IOException e) {
             return 0;
         }
-    }
-
-    private void awaitLog(long server, String text) {
-        assertThat(LocalCluster.await(PATIENCE, () -> KvMembershipIT.says(cluster.logOf(server), text)))
-                .as("server %d says: %s", server, text)
-                .isTrue();
-    }
-
-    private static void awaitMore(WriteLoad load) {
-        assertThat(load.awaitMore(300, PATIENCE))
-                .as("more writes are acknowledged")
-                .isTrue();
     }
 
     private static void report(String format, Object value) {

@@ -11,12 +11,14 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
 @Tag("long")
@@ -28,11 +30,11 @@ class LiveDemoIT {
 
     @Test
     @DisplayName("does to its servers what it is told, tells what comes of it, and leaves no process behind")
-    void orders() throws Exception {
+    void orders(@TempDir Path directory) throws Exception {
         List<ProcessHandle> processes = new ArrayList<>();
-        try (DemoProcess demo = DemoProcess.start();
+        try (DemoProcess demo = DemoProcess.start(directory);
                 Watcher watcher = new Watcher(demo.address().resolve("stream"))) {
-            processes.addAll(demo.servers());
+            processes.addAll(demo.process().children());
             assertThat(processes).hasSize(3);
             long first = leader(watcher, 0);
 
@@ -64,7 +66,7 @@ class LiveDemoIT {
                     .path("commit")
                     .asLong();
             watcher.next(json -> isNode(json, third) && json.path("applied").asLong(0) >= index);
-            processes.addAll(demo.servers());
+            processes.addAll(demo.process().children());
         }
         await().until(() -> processes.stream().noneMatch(ProcessHandle::isAlive));
     }

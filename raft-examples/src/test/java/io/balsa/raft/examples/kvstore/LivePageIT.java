@@ -112,7 +112,7 @@ class LivePageIT {
     @DisplayName(
             "shows three servers, how another leads within two election timeouts after a click killed the leader, and writes")
     void killTheLeader() throws Exception {
-        try (DemoProcess demo = DemoProcess.start();
+        try (DemoProcess demo = DemoProcess.start(directory);
                 PageDriver page = new PageDriver(demo.address())) {
             page.one("[data-role=leader]");
             page.awaitCount("[data-role=follower]", SIZE - 1);

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.Outcome;
+import io.balsa.raft.examples.Directories;
 import io.balsa.raft.examples.kvstore.client.KvClient;
 import io.balsa.raft.examples.kvstore.demo.LocalCluster;
 import io.balsa.raft.examples.kvstore.protocol.Json;
@@ -13,11 +14,9 @@ import io.balsa.raft.text.Durations;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -311,11 +310,7 @@ final class OperatedCluster {
 
     private void deleteData(long id) throws IOException {
         note("delete the directory of " + id);
-        try (Stream<Path> paths = Files.walk(processes.dataOf(id))) {
-            for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(path);
-            }
-        }
+        Directories.delete(processes.dataOf(id));
     }
 
     private static String attempt(Supplier<String> call) {

@@ -3,6 +3,7 @@ package io.balsa.raft.examples.kvstore;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.balsa.raft.examples.ExampleProcess;
 import io.balsa.raft.examples.kvstore.demo.FreePorts;
 import java.io.IOException;
 import java.net.URI;
@@ -181,12 +182,8 @@ class SpringLedgerIT {
     }
 
     private Process launch(String name, List<String> arguments) throws IOException {
-        ProcessBuilder builder = new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1");
-        builder.command().addAll(arguments);
-        Process process = builder.redirectErrorStream(true)
+        Process process = ExampleProcess.jvm(arguments.toArray(String[]::new))
+                .redirectErrorStream(true)
                 .redirectOutput(directory.resolve(name + ".log").toFile())
                 .start();
         processes.put(name, process);

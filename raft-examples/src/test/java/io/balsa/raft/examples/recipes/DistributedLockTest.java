@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.balsa.raft.examples.recipes.Servers.Server;
 import java.time.Duration;
 import java.util.OptionalLong;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
@@ -15,12 +15,8 @@ class DistributedLockTest {
 
     private static final int LEASE = 3;
 
+    @AutoClose
     private final Servers<Locks> servers = new Servers<>(Locks::new);
-
-    @AfterEach
-    void stop() {
-        servers.close();
-    }
 
     @Test
     @DisplayName("is held by one client at a time, until it is given back")

@@ -13,19 +13,15 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 @DisplayName("Replicated settings")
 class SettingsTest {
 
+    @AutoClose
     private final Servers<Settings> servers = new Servers<>(Settings::new);
-
-    @AfterEach
-    void stop() {
-        servers.close();
-    }
 
     @Test
     @DisplayName("reach whoever waits for them, on any server")

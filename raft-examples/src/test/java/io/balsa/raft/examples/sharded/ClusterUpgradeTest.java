@@ -17,7 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -28,16 +28,12 @@ class ClusterUpgradeTest {
 
     private static final String UPGRADE = "upgrade --all-groups --application 2";
 
+    @AutoClose
     private ShardCluster hosts;
 
     @BeforeEach
     void prepare(@TempDir Path root) {
         hosts = new ShardCluster(root, ShardCluster.quick());
-    }
-
-    @AfterEach
-    void stop() {
-        hosts.close();
     }
 
     @Test

@@ -6,7 +6,7 @@ import io.balsa.raft.SnapshotConfig;
 import io.balsa.raft.remote.RaftClient;
 import java.net.URI;
 import java.util.Arrays;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -15,12 +15,8 @@ import org.junit.jupiter.api.Test;
 @DisplayName("The doctor, on hosts,")
 class HostDoctorTest {
 
+    @AutoClose
     private final ShardCluster cluster = new ShardCluster();
-
-    @AfterEach
-    void stop() {
-        cluster.close();
-    }
 
     @Test
     void holdsARollingRestartBackWhileASnapshotIsOnItsWay() {

@@ -19,7 +19,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -31,6 +31,7 @@ class HostOperationsTest {
     private static final int GROUPS = Integer.getInteger("host.groups", 60) / 3 * 3;
     private static final Duration PATIENCE = Duration.ofSeconds(20 + GROUPS / 50);
 
+    @AutoClose
     private final ShardCluster cluster = new ShardCluster();
 
     @BeforeEach
@@ -39,11 +40,6 @@ class HostOperationsTest {
         cluster.config
                 .electionTimeout(Duration.ofMillis(600 + GROUPS / 2))
                 .heartbeatInterval(Duration.ofMillis(50 + GROUPS / 20));
-    }
-
-    @AfterEach
-    void stop() {
-        cluster.close();
     }
 
     @Test

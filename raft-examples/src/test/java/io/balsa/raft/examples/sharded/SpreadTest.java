@@ -6,7 +6,7 @@ import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import java.util.Arrays;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -17,12 +17,8 @@ class SpreadTest {
 
     private static final int GROUPS = 8;
 
+    @AutoClose
     private final ShardCluster cluster = new ShardCluster();
-
-    @AfterEach
-    void stop() {
-        cluster.close();
-    }
 
     @Test
     void fillsANewHostAndEmptiesALiveAndADeadOne() {

@@ -1,16 +1,15 @@
 package io.balsa.raft.examples.kvstore.demo;
 
 import io.balsa.raft.cli.common.ExitCode;
+import io.balsa.raft.examples.Directories;
 import io.balsa.raft.remote.admin.json.StrictJson;
 import io.balsa.raft.text.Endpoint;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Help.Ansi;
@@ -62,7 +61,7 @@ public final class DemoCommand implements Callable<Integer> {
                     .run();
         } finally {
             if (held && !keep) {
-                delete(directory);
+                Directories.delete(directory);
             } else {
                 out.println("Server files and logs are in " + directory);
             }
@@ -86,17 +85,9 @@ public final class DemoCommand implements Callable<Integer> {
         demo.close();
         if (!keep) {
             try {
-                delete(directory);
+                Directories.delete(directory);
             } catch (IOException e) {
                 // they are in the directory for what is temporary
-            }
-        }
-    }
-
-    private static void delete(Path directory) throws IOException {
-        try (Stream<Path> all = Files.walk(directory)) {
-            for (Path path : all.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(path);
             }
         }
     }

@@ -8,13 +8,12 @@ import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.examples.kvstore.Jar;
 import io.balsa.raft.examples.kvstore.client.KvClient;
 import io.balsa.raft.examples.kvstore.server.InProcessCluster;
-import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
@@ -32,7 +31,9 @@ class AdminCommandsTest {
     @TempDir
     private Path directory;
 
+    @AutoClose
     private InProcessCluster cluster;
+
     private KvClient client;
 
     @BeforeEach
@@ -41,11 +42,6 @@ class AdminCommandsTest {
         cluster.startAll();
         client = new KvClient(cluster.clients(), PATIENCE, KvClient.UnknownOutcome.RETRY);
         client.put("early", new byte[] {1});
-    }
-
-    @AfterEach
-    void stop() throws IOException {
-        cluster.close();
     }
 
     @Test

@@ -7,12 +7,10 @@ import io.balsa.raft.OutcomeUnknownException;
 import io.balsa.raft.cli.common.ExitCode;
 import io.balsa.raft.cli.common.StillWorking;
 import io.balsa.raft.examples.kvstore.Jar;
+import io.balsa.raft.examples.kvstore.Jar.Run;
 import io.balsa.raft.examples.kvstore.KvStoreMain;
-import io.balsa.raft.examples.kvstore.http.FakeNode;
-import io.balsa.raft.examples.kvstore.http.FakeServer;
-import io.balsa.raft.examples.kvstore.http.KvHttpServer;
+import io.balsa.raft.examples.kvstore.http.FakeServerFixture;
 import io.balsa.raft.examples.kvstore.state.Bytes;
-import io.balsa.raft.examples.kvstore.state.KvStateMachine;
 import io.balsa.raft.remote.admin.json.StrictJson;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -24,37 +22,18 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 import tools.jackson.databind.JsonNode;
 
 @DisplayName("The commands of clients")
-class ClientCommandsTest {
+class ClientCommandsTest extends FakeServerFixture {
 
-    private final KvStateMachine machine = new KvStateMachine();
-    private final FakeNode node = new FakeNode(machine);
-    private KvHttpServer server;
-
-    @TempDir
-    private Path directory;
-
-    /** What a command left behind. */
-    private record Run(int exitCode, String out, String err) {}
-
-    @BeforeEach
-    void serve() throws IOException {
-        server = FakeServer.start(node, machine, Duration.ofSeconds(5), directory);
-    }
-
-    @AfterEach
-    void stop() {
-        server.close();
+    ClientCommandsTest() {
+        super(Duration.ofSeconds(5));
     }
 
     @Test
@@ -283,13 +262,7 @@ class ClientCommandsTest {
     private Run run(String... arguments) {
         List<String> all = new ArrayList<>(List.of(arguments));
         all.addAll(List.of("--cluster", "http://127.0.0.1:" + server.port()));
-        StringWriter out = new StringWriter();
-        StringWriter err = new StringWriter();
-        int exitCode = KvStoreMain.commandLine()
-                .setOut(new PrintWriter(out, true))
-                .setErr(new PrintWriter(err, true))
-                .execute(all.toArray(String[]::new));
-        return new Run(exitCode, out.toString(), err.toString());
+        return Jar.command(all.toArray(String[]::new));
     }
 
     private static Run done(String... lines) {

@@ -36,7 +36,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
@@ -58,16 +58,12 @@ class DoctorTest {
     @TempDir
     private Path directory;
 
+    @AutoClose
     private InProcessCluster cluster;
 
     @BeforeEach
     void prepare() throws IOException {
         cluster = new InProcessCluster(directory);
-    }
-
-    @AfterEach
-    void close() throws IOException {
-        cluster.close();
     }
 
     private int ask(String... more) {

@@ -13,58 +13,30 @@ import io.balsa.raft.cluster.RaftRole;
 import io.balsa.raft.examples.kvstore.state.Bytes;
 import io.balsa.raft.examples.kvstore.state.KvCodec;
 import io.balsa.raft.examples.kvstore.state.KvCommand;
-import io.balsa.raft.examples.kvstore.state.KvStateMachine;
-import io.balsa.raft.remote.admin.json.StrictJson;
-import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import tools.jackson.databind.JsonNode;
 
 @DisplayName("The HTTP API")
-class KvApiTest {
+class KvApiTest extends FakeServerFixture {
 
-    private static final HttpClient CLIENT = HttpClient.newBuilder()
-            .version(HttpClient.Version.HTTP_1_1)
-            .followRedirects(HttpClient.Redirect.NEVER)
-            .build();
-
-    private final KvStateMachine machine = new KvStateMachine();
-    private final FakeNode node = new FakeNode(machine);
-    private KvHttpServer server;
-
-    @TempDir
-    private Path directory;
-
-    @BeforeEach
-    void serve() throws IOException {
-        server = FakeServer.start(node, machine, Duration.ofMillis(300), directory);
-    }
-
-    @AfterEach
-    void stop() {
-        server.close();
+    KvApiTest() {
+        super(Duration.ofMillis(300));
     }
 
     @Test
@@ -339,18 +311,6 @@ class KvApiTest {
     }
 
     private HttpResponse<byte[]> send(String method, String path, byte[] body) throws Exception {
-        HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + server.port() + path))
-                .timeout(Duration.ofSeconds(20))
-                .method(method, BodyPublishers.ofByteArray(body))
-                .build();
-        return CLIENT.send(request, BodyHandlers.ofByteArray());
-    }
-
-    private static String text(HttpResponse<byte[]> response) {
-        return new String(response.body(), StandardCharsets.UTF_8);
-    }
-
-    private static JsonNode json(HttpResponse<byte[]> response) {
-        return StrictJson.readObject(response.body());
+        return exchange(method, path, body, BodyHandlers.ofByteArray());
     }
 }

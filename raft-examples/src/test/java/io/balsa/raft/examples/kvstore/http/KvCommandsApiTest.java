@@ -10,51 +10,29 @@ import io.balsa.raft.examples.kvstore.state.Bytes;
 import io.balsa.raft.examples.kvstore.state.KvCodec;
 import io.balsa.raft.examples.kvstore.state.KvCommand;
 import io.balsa.raft.examples.kvstore.state.KvEntry;
-import io.balsa.raft.examples.kvstore.state.KvStateMachine;
 import io.balsa.raft.remote.admin.json.StrictJson;
-import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.JsonNode;
 
 @DisplayName("The commands over HTTP")
-class KvCommandsApiTest {
+class KvCommandsApiTest extends FakeServerFixture {
 
-    private static final HttpClient CLIENT =
-            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private static final long LATER = 1L << 50;
 
-    private final KvStateMachine machine = new KvStateMachine();
-    private final FakeNode node = new FakeNode(machine);
-    private KvHttpServer server;
-
-    @TempDir
-    private Path directory;
-
-    @BeforeEach
-    void serve() throws IOException {
-        server = FakeServer.start(node, machine, Duration.ofSeconds(5), directory);
-    }
-
-    @AfterEach
-    void stop() {
-        server.close();
+    KvCommandsApiTest() {
+        super(Duration.ofSeconds(5));
     }
 
     @Test
@@ -328,10 +306,6 @@ class KvCommandsApiTest {
     }
 
     private HttpResponse<String> send(String method, String path, String body) throws Exception {
-        HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + server.port() + path))
-                .timeout(Duration.ofSeconds(20))
-                .method(method, body.isEmpty() ? BodyPublishers.noBody() : BodyPublishers.ofString(body))
-                .build();
-        return CLIENT.send(request, BodyHandlers.ofString());
+        return exchange(method, path, body.getBytes(StandardCharsets.UTF_8), BodyHandlers.ofString());
     }
 }

@@ -3,7 +3,6 @@ package io.balsa.raft.examples.kvstore.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.balsa.raft.examples.kvstore.state.KvStateMachine;
 import io.balsa.raft.text.Endpoint;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -21,40 +20,24 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import javax.management.ObjectName;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @DisplayName("The server of the client API")
-class KvHttpServerTest {
+class KvHttpServerTest extends FakeServerFixture {
 
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
-    private final KvStateMachine machine = new KvStateMachine();
-    private final FakeNode node = new FakeNode(machine);
-    private KvHttpServer server;
-
-    @TempDir
-    private Path directory;
-
-    @BeforeEach
-    void serve() throws IOException {
-        server = KvHttpServer.bind(Endpoint.parse("127.0.0.1:0"), new ClientSecurity(), PATIENCE, 1 << 20);
-        serveOn(server);
+    KvHttpServerTest() {
+        super(Duration.ofMillis(200));
     }
 
-    private void serveOn(KvHttpServer server) {
-        FakeServer.start(server, node, machine, Duration.ofMillis(200), directory);
-    }
-
-    @AfterEach
-    void stop() {
-        server.close();
+    @Override
+    KvHttpServer bind() throws IOException {
+        return KvHttpServer.bind(Endpoint.parse("127.0.0.1:0"), new ClientSecurity(), PATIENCE, 1 << 20);
     }
 
     @Test
@@ -169,7 +152,9 @@ class KvHttpServerTest {
         Files.createFile(downloads.resolve("12.snapshot"));
         Files.createFile(downloads.resolve("monday.snapshot"));
 
-        FakeServer.start(node, machine, PATIENCE, directory).close();
+        try (KvHttpServer other = super.bind()) {
+            serveOn(other);
+        }
 
         assertThat(downloads.toFile().list()).containsExactly("monday.snapshot");
     }

@@ -3,40 +3,25 @@ package io.balsa.raft.examples.kvstore.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.NotLeaderException;
-import io.balsa.raft.examples.kvstore.state.KvStateMachine;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @DisplayName("The checks on HTTP requests")
-class RequestChecksTest {
+class RequestChecksTest extends FakeServerFixture {
 
-    private final KvStateMachine machine = new KvStateMachine();
-    private final FakeNode node = new FakeNode(machine);
-    private KvHttpServer server;
-
-    @BeforeEach
-    void serve(@TempDir Path directory) throws IOException {
-        server = FakeServer.start(node, machine, Duration.ofMillis(20), directory);
-    }
-
-    @AfterEach
-    void stop() {
-        server.close();
+    RequestChecksTest() {
+        super(Duration.ofMillis(20));
     }
 
     @ParameterizedTest(name = "{0} {1}")
