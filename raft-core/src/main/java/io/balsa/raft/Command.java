@@ -25,7 +25,7 @@ public final class Command {
     public Command(long index, long term, ByteBuffer bytes) {
         this.index = index;
         this.term = term;
-        part = bytes.slice().asReadOnlyBuffer();
+        part = bytes.isReadOnly() ? bytes.slice() : bytes.slice().asReadOnlyBuffer();
         run = null;
     }
 

@@ -11,6 +11,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
@@ -50,7 +51,7 @@ public final class RaftSession {
 
     private static final long DEFAULT_EXPIRY_ENTRIES = 100_000_000;
 
-    private final SessionRoute route;
+    private final AtomicReference<SessionChannel> route;
     private final SessionRetry retry;
     private final long id;
     private final OpenCommands commands;
@@ -58,7 +59,11 @@ public final class RaftSession {
     private volatile boolean ended;
 
     private RaftSession(
-            SessionRoute route, SessionRetry retry, long id, OpenCommands commands, long firstFreshSequence) {
+            AtomicReference<SessionChannel> route,
+            SessionRetry retry,
+            long id,
+            OpenCommands commands,
+            long firstFreshSequence) {
         if (id < 1) {
             throw new IllegalArgumentException("a session id must be positive, not " + id);
         }
@@ -82,7 +87,7 @@ public final class RaftSession {
      */
     public static CompletableFuture<RaftSession> open(SessionChannel channel, long expiryEntries, SessionRetry retry) {
         byte[] request = new SessionRequest.Open(expiryEntries).encode();
-        SessionRoute route = new SessionRoute(channel);
+        AtomicReference<SessionChannel> route = new AtomicReference<>(Objects.requireNonNull(channel, "channel"));
         Objects.requireNonNull(retry, "retry");
         return ask(route, retry, request::clone, (answer, opened) -> {
             if (answer instanceof SessionAnswer.Opened fresh) {
@@ -117,7 +122,7 @@ public final class RaftSession {
             SortedMap<Long, byte[]> unresolved,
             SessionRetry retry) {
         return new RaftSession(
-                new SessionRoute(channel),
+                new AtomicReference<>(Objects.requireNonNull(channel, "channel")),
                 Objects.requireNonNull(retry, "retry"),
                 id,
                 new OpenCommands(nextSequence, unresolved),
@@ -136,7 +141,7 @@ public final class RaftSession {
 
     /** Sends later requests to this channel. Requests in flight stay on the old one until they fail. */
     public void moveTo(SessionChannel next) {
-        route.moveTo(next);
+        route.set(Objects.requireNonNull(next, "next"));
     }
 
     /**
@@ -324,7 +329,7 @@ public final class RaftSession {
 
     /** Asks for something that is not harmed by repetition. */
     private static <T> CompletableFuture<T> ask(
-            SessionRoute route,
+            AtomicReference<SessionChannel> route,
             SessionRetry retry,
             Supplier<byte[]> request,
             BiConsumer<SessionAnswer, CompletableFuture<T>> conclusion) {

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -36,7 +37,7 @@ final class SessionExchange {
         boolean isCancelled();
     }
 
-    private final SessionRoute route;
+    private final AtomicReference<SessionChannel> route;
     private final SessionRetry retry;
     private final Supplier<byte[]> request;
     private final Asker asker;
@@ -51,7 +52,11 @@ final class SessionExchange {
      * @param mayBeApplied whether the request was made before
      */
     SessionExchange(
-            SessionRoute route, SessionRetry retry, Supplier<byte[]> request, boolean mayBeApplied, Asker asker) {
+            AtomicReference<SessionChannel> route,
+            SessionRetry retry,
+            Supplier<byte[]> request,
+            boolean mayBeApplied,
+            Asker asker) {
         this.route = route;
         this.retry = retry;
         this.request = request;
@@ -68,8 +73,7 @@ final class SessionExchange {
         attempts++;
         CompletableFuture<byte[]> answer;
         try {
-            answer =
-                    Objects.requireNonNull(route.current().propose(request.get()), "the session channel returned null");
+            answer = Objects.requireNonNull(route.get().propose(request.get()), "the session channel returned null");
         } catch (RuntimeException e) {
             answer = CompletableFuture.failedFuture(e);
         }
@@ -101,7 +105,7 @@ final class SessionExchange {
             asker.onGivenUp(failure, mayBeApplied); // another node's validator may have accepted an earlier attempt
             return;
         }
-        SessionChannel current = route.current();
+        SessionChannel current = route.get();
         Optional<CompletionStage<SessionChannel>> again;
         try {
             again = Objects.requireNonNull(retry.after(current, attempts, failure), "the retry policy returned null");
@@ -121,7 +125,7 @@ final class SessionExchange {
         if (next == null || (!mayBeApplied && asker.isCancelled())) {
             asker.onGivenUp(failure, mayBeApplied);
         } else {
-            route.moveOn(current, next);
+            route.compareAndSet(current, next); // unless the session has been moved meanwhile
             attempt();
         }
     }

@@ -15,10 +15,18 @@ import java.util.zip.CRC32C;
 @SuppressWarnings("ArrayRecordComponent") // never compared
 record KeptResult(long index, long term, long fingerprint, boolean dropped, byte[] result) {
 
+    // Given a read-only buffer, CRC32C would allocate such an array for each command.
+    private static final ThreadLocal<byte[]> CHUNK = ThreadLocal.withInitial(() -> new byte[4096]);
+
     /** The command's length and CRC32C. This detects mistakes, not deliberate collisions. */
     static long fingerprintOf(ByteBuffer command) {
         CRC32C crc = new CRC32C();
-        crc.update(command.duplicate());
+        byte[] chunk = CHUNK.get();
+        for (int left = command.remaining(); left > 0; left -= chunk.length) {
+            int length = Math.min(left, chunk.length);
+            command.get(command.limit() - left, chunk, 0, length);
+            crc.update(chunk, 0, length);
+        }
         return (long) command.remaining() << Integer.SIZE | crc.getValue();
     }
 

@@ -156,7 +156,7 @@ public sealed interface SessionRequest {
                     .putLong(session)
                     .putLong(sequence)
                     .putLong(acknowledgedUpTo)
-                    .put(command.duplicate())
+                    .put(COMMAND_AT, command, command.position(), command.remaining())
                     .array();
         }
 
@@ -167,39 +167,39 @@ public sealed interface SessionRequest {
     }
 
     /**
-     * Decodes the bytes from the buffer's position to its limit. The buffer is not modified, and a decoded command
-     * shares its contents.
+     * Decodes the bytes from the position to the limit of a big-endian buffer. The buffer is not modified, and a decoded
+     * command shares its contents.
      *
      * @throws IllegalArgumentException if the bytes are malformed or have an unknown version
      */
-    static SessionRequest decode(ByteBuffer payload) {
-        ByteBuffer in = payload.slice();
+    static SessionRequest decode(ByteBuffer in) {
+        int at = in.position();
         if (in.remaining() < 2) {
             throw new IllegalArgumentException("not a session request: " + in.remaining() + " bytes");
         }
-        int version = in.get();
-        if (version != VERSION) {
-            throw new IllegalArgumentException("unknown session request version " + version);
+        if (in.get(at) != VERSION) {
+            throw new IllegalArgumentException("unknown session request version " + in.get(at));
         }
-        byte kind = in.get();
+        byte kind = in.get(at + 1);
         return switch (kind) {
             case Open.KIND -> {
-                checkLength(in, Long.BYTES);
-                yield new Open(in.getLong());
+                checkLength(in, 2 + Long.BYTES);
+                yield new Open(in.getLong(at + 2));
             }
             case KeepAlive.KIND -> {
-                checkLength(in, 2 * Long.BYTES);
-                yield new KeepAlive(in.getLong(), in.getLong());
+                checkLength(in, 2 + 2 * Long.BYTES);
+                yield new KeepAlive(in.getLong(at + 2), in.getLong(at + 10));
             }
             case Close.KIND -> {
-                checkLength(in, Long.BYTES);
-                yield new Close(in.getLong());
+                checkLength(in, 2 + Long.BYTES);
+                yield new Close(in.getLong(at + 2));
             }
             case Command.KIND -> {
-                if (in.limit() < COMMAND_AT) {
+                if (in.remaining() < COMMAND_AT) {
                     throw new IllegalArgumentException("truncated session command");
                 }
-                yield new Command(in.getLong(), in.getLong(), in.getLong(), in.slice());
+                ByteBuffer command = in.slice(at + COMMAND_AT, in.remaining() - COMMAND_AT);
+                yield new Command(in.getLong(at + 2), in.getLong(at + 10), in.getLong(at + 18), command);
             }
             default -> throw new IllegalArgumentException("unknown session request kind " + kind);
         };

@@ -16,6 +16,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * All client sessions, as part of the replicated state (section 6.3): "a session tracks the latest serial number
@@ -163,7 +164,7 @@ public final class SessionTable {
 
         @Override
         public SessionAnswer onKeepAlive(SessionRequest.KeepAlive request) {
-            Session session = sessions.get(request.session());
+            Session session = find(request.session());
             if (session == null) {
                 return refused(SessionRefusal.SESSION_EXPIRED);
             }
@@ -173,7 +174,7 @@ public final class SessionTable {
 
         @Override
         public SessionAnswer onClose(SessionRequest.Close request) {
-            Session session = sessions.get(request.session());
+            Session session = find(request.session());
             if (session == null) {
                 return refused(SessionRefusal.SESSION_EXPIRED);
             }
@@ -183,7 +184,7 @@ public final class SessionTable {
 
         @Override
         public SessionAnswer onCommand(SessionRequest.Command request) {
-            Session session = sessions.get(request.session());
+            Session session = find(request.session());
             if (session == null) {
                 return refused(SessionRefusal.SESSION_EXPIRED);
             }
@@ -269,6 +270,11 @@ public final class SessionTable {
     /** Ends every session, because the history that their clients know has ended. */
     public void endAll() {
         List.copyOf(sessions.values()).forEach(this::remove);
+    }
+
+    /** A client's commands arrive in batches, so most are for the session that was used last. */
+    private @Nullable Session find(long id) {
+        return !byLastUse.isEmpty() && byLastUse.last().id() == id ? byLastUse.last() : sessions.get(id);
     }
 
     private void expire(long index) {
