@@ -18,6 +18,7 @@ import io.balsa.raft.runtime.agent.Seams;
 import io.balsa.raft.runtime.health.CatchUpWatch;
 import io.balsa.raft.runtime.history.HistoryGate;
 import io.balsa.raft.runtime.request.CallbackRequests;
+import io.balsa.raft.runtime.request.DeferredWakeups;
 import io.balsa.raft.runtime.request.PendingRead;
 import io.balsa.raft.runtime.request.Proposal;
 import io.balsa.raft.storage.EntryKind;
@@ -136,7 +137,7 @@ public final class ConsensusAgent extends AbstractAgent {
 
     public void propose(Proposal proposal) {
         proposals.put(proposal);
-        if (stopped || proposals.needsAgent()) {
+        if (stopped || (proposals.needsAgent() && !DeferredWakeups.defer(this, this::wake))) {
             afterRequestUnlessHeld();
         }
     }

@@ -17,6 +17,7 @@ import io.balsa.raft.remote.protocol.Batch;
 import io.balsa.raft.remote.protocol.Item;
 import io.balsa.raft.remote.protocol.Reply;
 import io.balsa.raft.remote.protocol.Reply.Status;
+import io.balsa.raft.runtime.request.DeferredWakeups;
 import java.util.Collections;
 import java.util.Objects;
 import java.util.Optional;
@@ -53,6 +54,11 @@ public final class Dispatcher {
                 Status.DIRECTORY,
                 String.join("\n", groups.clientAddresses().known().values()));
         RunningBatch running = new RunningBatch(batch, replyBytes, directory);
+        DeferredWakeups.during(() -> submitAll(running, batch, caller));
+        return running;
+    }
+
+    private void submitAll(RunningBatch running, Batch batch, Caller caller) {
         for (int i = 0; i < batch.items().size(); i++) {
             try {
                 submit(running, i, batch.items().get(i), caller);
@@ -60,7 +66,6 @@ public final class Dispatcher {
                 running.add(Reply.of(i, Status.UNKNOWN, message(e)));
             }
         }
-        return running;
     }
 
     /** The URL that this endpoint announces. */
