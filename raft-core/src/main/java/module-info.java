@@ -32,6 +32,7 @@ module io.balsa.raft {
             io.balsa.raft.jackson,
             io.balsa.raft.sqlite;
     exports io.balsa.raft.session to
+            io.balsa.raft.remote,
             io.balsa.raft.testkit;
     exports io.balsa.raft.divergence to
             io.balsa.raft.testkit;

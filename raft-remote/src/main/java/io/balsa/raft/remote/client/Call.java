@@ -1,6 +1,7 @@
 package io.balsa.raft.remote.client;
 
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntConsumer;
 
 /** An admitted request of the application. The client's thread finishes it exactly once. */
 final class Call<T> {
@@ -8,11 +9,10 @@ final class Call<T> {
     final CompletableFuture<T> future = new CompletableFuture<>();
     final byte[] payload;
     final long deadlineNanos;
-    boolean mayBeApplied;
     int failures;
-    private final Runnable release;
+    private final IntConsumer release;
 
-    Call(byte[] payload, long deadlineNanos, Runnable release) {
+    Call(byte[] payload, long deadlineNanos, IntConsumer release) {
         this.payload = payload;
         this.deadlineNanos = deadlineNanos;
         this.release = release;
@@ -24,12 +24,12 @@ final class Call<T> {
     }
 
     void complete(T value) {
-        release.run(); // first, so that a callback can use the freed capacity
+        release.accept(payload.length); // first, so that a callback can use the freed capacity
         future.complete(value);
     }
 
     void fail(Throwable failure) {
-        release.run();
+        release.accept(payload.length);
         future.completeExceptionally(failure);
     }
 }

@@ -13,7 +13,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,6 +34,11 @@ public final class ClientCore {
     private final IndexOrigins origins = new IndexOrigins();
     private final CompletableFuture<Void> terminated = new CompletableFuture<>();
 
+    // Raised under the lock, but lowered without it, so that the client's thread does not contend with callers.
+    private final AtomicInteger pendingRequests = new AtomicInteger();
+    private final AtomicLong pendingBytes = new AtomicLong();
+    private final IntConsumer release = this::release;
+
     // Confined to the client's thread.
     private final Map<Integer, GroupSession> sessions = new LinkedHashMap<>();
     private final Set<GroupSession> active = new LinkedHashSet<>();
@@ -39,8 +46,6 @@ public final class ClientCore {
 
     // Guarded by this.
     private List<Runnable> inbox = new ArrayList<>();
-    private int pendingRequests;
-    private long pendingBytes;
     private boolean closed;
 
     /** Starts discovering endpoints. */
@@ -54,7 +59,8 @@ public final class ClientCore {
 
     /** Applies a command exactly once. */
     public CompletableFuture<Applied> propose(int group, byte[] command) {
-        return admit(command, call -> {
+        Call<Applied> call = new Call<>(command, deadlineNanos(), release);
+        return admit(call, () -> {
             GroupSession session = sessions.computeIfAbsent(
                     group, id -> new GroupSession(id, settings, environment, delivery, origins));
             active.add(session);
@@ -64,16 +70,12 @@ public final class ClientCore {
 
     /** Runs a query, or appends a session request at most once. */
     public CompletableFuture<byte[]> send(Item item) {
-        return admit(item.payload(), call -> {
-            var unused = delivery.submit(item, call.deadlineNanos, call.future::isDone)
-                    .whenComplete((result, failure) -> {
-                        if (failure == null) {
-                            call.complete(result);
-                        } else {
-                            call.fail(failure);
-                        }
-                    });
-        });
+        Call<byte[]> call = new Call<>(item.payload(), deadlineNanos(), release);
+        return admit(call, () -> delivery.submit(item, call.deadlineNanos, call.future, call::complete, call::fail));
+    }
+
+    private long deadlineNanos() {
+        return environment.nanoTime() + settings.timeoutNanos();
     }
 
     public IndexOrigins origins() {
@@ -84,33 +86,31 @@ public final class ClientCore {
         return directory.links().stream().map(link -> link.address).toList();
     }
 
-    private synchronized <T> CompletableFuture<T> admit(byte[] payload, Consumer<Call<T>> start) {
+    private synchronized <T> CompletableFuture<T> admit(Call<T> call, Runnable start) {
+        int bytes = call.payload.length;
         if (closed) {
             return CompletableFuture.failedFuture(closedException());
         }
-        if (payload.length > settings.maxPendingBytes()) {
+        if (bytes > settings.maxPendingBytes()) {
             return CompletableFuture.failedFuture(new ProposalRefusedException(
                     ProposalRefusedException.Reason.TOO_LARGE,
-                    "a request of " + payload.length + " bytes exceeds the client's limit of "
-                            + settings.maxPendingBytes()));
+                    "a request of " + bytes + " bytes exceeds the client's limit of " + settings.maxPendingBytes()));
         }
-        if (pendingRequests >= settings.maxPendingRequests()
-                || pendingBytes + payload.length > settings.maxPendingBytes()) {
+        if (pendingRequests.get() >= settings.maxPendingRequests()
+                || pendingBytes.get() + bytes > settings.maxPendingBytes()) {
             return CompletableFuture.failedFuture(new ProposalRefusedException(
                     ProposalRefusedException.Reason.OVERLOADED,
                     "the client already has " + pendingRequests + " requests of " + pendingBytes + " bytes pending"));
         }
-        pendingRequests++;
-        pendingBytes += payload.length;
-        Call<T> call =
-                new Call<>(payload, environment.nanoTime() + settings.timeoutNanos(), () -> release(payload.length));
-        execute(() -> start.accept(call));
+        pendingRequests.incrementAndGet();
+        pendingBytes.addAndGet(bytes);
+        execute(start);
         return call.future;
     }
 
-    private synchronized void release(int bytes) {
-        pendingRequests--;
-        pendingBytes -= bytes;
+    private void release(int bytes) {
+        pendingBytes.addAndGet(-bytes);
+        pendingRequests.decrementAndGet();
     }
 
     private synchronized void execute(Runnable task) {

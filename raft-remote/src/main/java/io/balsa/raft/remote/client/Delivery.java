@@ -11,18 +11,19 @@ import io.balsa.raft.remote.protocol.Batch;
 import io.balsa.raft.remote.protocol.Item;
 import io.balsa.raft.remote.protocol.Reply;
 import java.net.URI;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.BooleanSupplier;
+import java.util.concurrent.Future;
+import java.util.function.Consumer;
 
 /**
  * Takes operations to a node that accepts them, following redirects and backing off until their deadline. A session
@@ -49,11 +50,11 @@ final class Delivery {
     private final Directory directory;
     private final SilenceDetector silence;
     private final Map<Integer, Target> targets = new HashMap<>();
-    private final Map<Long, Operation> pending = new LinkedHashMap<>(); // by number: identity hashes are slow to make
+    /** Oldest first. The first is never done; a later one that is done stays until it is first, or until the next tick. */
+    private final Deque<Operation> pending = new ArrayDeque<>();
     /** Endpoints that a group has left since the last flush, and that may still queue its operations. */
     private final Set<Link> vacated = new LinkedHashSet<>();
 
-    private long operations;
     private int probes;
 
     Delivery(ClientSettings settings, Environment environment, Executor clientThread, Directory directory) {
@@ -64,37 +65,38 @@ final class Delivery {
         silence = new SilenceDetector(settings, directory, this::probe);
     }
 
-    /** The future never completes within this call. */
-    CompletableFuture<byte[]> submit(Item item, long deadlineNanos, BooleanSupplier isWithdrawn) {
-        Operation operation = new Operation(++operations, item, deadlineNanos, isWithdrawn);
-        pending.put(operation.number, operation);
-        Target target = targetOf(operation);
+    /** Exactly one of the callbacks runs, once, and never within this call. */
+    void submit(
+            Item item,
+            long deadlineNanos,
+            Future<?> caller,
+            Consumer<byte[]> onResult,
+            Consumer<RuntimeException> onFailure) {
+        Target target = targets.computeIfAbsent(
+                item.group(), group -> new Target(directory.pick(0, link -> !link.isDown), settings));
+        Operation operation = new Operation(item, target, deadlineNanos, caller, onResult, onFailure);
+        pending.add(operation);
         if (target.link.isDown && directory.links().stream().anyMatch(link -> !link.isDown)) {
             move(target, target.next(directory));
         }
         enqueue(operation);
-        return operation.result;
     }
 
     private void enqueue(Operation operation) {
-        Target target = targetOf(operation);
+        Target target = operation.target;
         if (target.link.isDown && !directory.contains(target.link)) {
             target.link = directory.pick(0, link -> !link.isDown);
         }
-        target.onRequest(environment.nanoTime());
+        target.onRequest(environment);
         operation.state = Operation.State.QUEUED;
         operation.moves = target.moves;
         target.link.enqueue(operation);
     }
 
-    private Target targetOf(Operation operation) {
-        return targets.computeIfAbsent(
-                operation.item.group(), group -> new Target(directory.pick(0, link -> !link.isDown), settings));
-    }
-
     void flush() {
         for (Link link : vacated) {
-            link.removeQueued(operation -> !targetOf(operation).link.equals(link))
+            link.removeQueued(operation -> !operation.target.link.equals(link)).stream()
+                    .filter(operation -> !operation.isDone())
                     .forEach(this::enqueue);
         }
         vacated.clear();
@@ -128,7 +130,7 @@ final class Delivery {
         for (Operation operation : flight.operations()) {
             boolean isRead = operation.item.isRead();
             flight.waitNanos =
-                    Math.max(flight.waitNanos, isRead ? operation.readWaitNanos : targetOf(operation).commandWaitNanos);
+                    Math.max(flight.waitNanos, isRead ? operation.readWaitNanos : operation.target.commandWaitNanos);
             neededNanos = Math.max(neededNanos, isRead ? operation.deadlineNanos - flight.sentNanos : Long.MAX_VALUE);
         }
         int waitMillis = (int) Math.min(NANOSECONDS.toMillis(flight.waitNanos), NANOSECONDS.toMillis(neededNanos) + 1);
@@ -148,24 +150,25 @@ final class Delivery {
         for (Reply reply : replies) {
             if (reply.status() == Reply.Status.DIRECTORY) {
                 directory.onListing(reply, link, environment.nanoTime());
-            } else {
-                flight.take(reply.item()).ifPresent(operation -> {
-                    if (recovered && reply.status() == Reply.Status.OK && !operation.item.isRead()) {
-                        targetOf(operation).commandWaitNanos = settings.attemptNanos();
-                    }
-                    onReply(link, operation, reply);
-                });
+                continue;
+            }
+            Operation operation = flight.take(reply.item());
+            if (operation != null) {
+                if (recovered && reply.status() == Reply.Status.OK && !operation.item.isRead()) {
+                    operation.target.commandWaitNanos = settings.attemptNanos();
+                }
+                onReply(link, operation, reply);
             }
         }
     }
 
     private void onReply(Link link, Operation operation, Reply reply) {
         if (FINAL.contains(reply.status())) {
-            targetOf(operation).onResult();
+            operation.target.onResult();
         }
         if (reply.status() == Reply.Status.OK) {
-            pending.remove(operation.number);
-            operation.result.complete(reply.payload());
+            finish(operation);
+            operation.onResult.accept(reply.payload());
             return;
         }
         String problem = link.address + ": " + reply.text();
@@ -226,7 +229,7 @@ final class Delivery {
 
     /** An endpoint of an earlier release ends a batch even while its query runs, so a read's next wait is longer too. */
     private void extendWait(Operation operation, long expiredNanos) {
-        Target target = targetOf(operation);
+        Target target = operation.target;
         if (operation.item.isRead()) {
             operation.readWaitNanos = target.longerThan(expiredNanos);
         } else {
@@ -280,14 +283,14 @@ final class Delivery {
 
     /** Only the first failure at an endpoint moves the group. Stale hints can form a cycle, so some are skipped. */
     private void moveOn(Operation operation, Optional<Link> hint) {
-        Target target = targetOf(operation);
+        Target target = operation.target;
         if (operation.moves == target.moves) {
             move(target, hint.filter(link -> operation.failures % 8 != 7).orElseGet(() -> target.next(directory)));
         }
     }
 
     private void leaveIfStalled(Operation operation, long patienceNanos) {
-        if (targetOf(operation).waitedNanos(environment.nanoTime()) >= patienceNanos) {
+        if (operation.target.waitedNanos(environment) >= patienceNanos) {
             moveOn(operation, Optional.empty());
         }
     }
@@ -307,14 +310,26 @@ final class Delivery {
     }
 
     private void fail(Operation operation, RuntimeException failure) {
-        pending.remove(operation.number);
-        operation.result.completeExceptionally(failure);
+        finish(operation);
+        operation.onFailure.accept(failure);
+    }
+
+    private void finish(Operation operation) {
+        operation.state = Operation.State.DONE;
+        while (!pending.isEmpty() && pending.element().isDone()) {
+            pending.remove();
+        }
+    }
+
+    private List<Operation> unfinished() {
+        pending.removeIf(Operation::isDone);
+        return List.copyOf(pending);
     }
 
     /** Enforces deadlines, ends backoffs, and leaves endpoints that are silent or stalled. */
     void tick(long nowNanos) {
         boolean expired = false;
-        for (Operation operation : List.copyOf(pending.values())) {
+        for (Operation operation : unfinished()) {
             if (operation.isOver(nowNanos)) {
                 expired = true;
                 leaveIfStalled(operation, Math.min(settings.attemptNanos(), settings.timeoutNanos() / 2));
@@ -326,7 +341,7 @@ final class Delivery {
             }
         }
         if (expired) {
-            directory.links().forEach(link -> link.removeQueued(operation -> operation.result.isDone()));
+            directory.links().forEach(link -> link.removeQueued(Operation::isDone));
         }
         directory.links().forEach(link -> link.abortAbandoned(nowNanos));
         silence.tick(nowNanos);
@@ -337,7 +352,7 @@ final class Delivery {
     }
 
     void failAll() {
-        for (Operation operation : List.copyOf(pending.values())) {
+        for (Operation operation : unfinished()) {
             fail(
                     operation,
                     operation.mayBeApplied()

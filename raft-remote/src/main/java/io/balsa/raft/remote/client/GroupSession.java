@@ -5,32 +5,30 @@ import io.balsa.raft.Outcome;
 import io.balsa.raft.OutcomeUnknownException;
 import io.balsa.raft.ProposalRefusedException;
 import io.balsa.raft.RaftException;
-import io.balsa.raft.RaftSession;
+import io.balsa.raft.ResultDroppedException;
 import io.balsa.raft.SequenceReusedException;
-import io.balsa.raft.SessionChannel;
 import io.balsa.raft.SessionExpiredException;
-import io.balsa.raft.SessionRetry;
-import io.balsa.raft.UnresolvedCommandException;
 import io.balsa.raft.remote.RequestRejectedException;
 import io.balsa.raft.remote.RequestRejectedException.Reason;
 import io.balsa.raft.remote.protocol.Item;
 import io.balsa.raft.remote.protocol.ResultWithHistory;
+import io.balsa.raft.session.SessionAnswer;
+import io.balsa.raft.session.SessionRefusal;
+import io.balsa.raft.session.SessionRequest;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Supplier;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs one group's commands through a lazily opened {@link RaftSession}. A command that may have been applied is
- * retried only in its own session, under its own sequence number. Confined to the client's thread.
+ * Runs one group's commands through a lazily opened session (dissertation section 6.3). A command that may have been
+ * applied is retried only in its own session, under its own sequence number. Confined to the client's thread, so it
+ * needs none of the locks and futures of a {@code RaftSession}.
  */
 final class GroupSession {
 
@@ -41,12 +39,11 @@ final class GroupSession {
 
     private static final long GOLDEN_RATIO = 0x9E3779B97F4A7C15L;
 
-    /** A session, the history that opened it, and the sequence numbers of its unresolved commands, oldest first. */
-    private record Window(RaftSession session, long history, Set<Long> open) {
-        boolean hasCapacity() {
-            return open.isEmpty() || session.nextSequence() - open.iterator().next() < RaftSession.MAX_UNACKNOWLEDGED;
-        }
-    }
+    private static final String MAY_BE_APPLIED = "the command may have been applied: ";
+    private static final String UNEXPECTED = "the reply is malformed, or does not fit the session request";
+
+    /** A session, and the history that opened it. */
+    private record Session(long id, long history, SequenceWindow sequences) {}
 
     private record Retry(long dueNanos, Runnable action) {}
 
@@ -57,15 +54,13 @@ final class GroupSession {
     private final IndexOrigins origins;
     private final Deque<Call<Applied>> waiting = new ArrayDeque<>();
     private final List<Retry> retries = new ArrayList<>();
-    private @Nullable Window window;
-    /** The command whose attempt the session is about to pass to {@link #send}. */
-    private @Nullable Call<Applied> sending;
-
+    private @Nullable Session session;
     private String openProblem = "no endpoint replied";
     private boolean opening;
     private boolean closed;
     private int inFlight;
     private int mostInFlight;
+    private boolean usedSinceTick;
     private long lastUseNanos;
 
     GroupSession(int group, ClientSettings settings, Environment environment, Delivery delivery, IndexOrigins origins) {
@@ -83,134 +78,174 @@ final class GroupSession {
 
     private void advance() {
         while (!closed && !opening && !waiting.isEmpty()) {
-            Window current = window;
+            Session current = session;
             if (waiting.element().isOver(environment.nanoTime())) {
                 waiting.remove().fail(notSent());
             } else if (current == null) {
-                open();
-            } else if (current.hasCapacity()) {
-                Call<Applied> call = waiting.remove();
-                long sequence = current.session.nextSequence();
-                current.open.add(sequence);
-                attempt(call, current, sequence, () -> current.session.propose(call.payload));
-            } else {
+                open(waiting.element());
+            } else if (current.sequences.isFull()) {
                 return;
+            } else {
+                new Command(waiting.remove(), current).send();
             }
         }
     }
 
     private ProposalRefusedException notSent() {
         return Operation.timedOut(
-                window == null ? "cannot open a session: " + openProblem : "earlier commands are still pending");
+                session == null ? "cannot open a session: " + openProblem : "earlier commands are still pending");
     }
 
-    private void open() {
+    private void open(Call<Applied> first) {
         opening = true;
-        sending = waiting.element();
-        AtomicLong history = new AtomicLong();
-        SessionChannel asking = request -> send(request, Item.ASK).thenApply(payload -> {
-            ResultWithHistory reply = ResultWithHistory.decode(payload);
-            history.set(reply.history());
-            return reply.result();
-        });
-        var unused = RaftSession.open(asking, settings.sessionExpiryEntries(), SessionRetry.never())
-                .whenComplete((session, failure) -> {
-                    opening = false;
-                    if (failure == null) {
-                        window = windowOf(session.id(), history.get());
-                        advance();
-                    } else if (failure instanceof RaftException) {
-                        openProblem = String.valueOf(failure.getMessage())
-                                .replace(Operation.TIMED_OUT, ""); // the next tick retries
-                    } else {
-                        failWaiting(failure);
-                    }
-                });
-        sending = null;
+        Item item = itemOf(new SessionRequest.Open(settings.sessionExpiryEntries()), Item.ASK);
+        delivery.submit(item, first.deadlineNanos, first.future, this::onOpened, this::onNotOpened);
     }
 
     /**
      * The numbers start at an arbitrary point. If another history gives the id to another client, and no endpoint notices, the two
      * then use different numbers and never get each other's results (ADR 81).
      */
-    private Window windowOf(long id, long history) {
-        long firstSequence = 1 + ((environment.nanoTime() * GOLDEN_RATIO) >>> 2);
-        RaftSession session =
-                RaftSession.resume(request -> send(request, history), id, firstSequence, SessionRetry.never());
-        return new Window(session, history, new LinkedHashSet<>());
-    }
-
-    private void attempt(Call<Applied> call, Window owner, long sequence, Supplier<CompletableFuture<Applied>> start) {
-        mostInFlight = Math.max(mostInFlight, ++inFlight);
-        sending = call;
-        CompletableFuture<Applied> attempt = start.get();
-        sending = null;
-        var unused = attempt.whenComplete((applied, failure) -> {
-            inFlight--;
-            lastUseNanos = environment.nanoTime();
-            if (failure == null) {
-                owner.open.remove(sequence);
-                origins.add(group, owner.history, applied.index());
-                call.complete(applied);
-            } else if (failure instanceof UnresolvedCommandException) {
-                onUnresolved(call, owner, sequence, Objects.requireNonNullElse(failure.getCause(), failure));
-            } else {
-                owner.open.remove(sequence);
-                onFailed(call, owner, failure);
-            }
+    private void onOpened(byte[] payload) {
+        ResultWithHistory reply = ResultWithHistory.decode(payload);
+        if (answerOf(reply.result()) instanceof SessionAnswer.Opened opened && opened.session() > 0) {
+            long firstSequence = 1 + ((environment.nanoTime() * GOLDEN_RATIO) >>> 2);
+            session = new Session(opened.session(), reply.history(), new SequenceWindow(firstSequence));
+            opening = false;
             advance();
-        });
+        } else {
+            onNotOpened(new IllegalStateException(UNEXPECTED));
+        }
     }
 
-    private CompletableFuture<byte[]> send(byte[] request, long history) {
-        Item item = Item.session(group, request).in(history);
-        Call<Applied> call = sending;
-        return call == null
-                ? delivery.submit(item, environment.nanoTime() + settings.timeoutNanos(), () -> false)
-                : delivery.submit(item, call.deadlineNanos, call.future::isDone);
+    private void onNotOpened(RuntimeException failure) {
+        opening = false;
+        if (failure instanceof RaftException) {
+            openProblem =
+                    String.valueOf(failure.getMessage()).replace(Operation.TIMED_OUT, ""); // the next tick retries
+        } else {
+            failWaiting(failure);
+        }
     }
 
-    private void onUnresolved(Call<Applied> call, Window owner, long sequence, Throwable cause) {
-        // The session takes any foreign exception for an unknown outcome, but a rejection is definite.
-        call.mayBeApplied |= !(cause instanceof RequestRejectedException);
-        Runnable giveUp = () -> {
-            owner.session.abandon(sequence);
-            owner.open.remove(sequence);
+    private Item itemOf(SessionRequest request, long history) {
+        return new Item(Item.Kind.SESSION, group, 0, request.encode(), history);
+    }
+
+    /** Null if the reply is malformed, or has a format of a later release. */
+    private static @Nullable SessionAnswer answerOf(byte[] payload) {
+        try {
+            return SessionAnswer.decode(payload);
+        } catch (IllegalArgumentException e) {
+            return null;
+        }
+    }
+
+    /** A call that has a sequence number. At most one attempt of it is in flight. */
+    private final class Command {
+
+        private final Call<Applied> call;
+        private final Session owner;
+        private final long sequence;
+        private boolean mayBeApplied; // by an attempt that has ended
+
+        Command(Call<Applied> call, Session owner) {
+            this.call = call;
+            this.owner = owner;
+            sequence = owner.sequences.next();
+        }
+
+        void send() {
+            mostInFlight = Math.max(mostInFlight, ++inFlight);
+            SessionRequest request = new SessionRequest.Command(
+                    owner.id, sequence, owner.sequences.acknowledgedUpTo(), ByteBuffer.wrap(call.payload));
+            delivery.submit(
+                    itemOf(request, owner.history), call.deadlineNanos, call.future, this::onResult, this::onFailure);
+        }
+
+        private void onResult(byte[] payload) {
+            SessionAnswer answer = answerOf(payload);
+            if (answer instanceof SessionAnswer.Executed executed) {
+                owner.sequences.resolve(sequence);
+                origins.add(group, owner.history, executed.index());
+                call.complete(new Applied(executed.index(), executed.term(), executed.result()));
+            } else if (answer instanceof SessionAnswer.ResultDropped dropped) {
+                fail(new ResultDroppedException(dropped.index(), dropped.term()));
+            } else if (answer instanceof SessionAnswer.Refused refused) {
+                onRefused(refused.reason());
+            } else {
+                mayBeApplied = true;
+                giveUp(new IllegalStateException(UNEXPECTED)); // a retry would get the same reply
+            }
+            onAttemptEnded();
+        }
+
+        private void onFailure(RuntimeException failure) {
+            if (failure instanceof OutcomeUnknownException) {
+                mayBeApplied = true;
+                retry(failure);
+            } else if (failure instanceof RequestRejectedException rejected
+                    && rejected.reason() == Reason.OTHER_HISTORY) {
+                onRefused(SessionRefusal.SESSION_EXPIRED);
+            } else {
+                giveUp(failure);
+            }
+            onAttemptEnded();
+        }
+
+        private void onAttemptEnded() {
+            inFlight--;
+            usedSinceTick = true;
+            advance();
+        }
+
+        /** This attempt was not applied, but an earlier one may have been. */
+        private void onRefused(SessionRefusal reason) {
+            Outcome outcome = mayBeApplied ? Outcome.UNKNOWN : Outcome.NOT_APPLIED;
+            switch (reason) {
+                case SESSION_EXPIRED -> onSessionLost(new SessionExpiredException(owner.id, outcome));
+                case ALREADY_ACKNOWLEDGED, SEQUENCE_REUSED ->
+                    onSessionLost(
+                            mayBeApplied
+                                    ? new OutcomeUnknownException(MAY_BE_APPLIED + "the group forgot its outcome")
+                                    : new SequenceReusedException(sequence, outcome));
+                case TOO_MANY_UNACKNOWLEDGED ->
+                    retry(new ProposalRefusedException(
+                            ProposalRefusedException.Reason.OVERLOADED, "too many unacknowledged session commands"));
+                case MALFORMED -> giveUp(new IllegalStateException("the group refused the request as malformed"));
+            }
+        }
+
+        private void onSessionLost(RuntimeException failure) {
+            if (owner.equals(session)) {
+                session = null;
+            }
+            if (mayBeApplied) {
+                fail(failure);
+            } else {
+                retry(failure);
+            }
+        }
+
+        /** A command that was certainly not applied starts over, so that its number does not hold back the others. */
+        private void retry(RuntimeException failure) {
+            if (mayBeApplied) {
+                retryLater(call, this::send, () -> giveUp(failure));
+            } else {
+                owner.sequences.resolve(sequence);
+                retryLater(call, () -> waiting.addFirst(call), () -> call.fail(failure));
+            }
+        }
+
+        private void giveUp(RuntimeException cause) {
             String problem = String.valueOf(cause.getMessage()).replace(Operation.TIMED_OUT, "timed out: ");
-            call.fail(
-                    call.mayBeApplied
-                            ? new OutcomeUnknownException("the command may have been applied: " + problem)
-                            : cause);
-        };
-        if (cause instanceof RequestRejectedException rejected && rejected.reason() == Reason.OTHER_HISTORY) {
-            owner.session.abandon(sequence);
-            owner.open.remove(sequence);
-            Outcome outcome = call.mayBeApplied ? Outcome.UNKNOWN : Outcome.NOT_APPLIED;
-            onFailed(call, owner, new SessionExpiredException(owner.session.id(), outcome));
-        } else if (cause instanceof OutcomeUnknownException || isOverload(cause)) {
-            retryLater(call, () -> attempt(call, owner, sequence, () -> owner.session.resolve(sequence)), giveUp);
-        } else {
-            giveUp.run();
+            fail(mayBeApplied ? new OutcomeUnknownException(MAY_BE_APPLIED + problem) : cause);
         }
-    }
 
-    private void onFailed(Call<Applied> call, Window owner, Throwable failure) {
-        boolean unusable = failure instanceof SessionExpiredException || failure instanceof SequenceReusedException;
-        if (unusable && window != null && window.session.equals(owner.session)) {
-            window = null;
-        }
-        if (!call.mayBeApplied && (unusable || isOverload(failure))) {
-            retryLater(call, () -> waiting.addFirst(call), () -> call.fail(failure));
-        } else if (failure instanceof SequenceReusedException) {
-            call.fail(new OutcomeUnknownException("the command may have been applied: the group forgot its outcome"));
-        } else {
+        private void fail(RuntimeException failure) {
+            owner.sequences.resolve(sequence);
             call.fail(failure);
         }
-    }
-
-    private static boolean isOverload(Throwable failure) {
-        return failure instanceof ProposalRefusedException refused
-                && refused.reason() == ProposalRefusedException.Reason.OVERLOADED;
     }
 
     private void retryLater(Call<Applied> call, Runnable retry, Runnable giveUp) {
@@ -229,14 +264,16 @@ final class GroupSession {
         waiting.removeIf(call -> call.isOver(nowNanos) && over.add(call));
         over.forEach(call -> call.fail(notSent()));
         advance();
+        lastUseNanos = usedSinceTick ? nowNanos : lastUseNanos;
+        usedSinceTick = false;
         if (inFlight > 0 || !waiting.isEmpty() || !retries.isEmpty()) {
             return true;
         }
-        if (!closed && window != null && mostInFlight > MAX_IDLE_RESULTS) {
+        if (!closed && session != null && mostInFlight > MAX_IDLE_RESULTS) {
             if (nowNanos - lastUseNanos < IDLE_NANOS) {
                 return true;
             }
-            var unused = window.session.keepAlive();
+            var unused = send(session, new SessionRequest.KeepAlive(session.id, session.sequences.acknowledgedUpTo()));
         }
         mostInFlight = 0;
         return false;
@@ -251,7 +288,18 @@ final class GroupSession {
     /** Fails the remaining commands and ends the session. Call it once nothing is in flight. */
     CompletableFuture<Void> end() {
         tick(environment.nanoTime());
-        return window == null ? CompletableFuture.completedFuture(null) : window.session.end();
+        return session == null
+                ? CompletableFuture.completedFuture(null)
+                : send(session, new SessionRequest.Close(session.id));
+    }
+
+    /** Sends a request whose outcome does not matter. The future completes when it has one. */
+    private CompletableFuture<Void> send(Session owner, SessionRequest request) {
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        Consumer<Object> end = outcome -> done.complete(null);
+        long deadlineNanos = environment.nanoTime() + settings.timeoutNanos();
+        delivery.submit(itemOf(request, owner.history), deadlineNanos, done, end::accept, end::accept);
+        return done;
     }
 
     private void failWaiting(Throwable failure) {

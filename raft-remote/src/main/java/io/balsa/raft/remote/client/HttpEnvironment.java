@@ -128,12 +128,12 @@ public final class HttpEnvironment implements Environment, AutoCloseable {
 
     private static final class Attempt implements Response.Listener {
         private final ReplyDecoder decoder = new ReplyDecoder();
-        private final ByteBuffer error = ByteBuffer.allocate(MAX_ERROR_BYTES);
         private final Consumer<List<Reply>> onReplies;
         private final Consumer<Ending> onEnd;
         private volatile boolean begun;
         private volatile boolean uploaded;
         private volatile int status;
+        private volatile ByteBuffer error = ByteBuffer.allocate(0);
         private int replyCount;
         private long listings;
 
@@ -145,6 +145,9 @@ public final class HttpEnvironment implements Environment, AutoCloseable {
         @Override
         public void onHeaders(Response response) {
             status = response.getStatus();
+            if (!hasReplies(response)) {
+                error = ByteBuffer.allocate(MAX_ERROR_BYTES);
+            }
         }
 
         private boolean hasReplies(Response response) {

@@ -211,7 +211,7 @@ final class Link {
         }
 
         private void add(Operation operation, Share share) {
-            if (!operation.result.isDone() && !operation.isWithdrawn.getAsBoolean()) {
+            if (!operation.isDone() && !operation.caller.isDone()) {
                 operation.state = Operation.State.IN_FLIGHT;
                 items.add(operation.item);
                 slots.add(new Slot(operation, share));
@@ -233,22 +233,23 @@ final class Link {
 
         private boolean isWasted() {
             List<Operation> operations = operations();
-            return operations.stream().allMatch(operation -> operation.result.isDone())
+            return operations.stream().allMatch(Operation::isDone)
                     && operations.stream().anyMatch(operation -> operation.item.isRead());
         }
 
-        /** The operation at this position, unless it was taken before or has timed out. */
-        Optional<Operation> take(int index) {
+        /** The operation at this position; null if it was taken before or has timed out. */
+        @Nullable
+        Operation take(int index) {
             Slot slot = index < slots.size() ? slots.set(index, null) : null;
             if (slot == null) {
-                return Optional.empty();
+                return null;
             }
             if (--slot.share.unanswered == 0) {
                 slot.share.flow.inFlight -= slot.share.size;
                 slot.share.flow.batches--;
                 update(slot.share.flow);
             }
-            return Optional.of(slot.operation).filter(operation -> !operation.result.isDone());
+            return slot.operation.isDone() ? null : slot.operation;
         }
 
         /** Returns the unanswered operations. */
@@ -258,7 +259,7 @@ final class Link {
             }
             List<Operation> unanswered = new ArrayList<>();
             for (int i = 0; i < slots.size(); i++) {
-                take(i).ifPresent(unanswered::add);
+                Optional.ofNullable(take(i)).ifPresent(unanswered::add);
             }
             return unanswered;
         }

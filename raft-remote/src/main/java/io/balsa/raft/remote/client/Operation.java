@@ -6,9 +6,9 @@ import io.balsa.raft.remote.RequestRejectedException;
 import io.balsa.raft.remote.protocol.Item;
 import java.net.URI;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** An item on its way to a node that accepts it. Confined to the client's thread. */
@@ -19,14 +19,16 @@ final class Operation {
     enum State {
         QUEUED,
         IN_FLIGHT,
-        BACKING_OFF
+        BACKING_OFF,
+        DONE
     }
 
-    final long number;
     final Item item;
+    final Target target;
     final long deadlineNanos;
-    final BooleanSupplier isWithdrawn;
-    final CompletableFuture<byte[]> result = new CompletableFuture<>();
+    final Future<?> caller; // done once the result is no longer needed
+    final Consumer<byte[]> onResult;
+    final Consumer<RuntimeException> onFailure;
     State state = State.QUEUED;
     int failures;
     long retryNanos;
@@ -48,11 +50,23 @@ final class Operation {
     @Nullable
     RequestRejectedException rejection;
 
-    Operation(long number, Item item, long deadlineNanos, BooleanSupplier isWithdrawn) {
-        this.number = number;
+    Operation(
+            Item item,
+            Target target,
+            long deadlineNanos,
+            Future<?> caller,
+            Consumer<byte[]> onResult,
+            Consumer<RuntimeException> onFailure) {
         this.item = item;
+        this.target = target;
         this.deadlineNanos = deadlineNanos;
-        this.isWithdrawn = isWithdrawn;
+        this.caller = caller;
+        this.onResult = onResult;
+        this.onFailure = onFailure;
+    }
+
+    boolean isDone() {
+        return state == State.DONE;
     }
 
     boolean mayBeApplied() {
@@ -60,7 +74,7 @@ final class Operation {
     }
 
     boolean isOver(long nowNanos) {
-        return nowNanos - deadlineNanos >= 0 || isWithdrawn.getAsBoolean();
+        return nowNanos - deadlineNanos >= 0 || caller.isDone();
     }
 
     RuntimeException timeoutFailure() {

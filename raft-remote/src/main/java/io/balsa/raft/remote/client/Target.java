@@ -40,10 +40,10 @@ final class Target {
         return directory.alternativeTo(link, ++turn);
     }
 
-    void onRequest(long nowNanos) {
+    void onRequest(Environment clock) {
         if (!isWaiting) {
             isWaiting = true;
-            waitingSinceNanos = nowNanos;
+            waitingSinceNanos = clock.nanoTime();
         }
     }
 
@@ -55,9 +55,9 @@ final class Target {
      * How long the group has had no result, for a caller that is waiting now. It counts across operations, because
      * callers with short deadlines each give up before an attempt has expired.
      */
-    long waitedNanos(long nowNanos) {
-        onRequest(nowNanos);
-        return nowNanos - waitingSinceNanos;
+    long waitedNanos(Environment clock) {
+        onRequest(clock);
+        return clock.nanoTime() - waitingSinceNanos;
     }
 
     /** The wait that follows one that has expired. */

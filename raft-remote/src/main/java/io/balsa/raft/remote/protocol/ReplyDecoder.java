@@ -8,8 +8,10 @@ import java.util.List;
 /** Decodes a response that arrives in arbitrary chunks. Allocates in proportion to the bytes received. */
 public final class ReplyDecoder {
 
+    private static final byte[] EMPTY = {};
+
     private final ByteBuffer header = ByteBuffer.allocate(Reply.HEADER_BYTES);
-    private byte[] payload = {};
+    private byte[] payload = EMPTY;
     private int filled;
 
     /** Returns the replies that this chunk completes, or throws {@link IllegalArgumentException}. */
@@ -39,7 +41,7 @@ public final class ReplyDecoder {
         if (filled == length) {
             replies.add(new Reply(item, Reply.STATUSES.get(status), payload));
             header.clear();
-            payload = new byte[0];
+            payload = EMPTY;
             filled = 0;
         }
     }

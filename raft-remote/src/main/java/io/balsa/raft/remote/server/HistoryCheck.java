@@ -41,6 +41,7 @@ final class HistoryCheck {
     }
 
     private static long historyOf(RaftNode node) {
-        return node.historyId().map(HexFormat::fromHexDigitsToLong).orElse(Item.UNBOUND);
+        Optional<String> id = node.historyId();
+        return id.isPresent() ? HexFormat.fromHexDigitsToLong(id.get()) : Item.UNBOUND;
     }
 }

@@ -53,10 +53,11 @@ public final class RunningBatch implements AutoCloseable {
         }
     }
 
-    synchronized boolean reserve(int resultBytes) {
-        if (resultBytes <= PREPAID_BYTES) {
-            return true;
-        }
+    boolean reserve(int resultBytes) {
+        return resultBytes <= PREPAID_BYTES || acquire(resultBytes);
+    }
+
+    private synchronized boolean acquire(int resultBytes) {
         if (closed || !budget.tryAcquire(resultBytes)) {
             return false;
         }

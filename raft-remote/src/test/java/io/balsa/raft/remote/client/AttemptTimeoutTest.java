@@ -8,6 +8,7 @@ import io.balsa.raft.remote.protocol.Reply;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -81,7 +82,8 @@ class AttemptTimeoutTest {
 
         int waitFor(Item item, int latency) {
             latencyMillis = latency;
-            var result = delivery.submit(item, Long.MAX_VALUE, () -> false);
+            CompletableFuture<byte[]> result = new CompletableFuture<>();
+            delivery.submit(item, Long.MAX_VALUE, result, result::complete, result::completeExceptionally);
             delivery.flush();
             assertThat(result).isDone();
             return waits.get(waits.size() - 1);

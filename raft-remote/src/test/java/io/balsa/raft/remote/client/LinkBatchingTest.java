@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.raft.remote.protocol.Item;
 import java.net.URI;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -38,7 +39,15 @@ class LinkBatchingTest {
     }
 
     private void enqueue(int group, int count) {
-        IntStream.range(0, count)
-                .forEach(i -> link.enqueue(new Operation(0, Item.session(group, new byte[8]), 0, () -> false)));
+        Target target = new Target(link, new ClientSettings("shop", List.of(link.address), 1, 1, 1, 1, 1));
+        for (int i = 0; i < count; i++) {
+            link.enqueue(new Operation(
+                    Item.session(group, new byte[8]),
+                    target,
+                    0,
+                    new CompletableFuture<>(),
+                    result -> {},
+                    failure -> {}));
+        }
     }
 }
