@@ -15,9 +15,6 @@ import io.balsa.raft.transport.http.HttpTransport;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.net.InetAddress;
-import java.net.ServerSocket;
-import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -42,11 +39,7 @@ final class ImportScenario implements AutoCloseable {
         this.ledger = ledger;
         this.directory = directory;
         for (int id = 1; id <= 3; id++) {
-            try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-                    Socket client = new Socket(server.getInetAddress(), server.getLocalPort())) {
-                server.accept().close(); // TIME_WAIT keeps the port from other requests for a free one
-                addresses.put(id, "127.0.0.1:" + client.getPort());
-            }
+            addresses.put(id, "127.0.0.1:" + LedgerCluster.freePort());
         }
     }
 

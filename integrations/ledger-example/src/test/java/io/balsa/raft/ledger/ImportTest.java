@@ -48,15 +48,11 @@ final class ImportTest {
 
     private void runInSmallHeap(ImportedLedger ledger, String task, int exitCode) throws Exception {
         Path log = directory.resolve("scenario.log");
-        Process process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-Xmx256m",
+        Process process = LedgerCluster.jvm(
+                        directory,
                         "-XX:+ExitOnOutOfMemoryError",
-                        "-Djava.io.tmpdir=" + directory,
                         "-Dorg.slf4j.simpleLogger.showDateTime=true",
                         "-Dorg.slf4j.simpleLogger.defaultLogLevel=info",
-                        "-cp",
-                        System.getProperty("java.class.path"),
                         ImportScenario.class.getName(),
                         ledger.name(),
                         directory.toString(),

@@ -39,36 +39,37 @@ final class LedgerCluster implements AutoCloseable {
         this.database = database;
         this.directory = directory;
         while (ports.size() < ALL.size()) {
-            try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-                    Socket client = new Socket(server.getInetAddress(), server.getLocalPort())) {
-                server.accept().close(); // TIME_WAIT keeps the port from other requests for a free one
-                ports.add(Integer.toString(client.getPort()));
-            }
+            ports.add(Integer.toString(freePort()));
         }
+    }
+
+    static int freePort() throws IOException {
+        try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                Socket client = new Socket(server.getInetAddress(), server.getLocalPort())) {
+            server.accept().close(); // TIME_WAIT keeps the port from other requests for a free one
+            return client.getPort();
+        }
+    }
+
+    /** The command of a child JVM with a small heap and the test's class path. */
+    static ProcessBuilder jvm(Path temporaryDirectory, String... arguments) {
+        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+        ProcessBuilder builder = new ProcessBuilder(java, "-Xmx256m", "-Djava.io.tmpdir=" + temporaryDirectory);
+        builder.command().addAll(List.of("-cp", System.getProperty("java.class.path")));
+        builder.command().addAll(List.of(arguments));
+        return builder;
     }
 
     void start(List<Integer> ids, LedgerServer.Pause pause) throws IOException {
         for (int id : ids) {
             Path home = Files.createDirectories(directory.resolve("node-" + id));
-            List<String> command = new ArrayList<>(List.of(
-                    Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                    "-ea",
-                    "-Xmx256m",
-                    "-XX:TieredStopAtLevel=1",
-                    "-XX:+UseSerialGC",
-                    "-XX:-UsePerfData",
-                    "-Djava.io.tmpdir=" + home,
-                    "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn",
-                    "-cp",
-                    System.getProperty("java.class.path"),
-                    LedgerServer.class.getName(),
-                    database.name(),
-                    pause.name(),
-                    Integer.toString(id)));
-            command.addAll(ports);
-            ProcessBuilder builder = new ProcessBuilder(command)
-                    .directory(home.toFile())
-                    .redirectError(ProcessBuilder.Redirect.appendTo(log(id).toFile()));
+            ProcessBuilder builder =
+                    jvm(home, "-ea", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-XX:-UsePerfData");
+            builder.command()
+                    .addAll(List.of("-Dorg.slf4j.simpleLogger.defaultLogLevel=warn", LedgerServer.class.getName()));
+            builder.command().addAll(List.of(database.name(), pause.name(), Integer.toString(id)));
+            builder.command().addAll(ports);
+            builder.directory(home.toFile()).redirectError(ProcessBuilder.Redirect.appendTo(log(id).toFile()));
             builder.environment().put("ROCKSDB_SHAREDLIB_DIR", home.toString()); // one copy, however many kills
             children.put(id, new Child(builder.start()));
         }

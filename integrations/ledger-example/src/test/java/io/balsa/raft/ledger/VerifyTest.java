@@ -29,7 +29,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -49,16 +49,12 @@ class VerifyTest {
     @TempDir
     private Path directory;
 
+    @AutoClose
     private VerifiedCluster cluster;
 
     @BeforeEach
     void create() {
         cluster = new VerifiedCluster(directory);
-    }
-
-    @AfterEach
-    void close() {
-        cluster.close();
     }
 
     @Test

@@ -14,13 +14,14 @@ import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class RocksContentsTest {
 
+    @AutoClose
     private RocksStateMachine machine;
 
     @BeforeEach
@@ -35,11 +36,6 @@ class RocksContentsTest {
             return new byte[0];
         });
         machine.open((key, value) -> {});
-    }
-
-    @AfterEach
-    void close() {
-        machine.close();
     }
 
     @Test

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,6 +45,8 @@ final class RocksImportTest {
 
     private Path source;
     private Path backup;
+
+    @AutoClose
     private Options options;
 
     @BeforeEach
@@ -53,11 +55,6 @@ final class RocksImportTest {
         source = directory.resolve("source");
         backup = directory.resolve("backup");
         options = new Options().setCreateIfMissing(true).setCompressionType(CompressionType.NO_COMPRESSION);
-    }
-
-    @AfterEach
-    void closeOptions() {
-        options.close();
     }
 
     @Test

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -16,17 +16,13 @@ final class SqliteQueryTest {
 
     private static final String COUNT = "SELECT count(*) FROM t";
 
+    @AutoClose
     private SqliteStateMachine machine;
 
     @BeforeEach
     void open(@TempDir Path directory) {
         machine = new Script("PRAGMA auto_vacuum = FULL", "CREATE TABLE t (a); INSERT INTO t VALUES (1), (2)")
                 .strict(directory.resolve("test.db"));
-    }
-
-    @AfterEach
-    void close() {
-        machine.close();
     }
 
     @Test
