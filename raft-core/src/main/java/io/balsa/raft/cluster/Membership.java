@@ -153,14 +153,13 @@ public record Membership(
     public int prioritiesAbove(NodeId id, int most) {
         Member self = members.get(id);
         int highest = self == null ? Member.MAX_PRIORITY : self.priority();
-        BitSet above = null;
+        BitSet above = new BitSet();
         for (Member member : members.values()) {
             if (member.priority() > highest && voters.contains(member.id())) {
-                above = above == null ? new BitSet() : above;
                 above.set(member.priority());
             }
         }
-        return above == null ? 0 : Math.min(most, above.cardinality());
+        return Math.min(most, above.cardinality());
     }
 
     /** Whether this server is a member at all. */

@@ -35,6 +35,9 @@ final class Candidacy {
     private long regularDeadlineNanos;
     private @Nullable NodeId deadLeader; // reported dead, and not heard from since
 
+    private @Nullable Membership rankedIn; // the membership that the next field was computed from
+    private int priorityDelays;
+
     Candidacy(RaftCore core) {
         this.core = core;
         this.log = core.log();
@@ -265,7 +268,7 @@ final class Candidacy {
      */
     long drawDeadline() {
         long timeout = core.settings().electionTimeoutNanos();
-        int delays = hasCampaigned ? 0 : log.membership().prioritiesAbove(core.self(), MAX_PRIORITY_DELAYS);
+        int delays = hasCampaigned ? 0 : priorityDelays();
         if (isExpedited()) {
             // A repeated pre-vote waits one pause longer, and a first one waits a pause for each higher priority. Those
             // pauses are longer on a crowded host, where replies are slow.
@@ -283,5 +286,15 @@ final class Candidacy {
         long fromNanos = isBoundByLease() ? leaderContactNanos + leasePromiseNanos() : core.nowNanos();
         long deadlineNanos = fromNanos + pauseNanos * delays + core.random().nextLong(pauseNanos);
         return deadlineNanos - regularDeadlineNanos < 0 ? deadlineNanos : regularDeadlineNanos;
+    }
+
+    /** Cached, because every message from the leader draws a deadline. */
+    @SuppressWarnings("ReferenceEquality") // an unchanged membership is the same object
+    private int priorityDelays() {
+        if (rankedIn != log.membership()) {
+            rankedIn = log.membership();
+            priorityDelays = rankedIn.prioritiesAbove(core.self(), MAX_PRIORITY_DELAYS);
+        }
+        return priorityDelays;
     }
 }

@@ -273,7 +273,8 @@ final class Replicator {
         if (follower == null || !follower.isFromCurrentStore(storeId, repliedRound)) {
             return null;
         }
-        long recordedStore = log.membership().storeOf(id);
+        boolean isNewStore = storeId != follower.storeId();
+        long recordedStore = isNewStore ? log.membership().storeOf(id) : 0;
         if (follower.recordStore(storeId, recordedStore, latestRound)) {
             core.emit(new Notice.StoreLost(id, recordedStore, storeId));
         }

@@ -152,7 +152,8 @@ public final class NodeRuntime implements RaftNode {
                         parts, seams, new NodeIdentity(parts.cluster(), parts.self(), storeId), levels, lowest);
                 node = opened.node();
                 StoredState stored = opened.stored();
-                parts.transport().start(stored.identity(), clients.inFrontOf(node));
+                parts.transport()
+                        .start(stored.identity(), seams.hosting().isPresent() ? node : clients.inFrontOf(node));
                 LOG.info(
                         "node={} cluster={} term={} last={} starting with {}",
                         parts.self().value(),
