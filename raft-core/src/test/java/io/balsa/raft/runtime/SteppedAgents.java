@@ -15,12 +15,16 @@ public final class SteppedAgents implements AgentScheduler {
     private final Map<String, Stepped> agents = new LinkedHashMap<>();
     private final Set<String> eager = new HashSet<>();
     private final Set<String> slowToStop = new HashSet<>();
+    private final Set<String> blocked = new HashSet<>();
+    private boolean needsWakeUps;
 
     private final class Stepped implements Handle {
         private final Agent agent;
         private final FailureHandler onFailure;
         private boolean working;
         private boolean stopped;
+        private boolean woken;
+        private int cycles;
 
         Stepped(Agent agent, FailureHandler onFailure) {
             this.agent = agent;
@@ -28,13 +32,17 @@ public final class SteppedAgents implements AgentScheduler {
         }
 
         boolean hasWork() {
-            return !stopped && agent.hasWork();
+            return !stopped && !blocked.contains(agent.name()) && (needsWakeUps ? woken : agent.hasWork());
         }
 
         int step() {
             working = true;
             try {
-                return agent.doWork();
+                woken = false;
+                cycles++;
+                int work = agent.doWork();
+                woken |= needsWakeUps && agent.hasWork();
+                return work;
             } catch (Throwable e) {
                 boolean stopping = stopped;
                 stopped = true;
@@ -50,6 +58,7 @@ public final class SteppedAgents implements AgentScheduler {
 
         @Override
         public void wake() {
+            woken = true;
             if (eager.contains(agent.name())) {
                 while (!working && hasWork()) {
                     step();
@@ -81,6 +90,26 @@ public final class SteppedAgents implements AgentScheduler {
     /** From now on this agent does not hear that it is to stop: as if its thread were the slowest. */
     public void makeSlowToStop(String name) {
         slowToStop.add(name);
+    }
+
+    /** From now on an agent runs as under a real scheduler: when it is woken, or its last cycle left work. */
+    void requireWakeUps() {
+        runAll();
+        needsWakeUps = true;
+    }
+
+    /** Leaves this agent out of {@link #runAll} until it is unblocked. */
+    void block(String name) {
+        blocked.add(name);
+    }
+
+    void unblock(String name) {
+        blocked.remove(name);
+    }
+
+    /** The number of duty cycles that this agent has run. */
+    int cycles(String name) {
+        return stepped(name).cycles;
     }
 
     /** One duty cycle. */

@@ -177,7 +177,11 @@ final class SteppedCluster implements AutoCloseable {
 
     /** Brings a message once more, or one that nobody sent. */
     void deliver(Message message) {
-        network.add(frameOf(message));
+        deliver(frameOf(message));
+    }
+
+    void deliver(Frame frame) {
+        network.add(frame);
         settle();
     }
 
@@ -208,6 +212,11 @@ final class SteppedCluster implements AutoCloseable {
             }
         }
         throw new AssertionError("they always find something to say");
+    }
+
+    /** Advances the clock without running any agent. */
+    void pause(Duration time) {
+        nowNanos += time.toNanos();
     }
 
     /** Time passes, and everything that follows from it. */

@@ -252,7 +252,7 @@ public final class ConsensusAgent extends AbstractAgent {
     }
 
     private int fullCycle(List<Arrived> arrived, long nowNanos) {
-        int work = upkeep.stepInputs(arrived, nowNanos);
+        int work = upkeep.stepInputs(stepDeferredAcknowledgements(arrived), nowNanos);
         List<Proposal> routed = upkeep.route(takeProposals(), nowNanos);
         takenProposals = routed;
         if ((!routed.isEmpty() || !batching.isEmpty()) && upkeep.holds(routed)) {
@@ -271,6 +271,18 @@ public final class ConsensusAgent extends AbstractAgent {
         }
         work += routed.size() + upkeep.stepRequests(nowNanos);
         return work + finishFullCycle(takeReady(nowNanos), nowNanos);
+    }
+
+    /**
+     * Returns the remaining messages. Comes before the time, which may send heartbeats: each announces only the commits that its
+     * follower is known to have stored.
+     */
+    private List<Arrived> stepDeferredAcknowledgements(List<Arrived> arrived) {
+        int count = 0;
+        while (acknowledgementsCanWait && count < arrived.size() && isRoutine(arrived.get(count))) {
+            dispatcher.step(new Input.Received(arrived.get(count++).message));
+        }
+        return count == 0 ? arrived : arrived.subList(count, arrived.size());
     }
 
     private int finishFullCycle(@Nullable Ready ready, long nowNanos) {
