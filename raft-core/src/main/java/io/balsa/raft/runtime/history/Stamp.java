@@ -30,6 +30,9 @@ public record Stamp(
         long enrolledStore,
         Readiness readiness) {
 
+    /** The size of the fields from the levels to the enrolled store. */
+    private static final int TAIL_BYTES = 5 * Integer.BYTES + 2 * Long.BYTES;
+
     /** By their code on the wire. */
     private static final List<Readiness> READINESS =
             List.of(Readiness.READY, Readiness.DRAINING, Readiness.BEHIND, Readiness.UNABLE);
@@ -49,7 +52,7 @@ public record Stamp(
 
     public ByteBuffer encode() {
         boolean ready = readiness == Readiness.READY;
-        int length = history.sizeBytes() + 1 + 5 * Integer.BYTES + 2 * Long.BYTES + (ready ? 0 : 1);
+        int length = history.sizeBytes() + 1 + TAIL_BYTES + (ready ? 0 : 1);
         ByteBuffer out =
                 ByteBuffer.allocate(2 + length).put(MessageCodec.STAMPED).put((byte) length);
         history.writeTo(out);
@@ -89,7 +92,7 @@ public record Stamp(
         return (long) levels.library() << Integer.SIZE | levels.application();
     }
 
-    /** Whether the frame has a stamp with this history id and these {@linkplain #packed levels}. */
+    /** Whether the frame has a complete stamp with this history id and these {@linkplain #packed levels}. */
     static boolean matches(ByteBuffer frame, long historyId, long levels) {
         int size = MessageCodec.stampBytes(frame);
         int historyAt = frame.position() + 2;
@@ -97,7 +100,7 @@ public record Stamp(
             return false;
         }
         int levelsAt = historyAt + History.sizeAt(frame, historyAt) + 1;
-        return levelsAt + Long.BYTES <= frame.position() + size && frame.getLong(levelsAt) == levels;
+        return levelsAt + TAIL_BYTES <= frame.position() + size && frame.getLong(levelsAt) == levels;
     }
 
     /** An unknown code is ignored, like any later field. */
