@@ -84,7 +84,7 @@ final class Bundler {
 
     /** Starts with another stripe each time, because the first one to refill a congested link may use all of it. */
     void flush() {
-        int first = stripes.size() == 1 ? 0 : flushes.getAndIncrement();
+        int first = stripes.size() == 1 ? 0 : Math.floorMod(flushes.getAndIncrement(), stripes.size());
         boolean emitted = false;
         for (int i = 0; i < stripes.size(); i++) {
             emitted |= stripeOf(first + i).emitAll();
