@@ -104,6 +104,29 @@ final class BootstrapGuardTest {
         assertThat(node.node.health().has(RaftHealth.Kind.CANNOT_VOTE)).isFalse();
     }
 
+    @Test
+    void warnsOnceAfterRefusingForTwoElectionTimeouts() {
+        receiveFromSurvivor(new RequestVote(5, THREE, ONE, new LogPosition(9, 4)));
+        try (CapturedLog log = new CapturedLog()) {
+            refuseAVoteAfter(Duration.ofSeconds(10));
+            refuseAVoteAfter(Duration.ofMillis(1999));
+            List<String> early = log.containing("has the group's data");
+
+            refuseAVoteAfter(Duration.ofMillis(1));
+            List<String> onTime = log.containing("has the group's data");
+            refuseAVoteAfter(Duration.ofSeconds(10));
+
+            assertThat(early).isEmpty();
+            assertThat(onTime).singleElement().asString().startsWith("WARN");
+            assertThat(log.containing("has the group's data")).isEqualTo(onTime);
+        }
+    }
+
+    private void refuseAVoteAfter(Duration pause) {
+        node.pause(pause);
+        node.receive(new RequestVote(node.status().term() + 1, TWO, ONE, LogPosition.ZERO));
+    }
+
     private void campaignWithTheVoteOfTwo() {
         node.advance(Duration.ofSeconds(3));
         node.receive(new RequestVoteReply(node.status().term(), TWO, ONE, true));

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.metrics.Latencies;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import org.assertj.core.data.Percentage;
@@ -46,6 +49,54 @@ class MeasuresTest {
         assertThat((double) times.p95().toMillis()).isCloseTo(950, Percentage.withPercentage(7));
         assertThat((double) times.p99().toMillis()).isCloseTo(990, Percentage.withPercentage(7));
         assertThat((double) times.max().toMillis()).isCloseTo(1000, Percentage.withPercentage(7));
+    }
+
+    @Test
+    @DisplayName("A histogram reports the bucket of the exact quantile, in whatever order the samples come")
+    void agreesWithSortedSamples() {
+        for (int seed = 0; seed < 100; seed++) {
+            SplittableRandom random = new SplittableRandom(seed);
+            Histogram histogram = new Histogram();
+            List<Long> samples = new ArrayList<>(List.of(0L));
+            histogram.record(-1, 1);
+
+            for (int left = random.nextInt(1000); left > 0; left--) {
+                long nanos = random.nextLong(1L << 50) >>> random.nextInt(50);
+                int count = random.nextInt(4);
+                histogram.record(nanos, count);
+                samples.addAll(Collections.nCopies(count, nanos));
+            }
+
+            Collections.sort(samples);
+            long sum = samples.stream().mapToLong(Long::longValue).sum();
+            assertThat(histogram.read())
+                    .as("seed %d", seed)
+                    .isEqualTo(new Latencies(
+                            samples.size(),
+                            Duration.ofNanos(sum / samples.size()),
+                            quantile(samples, 0.5),
+                            quantile(samples, 0.95),
+                            quantile(samples, 0.99),
+                            quantile(samples, 0.999),
+                            quantile(samples, 1)));
+        }
+    }
+
+    @Test
+    @DisplayName("A histogram keeps its highest bucket last")
+    void ordersTheHighestBucket() {
+        Histogram histogram = new Histogram();
+
+        histogram.record(Long.MAX_VALUE - 2, 1);
+        histogram.record(1, 2);
+
+        assertThat(histogram.read().p50()).isEqualTo(Duration.ofNanos(1));
+        assertThat(histogram.read().max().toNanos()).isCloseTo(Long.MAX_VALUE, Percentage.withPercentage(7));
+    }
+
+    private static Duration quantile(List<Long> sorted, double part) {
+        long exact = sorted.get((int) Math.ceil(sorted.size() * part) - 1);
+        return Duration.ofNanos(Histogram.nanosOf(Histogram.bucketOf(exact)));
     }
 
     @Test
