@@ -6,7 +6,7 @@ final class Inflight {
     private final PendingValues sent = new PendingValues(); // each message's size, by its last index
     private long bytes;
 
-    boolean fills(SendWindow window) {
+    boolean isFull(SendWindow window) {
         return sent.size() >= window.maxMessages() || bytes >= window.maxBytes();
     }
 

@@ -99,7 +99,7 @@ final class Progress {
     boolean isPaused(SendWindow window) {
         return switch (mode) {
             case PROBE -> awaitsProbe || awaitsLoad;
-            case REPLICATE -> inflight.fills(window) || nextIndex > lastIndexWithin(window) || awaitsLoad;
+            case REPLICATE -> inflight.isFull(window) || nextIndex > lastIndexWithin(window) || awaitsLoad;
             case SNAPSHOT -> true;
         };
     }

@@ -89,7 +89,7 @@ final class RecentEntries {
         if (newest.firstIndex() == index && newest.lastIndex() <= toIndex) {
             return List.of(newest);
         }
-        return fit(runs.subList(runOf(index), runs.size()), index, toIndex, maxBytes);
+        return fit(runs.subList(slotOf(index), runs.size()), index, toIndex, maxBytes);
     }
 
     /** Slices the runs to an index range, and returns as many as fit into {@code maxBytes}, but at least one. */
@@ -115,8 +115,8 @@ final class RecentEntries {
         if (isEmpty() || to < runs.get(head).firstIndex()) {
             return List.of();
         }
-        int first = runOf(from);
-        int last = runOf(to);
+        int first = slotOf(from);
+        int last = slotOf(to);
         return first == last ? List.of(runs.get(first)) : List.copyOf(runs.subList(first, last + 1));
     }
 
@@ -124,7 +124,7 @@ final class RecentEntries {
         return head == runs.size();
     }
 
-    private int runOf(long index) {
+    private int slotOf(long index) {
         int high = runs.size() - 1;
         int low = runs.get(high).firstIndex() <= index ? high : head; // usually the newest
         while (low < high) {

@@ -78,13 +78,13 @@ public final class HashSpan {
      * Finds where this span and another first differ.
      *
      * @param equalUpTo the two servers are known to agree up to this index
-     * @param differAt a later index at which they are known to differ
+     * @param differsAt a later index at which they are known to differ
      * @return the narrowest range that the spans support; empty if they show no difference
      */
-    Optional<IndexRange> firstDifference(HashSpan other, long equalUpTo, long differAt) {
+    Optional<IndexRange> firstDifference(HashSpan other, long equalUpTo, long differsAt) {
         long from = equalUpTo + 1;
-        long to = differAt;
-        long last = Math.min(Math.min(lastIndex(), other.lastIndex()), differAt);
+        long to = differsAt;
+        long last = Math.min(Math.min(lastIndex(), other.lastIndex()), differsAt);
         for (long index = Math.max(Math.max(firstIndex, other.firstIndex), from); index <= last; index++) {
             if (hashAt(index) != other.hashAt(index)) {
                 to = index; // all later hashes differ too
@@ -92,7 +92,7 @@ public final class HashSpan {
             }
             from = index + 1;
         }
-        return from > differAt ? Optional.empty() : Optional.of(new IndexRange(from, to));
+        return from > differsAt ? Optional.empty() : Optional.of(new IndexRange(from, to));
     }
 
     @Override

@@ -236,7 +236,7 @@ class DivergenceCheckTest extends DivergenceChecks {
 
         @Test
         @DisplayName("discards its earlier reports, and delayed ones for known checkpoints")
-        void forgets() {
+        void discardsEarlierReports() {
             divergeAt(8);
             check.forget(NodeId.of(3));
 

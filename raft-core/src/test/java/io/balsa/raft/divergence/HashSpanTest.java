@@ -68,16 +68,16 @@ class HashSpanTest {
             long ourLast,
             long theirFirst,
             long theirLast,
-            long otherFrom,
+            long divergesFrom,
             long equalUpTo,
-            long differAt,
+            long differsAt,
             long from,
             long to) {
         HashSpan ours = span(ourFirst, ourLast, Long.MAX_VALUE);
-        HashSpan theirs = span(theirFirst, theirLast, otherFrom);
+        HashSpan theirs = span(theirFirst, theirLast, divergesFrom);
 
-        assertThat(ours.firstDifference(theirs, equalUpTo, differAt)).hasValue(new IndexRange(from, to));
-        assertThat(theirs.firstDifference(ours, equalUpTo, differAt)).hasValue(new IndexRange(from, to));
+        assertThat(ours.firstDifference(theirs, equalUpTo, differsAt)).hasValue(new IndexRange(from, to));
+        assertThat(theirs.firstDifference(ours, equalUpTo, differsAt)).hasValue(new IndexRange(from, to));
     }
 
     @Test
@@ -96,11 +96,11 @@ class HashSpanTest {
                 .containsExactly("at 5", "between 5 and 9");
     }
 
-    static HashSpan span(long first, long last, long otherFrom) {
+    static HashSpan span(long first, long last, long divergesFrom) {
         return HashSpan.of(
                 first,
                 LongStream.rangeClosed(first, last)
-                        .map(index -> index < otherFrom ? index : -index)
+                        .map(index -> index < divergesFrom ? index : -index)
                         .toArray());
     }
 }

@@ -92,7 +92,7 @@ class RepeatedChangeTest {
 
         @Test
         @DisplayName("is withdrawn by removing the learner")
-        void removed() {
+        void withdrawnByRemoval() {
             startAndAwaitLearner(ADD);
 
             change(begin().remove(id(4)));
@@ -104,7 +104,7 @@ class RepeatedChangeTest {
 
         @Test
         @DisplayName("is withdrawn by changing the learner's address, and the learner is not promoted")
-        void readdressed() {
+        void withdrawnByANewAddress() {
             startAndAwaitLearner(REPLACE);
 
             change(begin().alter(Member.of(4, "corrected")));
@@ -129,7 +129,7 @@ class RepeatedChangeTest {
 
         @Test
         @DisplayName("is withdrawn by a corrected request, so that one new server never replaces two voters")
-        void corrected() {
+        void withdrawnByACorrection() {
             startAndAwaitLearner(begin().remove(id(2)).addVoter(member(4)));
 
             changeRepeatably(REPLACE);
@@ -263,7 +263,7 @@ class RepeatedChangeTest {
 
         @Test
         @DisplayName("completes together with the waiting attempt, even one that removes the leader")
-        void joins() {
+        void completesWithTheWaitingAttempt() {
             MembershipChange replaceLeader = begin().remove(id(1)).addVoter(member(4));
             startAndAwaitLearner(replaceLeader);
 
@@ -275,7 +275,7 @@ class RepeatedChangeTest {
 
         @Test
         @DisplayName("evicts its oldest attempt when too many are waiting")
-        void bounded() {
+        void evictsTheOldestAttempt() {
             startAndAwaitLearner(ADD);
 
             for (int i = 0; i < 9; i++) {
@@ -287,7 +287,7 @@ class RepeatedChangeTest {
 
         @Test
         @DisplayName("waits for the joint membership of an earlier leader to end")
-        void joint() {
+        void waitsForTheJointPhase() {
             leader = Setup.of(Setup.membership(Set.of(1L, 2L, 4L), Set.of(1L, 2L, 3L), Set.of()))
                     .elected(1);
 
@@ -300,7 +300,7 @@ class RepeatedChangeTest {
 
         @Test
         @DisplayName("is refused if the change before it is not committed in two election timeouts")
-        void deferralEnds() {
+        void deferralTimesOut() {
             change(begin().demote(id(3)));
 
             changeRepeatably(ADD);
@@ -338,7 +338,7 @@ class RepeatedChangeTest {
 
         @Test
         @DisplayName("does not succeed for a voter that lost its disk until it is a voter again")
-        void wiped() {
+        void waitsForAWipedVoter() {
             recordStores();
 
             changeRepeatably(begin().addVoter(member(3)));
@@ -356,7 +356,7 @@ class RepeatedChangeTest {
 
         @Test
         @DisplayName("succeeds in removing a former member, but not a server that never was one")
-        void remove() {
+        void removesAFormerMember() {
             change(begin().remove(id(3)));
             settle(2);
 
@@ -369,7 +369,7 @@ class RepeatedChangeTest {
 
         @Test
         @DisplayName("is refused in a state that no earlier attempt could have produced")
-        void mistyped() {
+        void refusedInAnUnrelatedState() {
             change(begin().addLearner(member(4)));
             settle(2, 3, 4);
 

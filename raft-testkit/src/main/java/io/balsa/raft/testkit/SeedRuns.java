@@ -121,7 +121,7 @@ final class SeedRuns<M extends StateMachine> {
     }
 
     private static SimulationTotals totalsOf(RunResult result) {
-        OutcomeCounts answers = result.answers();
+        OutcomeCounts outcomes = result.outcomes();
         return new SimulationTotals(
                 Duration.ofNanos(result.simulatedNanos()),
                 result.events(),
@@ -129,10 +129,10 @@ final class SeedRuns<M extends StateMachine> {
                 result.coverage().of(Counter.ELECTIONS_WON),
                 result.scheduledFaults(),
                 result.crashes(),
-                answers.of(OutcomeCounts.Kind.ACKNOWLEDGED),
-                answers.of(OutcomeCounts.Kind.UNKNOWN),
-                answers.of(OutcomeCounts.Kind.REFUSED),
-                answers.of(OutcomeCounts.Kind.READ) + answers.of(OutcomeCounts.Kind.READ_LOCALLY));
+                outcomes.of(OutcomeCounts.Kind.ACKNOWLEDGED),
+                outcomes.of(OutcomeCounts.Kind.UNKNOWN),
+                outcomes.of(OutcomeCounts.Kind.REFUSED),
+                outcomes.of(OutcomeCounts.Kind.READ) + outcomes.of(OutcomeCounts.Kind.READ_LOCALLY));
     }
 
     private SimulationFailure failureOf(Plan plan, Throwable found) {

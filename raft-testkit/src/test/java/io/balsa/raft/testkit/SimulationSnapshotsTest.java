@@ -135,7 +135,7 @@ class SimulationSnapshotsTest {
 
     @Test
     @DisplayName("detects that they hold the state at the write instead of the capture")
-    void late() {
+    void lateCapture() {
         assertSnapshotFailure(run(LateCapture::new, true));
     }
 

@@ -54,7 +54,7 @@ final class HostRestore {
                 restore(store, group.getKey(), group.getValue(), contents);
             }
             disk.rename(FileNames.RESTORING, FileNames.IDENTITY);
-            store.parts.watch().expectIdentityIn(FileNames.IDENTITY);
+            store.context.watch().expectIdentityIn(FileNames.IDENTITY);
             disk.syncDirectory();
         }
     }
@@ -92,7 +92,7 @@ final class HostRestore {
             throws IOException {
         if (store.catalog.find(group).isEmpty()) {
             try (InputStream in = contents.open(group)) {
-                store.seed(group, store.parts.host().storeId(), snapshot, in);
+                store.seed(group, store.context.host().storeId(), snapshot, in);
             }
         }
         try (Storage storage = new GroupStorage(store, group)) {

@@ -12,7 +12,7 @@ import io.balsa.raft.storage.file.io.NamingDisk;
 import io.balsa.raft.storage.file.shared.CatalogEntry;
 import io.balsa.raft.storage.file.shared.GroupStorage;
 import io.balsa.raft.storage.file.shared.SharedOpening;
-import io.balsa.raft.storage.file.shared.SharedParts;
+import io.balsa.raft.storage.file.shared.StoreContext;
 import io.balsa.raft.storage.file.shared.SharedStore;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -75,7 +75,7 @@ public final class SharedFileStorage implements HostStorage {
         } catch (IOException e) {
             throw new StorageException("the store in " + disk + " cannot be opened: " + IoErrors.reasonOf(e), e);
         }
-        return opened().parts.host();
+        return opened().context.host();
     }
 
     @Override
@@ -146,8 +146,8 @@ public final class SharedFileStorage implements HostStorage {
 
     @Override
     public void checkIntact() {
-        SharedParts parts = opened().parts;
-        parts.latch().run("find the open store, which was deleted, replaced or made unreadable,", parts.watch()::check);
+        StoreContext context = opened().context;
+        context.latch().run("find the open store, which was deleted, replaced or made unreadable,", context.watch()::check);
     }
 
     /**
@@ -169,7 +169,7 @@ public final class SharedFileStorage implements HostStorage {
 
     SharedStore usable() {
         SharedStore open = opened();
-        open.parts.latch().check();
+        open.context.latch().check();
         return open;
     }
 

@@ -56,7 +56,7 @@ final class Findings {
                 result.simulatedNanos() / 1e9,
                 result.scheduledFaults(),
                 result.crashes(),
-                result.answers().all(),
+                result.outcomes().all(),
                 result.violation().map(Throwable::getMessage).orElse("passed"),
                 result.coverage().line());
     }

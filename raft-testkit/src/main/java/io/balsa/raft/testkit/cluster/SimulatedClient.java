@@ -33,9 +33,9 @@ final class SimulatedClient {
     private final int number;
     private List<SimulatedServer> targets; // the servers that it sends to
     private final List<PendingRequest> pending = new ArrayList<>();
-    private long steps;
+    private long lastStep;
     private long floods;
-    private long finished;
+    private long lastFinishedStep;
     private boolean busy;
     private boolean stopped = true;
 
@@ -61,12 +61,12 @@ final class SimulatedClient {
 
     /** Renumbers the steps for the liveness phase; see {@link Decisions#FIRST_LIVENESS_STEP}. */
     void beginLivenessPhase() {
-        steps = Decisions.FIRST_LIVENESS_STEP - 1;
+        lastStep = Decisions.FIRST_LIVENESS_STEP - 1;
     }
 
     /** Sends only to these servers from now on. A permanently partitioned server would never reply. */
-    void directTo(List<SimulatedServer> among) {
-        targets = List.copyOf(among);
+    void directTo(List<SimulatedServer> subset) {
+        targets = List.copyOf(subset);
     }
 
     /** Sends to any server from now on. */
@@ -75,8 +75,8 @@ final class SimulatedClient {
     }
 
     /** Whether a request is pending on the current incarnation of one of these servers. */
-    boolean hasPendingRequestOn(List<SimulatedServer> among) {
-        return pending.stream().anyMatch(request -> request.isNodeRunning() && among.contains(request.server));
+    boolean hasPendingRequestOn(List<SimulatedServer> subset) {
+        return pending.stream().anyMatch(request -> request.isNodeRunning() && subset.contains(request.server));
     }
 
     /** Floods this server with requests, in addition to the regular steps. */
@@ -94,7 +94,7 @@ final class SimulatedClient {
             return;
         }
         busy = true;
-        long stepNumber = ++steps;
+        long stepNumber = ++lastStep;
         ClientStep step = decisions.step(number, stepNumber);
         world.in(step.pauseNanos(), () -> runStep(stepNumber, step));
     }
@@ -138,8 +138,8 @@ final class SimulatedClient {
     }
 
     private void finishStep(long stepNumber) {
-        if (finished < stepNumber) {
-            finished = stepNumber;
+        if (lastFinishedStep < stepNumber) {
+            lastFinishedStep = stepNumber;
             busy = false;
             next();
         }

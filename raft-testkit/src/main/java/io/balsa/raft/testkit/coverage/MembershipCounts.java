@@ -8,7 +8,7 @@ import io.balsa.raft.core.Ready;
 import io.balsa.raft.message.Message;
 import io.balsa.raft.message.PreVote;
 import io.balsa.raft.message.RequestVote;
-import io.balsa.raft.testkit.oracle.MembershipRows;
+import io.balsa.raft.testkit.oracle.LoggedMemberships;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.Set;
@@ -18,13 +18,13 @@ import java.util.TreeMap;
 final class MembershipCounts {
 
     private final Coverage coverage;
-    private final MembershipRows committed;
+    private final LoggedMemberships committed;
     private final Set<NodeId> pastAndPresentMembers = new HashSet<>(); // never iterated
     private long jointTerm; // the entry term of the last committed joint membership
 
     MembershipCounts(Coverage coverage, Membership initialMembership) {
         this.coverage = coverage;
-        committed = new MembershipRows(initialMembership);
+        committed = new LoggedMemberships(initialMembership);
         pastAndPresentMembers.addAll(initialMembership.members().keySet());
     }
 
@@ -49,14 +49,14 @@ final class MembershipCounts {
         for (long index = server.memberships.nextAfter(after);
                 index <= last;
                 index = server.memberships.nextAfter(index)) {
-            MembershipRows.Row row = server.memberships.asOf(index);
-            count(latest(), row.membership(), server.log.termAt(index));
-            boolean removed = latest().isVoter(server.id) && !row.membership().isVoter(server.id);
+            LoggedMemberships.Entry entry = server.memberships.asOf(index);
+            count(latest(), entry.membership(), server.log.termAt(index));
+            boolean removed = latest().isVoter(server.id) && !entry.membership().isVoter(server.id);
             if (removed && server.role == RaftRole.LEADER) {
                 coverage.count(Counter.LEADERS_REMOVED);
             }
-            committed.add(row);
-            pastAndPresentMembers.addAll(row.membership().members().keySet());
+            committed.add(entry);
+            pastAndPresentMembers.addAll(entry.membership().members().keySet());
         }
         return committed.latest().index() > after;
     }

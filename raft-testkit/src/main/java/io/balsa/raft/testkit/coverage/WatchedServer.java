@@ -8,7 +8,7 @@ import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.HardState;
 import io.balsa.raft.storage.SnapshotInfo;
 import io.balsa.raft.storage.StoredState;
-import io.balsa.raft.testkit.oracle.MembershipRows;
+import io.balsa.raft.testkit.oracle.LoggedMemberships;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -24,7 +24,7 @@ final class WatchedServer {
     final NodeId id;
     final TermLog log;
     final TermLog durable;
-    final MembershipRows memberships; // in its log
+    final LoggedMemberships memberships; // in its log
     final Deque<Write> unsynced = new ArrayDeque<>();
     final List<EntryRun> written = new ArrayList<>(); // since the last sync
     final Deque<Counter> preVotes = new ArrayDeque<>(); // for each unanswered pre-vote, the counter for its refusal
@@ -47,7 +47,7 @@ final class WatchedServer {
         this.id = id;
         log = new TermLog(committedLog);
         durable = new TermLog(committedLog);
-        memberships = new MembershipRows(initialMembership);
+        memberships = new LoggedMemberships(initialMembership);
     }
 
     /** Whether it is a voter according to its log. */
@@ -67,8 +67,8 @@ final class WatchedServer {
         log.clear();
         log.beginAfter(stored.base().index());
         memberships.resetTo(stored.snapshot()
-                .map(MembershipRows.Row::of)
-                .orElseGet(() -> new MembershipRows.Row(0, stored.initialMembership())));
+                .map(LoggedMemberships.Entry::of)
+                .orElseGet(() -> new LoggedMemberships.Entry(0, stored.initialMembership())));
         runs.forEach(this::append);
     }
 
@@ -82,7 +82,7 @@ final class WatchedServer {
     void install(SnapshotInfo snapshot) {
         if (log.termAt(snapshot.index()) != snapshot.last().term()) {
             log.append((int) snapshot.index() + 1, 0, 0);
-            memberships.resetTo(MembershipRows.Row.of(snapshot));
+            memberships.resetTo(LoggedMemberships.Entry.of(snapshot));
         }
         log.beginAfter(snapshot.index());
     }

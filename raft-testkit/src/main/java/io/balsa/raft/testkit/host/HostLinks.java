@@ -29,8 +29,8 @@ final class HostLinks implements Fates {
     private final Map<Integer, Long> bytesPerSecond = new TreeMap<>(); // by sending host
     private Hold hold = Hold.NONE;
     private double loss;
-    private double lateness;
-    private double repetition;
+    private double lateRate;
+    private double duplicationRate;
     private long lastLateNanos;
 
     HostLinks(World world, Draws draws) {
@@ -45,10 +45,10 @@ final class HostLinks implements Fates {
     }
 
     /** Sets the probabilities that a frame is lost, arrives seconds late, and arrives again seconds later. */
-    void degrade(double loss, double lateness, double repetition) {
+    void degrade(double loss, double lateRate, double duplicationRate) {
         this.loss = loss;
-        this.lateness = lateness;
-        this.repetition = repetition;
+        this.lateRate = lateRate;
+        this.duplicationRate = duplicationRate;
     }
 
     /** Limits the bandwidth of each of the host's outgoing streams. */
@@ -95,8 +95,8 @@ final class HostLinks implements Fates {
         }
         return new Fate(
                 false,
-                draws.chance(lateness) ? lateDelayNanos() : draws.between(20_000, latencyNanos),
-                draws.chance(repetition) ? lateDelayNanos() : -1);
+                draws.chance(lateRate) ? lateDelayNanos() : draws.between(20_000, latencyNanos),
+                draws.chance(duplicationRate) ? lateDelayNanos() : -1);
     }
 
     /** Draws the delay of a late frame or failure report. */

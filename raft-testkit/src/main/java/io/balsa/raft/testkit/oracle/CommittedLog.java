@@ -15,7 +15,7 @@ final class CommittedLog {
     private long[] commitTerms = new long[64];
     private long[] results = new long[64]; // hashes of command results; 0 if none was seen
     private int[] lastCommands = new int[64]; // by index: the last command at or before it
-    private final MembershipRows memberships;
+    private final LoggedMemberships memberships;
     private long forcedIndex; // of the forced membership after a restore; 0 if there is none
     private int size;
     private int startOfLastTerm = 1;
@@ -23,7 +23,7 @@ final class CommittedLog {
 
     /** Creates an empty log for a cluster with this initial membership. */
     CommittedLog(Membership initialMembership) {
-        memberships = new MembershipRows(initialMembership);
+        memberships = new LoggedMemberships(initialMembership);
     }
 
     /**
@@ -71,7 +71,7 @@ final class CommittedLog {
     }
 
     /** The membership as of an index that is committed. */
-    MembershipRows.Row membershipAsOf(long index) {
+    LoggedMemberships.Entry membershipAsOf(long index) {
         return memberships.asOf(index);
     }
 
@@ -90,14 +90,14 @@ final class CommittedLog {
             throw new Violation(
                     "S6", origin + " covers uncommitted entries: " + snapshot + "; the commit index is " + size);
         }
-        MembershipRows.Row row = membershipAsOf(snapshot.index());
-        if (!row.equals(MembershipRows.Row.of(snapshot))) {
+        LoggedMemberships.Entry entry = membershipAsOf(snapshot.index());
+        if (!entry.equals(LoggedMemberships.Entry.of(snapshot))) {
             throw new Violation(
                     "M8",
                     origin + ", " + snapshot + ", names the membership of " + snapshot.membershipIndex() + ", "
-                            + snapshot.membership() + ", but the membership at its last index is that of " + row.index()
+                            + snapshot.membership() + ", but the membership at its last index is that of " + entry.index()
                             + ", "
-                            + row.membership());
+                            + entry.membership());
         }
     }
 

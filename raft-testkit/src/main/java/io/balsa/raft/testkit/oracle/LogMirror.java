@@ -13,7 +13,7 @@ import java.util.Arrays;
 final class LogMirror {
 
     private final CommittedLog committedLog;
-    private final MembershipRows memberships;
+    private final LoggedMemberships memberships;
     private long[] terms = new long[64];
     private long[] hashes = new long[64];
     private boolean[] commands = new boolean[64];
@@ -21,9 +21,9 @@ final class LogMirror {
     private int last;
 
     /** Creates an empty log with this initial membership. */
-    LogMirror(CommittedLog committedLog, MembershipRows.Row initial) {
+    LogMirror(CommittedLog committedLog, LoggedMemberships.Entry initial) {
         this.committedLog = committedLog;
-        memberships = new MembershipRows(initial.membership());
+        memberships = new LoggedMemberships(initial.membership());
         memberships.resetTo(initial);
     }
 
@@ -71,7 +71,7 @@ final class LogMirror {
         return last == other.last && hashAt(last) == other.hashAt(last);
     }
 
-    MembershipRows memberships() {
+    LoggedMemberships memberships() {
         return memberships;
     }
 
@@ -101,7 +101,7 @@ final class LogMirror {
     }
 
     /** Replaces the whole log with a snapshot that ends at this committed index. */
-    void resetToSnapshot(long index, MembershipRows.Row membership) {
+    void resetToSnapshot(long index, LoggedMemberships.Entry membership) {
         base = (int) index;
         last = base;
         memberships.resetTo(membership);

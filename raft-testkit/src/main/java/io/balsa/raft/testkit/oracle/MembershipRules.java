@@ -15,7 +15,7 @@ final class MembershipRules {
 
     /** The membership in effect is the latest in the log (M1). */
     static void requireLatest(ServerView view, CoreState core) {
-        MembershipRows.Row latest = view.log.memberships().latest();
+        LoggedMemberships.Entry latest = view.log.memberships().latest();
         boolean same = view.isAlreadyChecked(core.membership(), latest.membership())
                 || core.membership().equals(latest.membership());
         if (core.membershipIndex() != latest.index() || !same) {
@@ -31,8 +31,8 @@ final class MembershipRules {
         for (EntryRun run : ready.entries()) {
             if (run.kind() == EntryKind.MEMBERSHIP) {
                 for (long index = run.firstIndex(); index <= run.lastIndex(); index++) {
-                    MembershipRows.Row before = view.log.memberships().asOf(index - 1);
-                    MembershipRows.Row after = view.log.memberships().asOf(index);
+                    LoggedMemberships.Entry before = view.log.memberships().asOf(index - 1);
+                    LoggedMemberships.Entry after = view.log.memberships().asOf(index);
                     // A joining node knows only its seeds.
                     boolean knowsPrevious =
                             before.index() > 0 || before.membership().contains(view.id);
@@ -51,7 +51,7 @@ final class MembershipRules {
      * A leader changes the membership only after committing the previous one and an entry of its own term (M2). It
      * leaves the joint phase only after committing the joint membership (M4).
      */
-    private static void requirePreviousCommitted(ServerView view, Ready ready, MembershipRows.Row before, long index) {
+    private static void requirePreviousCommitted(ServerView view, Ready ready, LoggedMemberships.Entry before, long index) {
         if (before.index() > ready.commitIndex()) {
             throw new Violation(
                     before.membership().isJoint() ? "M4" : "M2",
@@ -70,8 +70,8 @@ final class MembershipRules {
      * The quorums of consecutive memberships must intersect (M3): at most one voter changes, or there is a joint phase
      * (M4).
      */
-    private static void requireOverlap(ServerView view, Membership before, MembershipRows.Row row) {
-        Membership after = row.membership();
+    private static void requireOverlap(ServerView view, Membership before, LoggedMemberships.Entry entry) {
+        Membership after = entry.membership();
         boolean isValidJointStep;
         if (before.isJoint()) {
             isValidJointStep = !after.isJoint()
@@ -81,7 +81,7 @@ final class MembershipRules {
             isValidJointStep = !after.isJoint() || after.outgoingVoters().equals(before.voters());
         }
         if (!isValidJointStep) {
-            throw new Violation("M4", view.id + " has at " + row.index() + " " + after + " after " + before);
+            throw new Violation("M4", view.id + " has at " + entry.index() + " " + after + " after " + before);
         }
         boolean joint = before.isJoint() || after.isJoint();
         boolean overlap = joint
@@ -91,7 +91,7 @@ final class MembershipRules {
         if (!overlap) {
             throw new Violation(
                     "M3",
-                    view.id + " has at " + row.index() + " " + after + " after " + before
+                    view.id + " has at " + entry.index() + " " + after + " after " + before
                             + ": the two allow disjoint quorums");
         }
     }

@@ -95,7 +95,7 @@ final class ServerView {
         this.config = config;
         this.committedLog = committedLog;
         this.initialMembership = initialMembership;
-        MembershipRows.Row initial = new MembershipRows.Row(0, initialMembership);
+        LoggedMemberships.Entry initial = new LoggedMemberships.Entry(0, initialMembership);
         log = new LogMirror(committedLog, initial);
         store = new StoreView(id, 0, committedLog, initial);
         windows = new LeaderWindows(config, initialMembership);
@@ -142,10 +142,10 @@ final class ServerView {
      * uncommitted (section 4.2.2).
      */
     boolean hasVote() {
-        MembershipRows rows = log.memberships();
-        long committed = Math.max(commitIndex, rows.latest().index() - 1);
-        return rows.latest().membership().isVoter(id)
-                || rows.asOf(committed).membership().isVoter(id);
+        LoggedMemberships entries = log.memberships();
+        long committed = Math.max(commitIndex, entries.latest().index() - 1);
+        return entries.latest().membership().isVoter(id)
+                || entries.asOf(committed).membership().isVoter(id);
     }
 
     /** Records the writes of a Ready. */
@@ -227,7 +227,7 @@ final class ServerView {
         if (hasStarted) {
             lostStores.put(store.id, store);
         }
-        MembershipRows.Row initial = new MembershipRows.Row(0, initialMembership);
+        LoggedMemberships.Entry initial = new LoggedMemberships.Entry(0, initialMembership);
         store = new StoreView(id, storeId, committedLog, initial);
         ledTerm = 0;
         campaignedTerm = 0;

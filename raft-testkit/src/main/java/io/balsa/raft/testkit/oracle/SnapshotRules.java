@@ -111,7 +111,7 @@ final class SnapshotRules {
             throw new Violation("S2", view.id + " leads and replaces its log by a " + snapshot);
         }
         if (!view.log.hasCommitted(snapshot.index())) {
-            view.log.resetToSnapshot(snapshot.index(), MembershipRows.Row.of(snapshot));
+            view.log.resetToSnapshot(snapshot.index(), LoggedMemberships.Entry.of(snapshot));
         }
     }
 

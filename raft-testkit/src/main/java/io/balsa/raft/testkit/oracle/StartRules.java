@@ -44,10 +44,10 @@ final class StartRules {
         storeId = stored.identity().storeId();
         promisedEnd = stored.promised();
         requireCommitted();
-        MembershipRows.Row initialMembership = new MembershipRows.Row(0, stored.initialMembership());
+        LoggedMemberships.Entry initialMembership = new LoggedMemberships.Entry(0, stored.initialMembership());
         recoveredLog = new LogMirror(committedLog, initialMembership);
         recoveredLog.resetToSnapshot(
-                base.index(), snapshot.map(MembershipRows.Row::of).orElse(initialMembership));
+                base.index(), snapshot.map(LoggedMemberships.Entry::of).orElse(initialMembership));
         for (EntryRun run : runs) {
             recoveredLog.append(run, EntryHashes.of(run));
         }

@@ -40,7 +40,7 @@ final class StoreView {
     private boolean underRepair;
 
     /** Creates an empty store with this initial membership. */
-    StoreView(NodeId server, long id, CommittedLog committedLog, MembershipRows.Row initial) {
+    StoreView(NodeId server, long id, CommittedLog committedLog, LoggedMemberships.Entry initial) {
         this.server = server;
         this.id = id;
         this.committedLog = committedLog;
@@ -118,7 +118,7 @@ final class StoreView {
         promisedEnd = formerEnd;
         LogMirror copy = new LogMirror(
                 committedLog,
-                new MembershipRows.Row(0, formerLog.memberships().latest().membership()));
+                new LoggedMemberships.Entry(0, formerLog.memberships().latest().membership()));
         copy.copyFrom(formerLog);
         logsBeforeCorruption.add(copy);
         underRepair = true;
@@ -204,7 +204,7 @@ final class StoreView {
     void install(SnapshotInfo installed) {
         allowCompaction(installed.index());
         if (!log.hasCommitted(installed.index())) {
-            log.resetToSnapshot(installed.index(), MembershipRows.Row.of(installed));
+            log.resetToSnapshot(installed.index(), LoggedMemberships.Entry.of(installed));
             forgetAcknowledged(installed.index());
             endRepairIfComplete();
         }

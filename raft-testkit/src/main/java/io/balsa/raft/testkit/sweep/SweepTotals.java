@@ -61,7 +61,7 @@ final class SweepTotals {
             events += result.events();
             scheduledFaults += result.scheduledFaults();
             crashes += result.crashes();
-            operations += result.answers().all();
+            operations += result.outcomes().all();
             listener.onRun(result);
         });
         outcome.failure().ifPresent(failure -> {

@@ -244,7 +244,7 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
         Function<M, Object> query = drawQuery(call.draws());
         boolean isLocal = policy == ReadPolicy.LOCAL;
         boolean isLeader = call.node().status().isLeader();
-        long minIndex = ledger.begin();
+        long minIndex = ledger.minVisibleIndex();
         var unused = call.node()
                 .read(policy, () -> observe(query, machine))
                 .handle(ledger.checking((QueryResult result, @Nullable Throwable failure) -> {

@@ -143,8 +143,8 @@ public final class Ledger {
 
     // --- clients ---
 
-    /** Begins an operation, and returns the lowest index that it may observe. */
-    public long begin() {
+    /** The lowest index that an operation may observe if it starts now. */
+    public long minVisibleIndex() {
         return highestSeen;
     }
 
@@ -152,7 +152,7 @@ public final class Ledger {
     public long propose(byte[] command) {
         tally(command).unresolved++;
         trace.accept(() -> "propose " + format.apply(command));
-        return begin();
+        return minVisibleIndex();
     }
 
     /** A command was acknowledged. */

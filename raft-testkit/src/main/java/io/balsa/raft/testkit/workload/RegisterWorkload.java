@@ -275,7 +275,7 @@ public final class RegisterWorkload implements Workload {
     }
 
     private void read(Call call, String key) {
-        long minIndex = ledger.begin();
+        long minIndex = ledger.minVisibleIndex();
         boolean isLeader = call.node().status().isLeader();
         long term = call.node().status().term();
         long id = history.get(call.client(), key, call.nowNanos());
@@ -345,7 +345,7 @@ public final class RegisterWorkload implements Workload {
     private void await(Call call, Draws draws) {
         WatchedMachine<Registers> machine = registersOf(call.machine());
         boolean own = draws.nextBoolean();
-        long minIndex = own ? lastWritten.getOrDefault(call.client(), 0L) : ledger.begin();
+        long minIndex = own ? lastWritten.getOrDefault(call.client(), 0L) : ledger.minVisibleIndex();
         CompletableFuture<?> waiting =
                 own ? call.node().awaitApplied(minIndex) : call.node().barrier();
         var unused = waiting.handle(ledger.checking((Object done, @Nullable Throwable failure) -> {

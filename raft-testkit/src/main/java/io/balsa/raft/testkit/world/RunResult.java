@@ -25,6 +25,6 @@ public record RunResult(
         long committed,
         int scheduledFaults,
         int crashes,
-        OutcomeCounts answers,
+        OutcomeCounts outcomes,
         Coverage coverage,
         Optional<Violation> violation) {}

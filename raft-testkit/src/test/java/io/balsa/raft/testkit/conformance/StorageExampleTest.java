@@ -52,18 +52,18 @@ class StorageExampleTest {
     @Test
     @DisplayName("shows these examples, apart from display names and line breaks")
     void showsTheseExamples() throws IOException {
-        String compiled = words(Files.readString(THIS));
+        String compiled = normalized(Files.readString(THIS));
         List<String> shown = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL)
                 .matcher(Files.readString(PAGE))
                 .results()
                 .flatMap(block -> Stream.of(block.group(1).split("\n\n(?=\\S)")))
-                .map(StorageExampleTest::words)
+                .map(StorageExampleTest::normalized)
                 .toList();
 
         assertThat(shown).hasSize(3).allSatisfy(part -> assertThat(compiled).contains(part));
     }
 
-    private static String words(String code) {
+    private static String normalized(String code) {
         return code.replaceAll("@DisplayName\\(\".*?\"\\)", "").replaceAll("\\s+", "");
     }
 }

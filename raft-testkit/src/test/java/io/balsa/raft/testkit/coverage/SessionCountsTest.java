@@ -24,7 +24,7 @@ class SessionCountsTest {
 
     @Test
     @DisplayName("each counts once, however many servers apply it")
-    void once() {
+    void countsEachOnce() {
         SessionAnswer repeated = new SessionAnswer.Executed(2, 1, true, new byte[1]);
         applies(3, repeated);
         applies(3, repeated);
@@ -36,7 +36,7 @@ class SessionCountsTest {
 
     @Test
     @DisplayName("only those executed before count as suppressed duplicates")
-    void onlyRepetitions() {
+    void countsOnlyRepetitionsAsDuplicates() {
         applies(1, new SessionAnswer.Opened(1));
         applies(2, new SessionAnswer.Executed(2, 1, false, new byte[1]));
         applies(3, new SessionAnswer.Refused(SessionRefusal.SEQUENCE_REUSED));

@@ -59,9 +59,9 @@ class CatchUpRulesTest {
     }
 
     private void losesAllAfter(long last) {
-        LogMirror formerLog = new LogMirror(committedLog, new MembershipRows.Row(0, WITH_LEARNER));
+        LogMirror formerLog = new LogMirror(committedLog, new LoggedMemberships.Entry(0, WITH_LEARNER));
         formerLog.copyFrom(learner.store().log);
-        learner.store().log.copyFrom(new LogMirror(committedLog, new MembershipRows.Row(0, WITH_LEARNER)));
+        learner.store().log.copyFrom(new LogMirror(committedLog, new LoggedMemberships.Entry(0, WITH_LEARNER)));
         learnerHas(last);
         learner.store().onCorrupted(new LogPosition(9, 1), formerLog);
     }

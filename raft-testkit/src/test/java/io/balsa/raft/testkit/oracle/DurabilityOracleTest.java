@@ -107,7 +107,7 @@ class DurabilityOracleTest {
 
         @Test
         @DisplayName("reject a vote request before the candidate's own vote is on disk")
-        void request() {
+        void voteRequestBeforeSync() {
             cluster.step(N3).votes(3, N3).unsynced();
 
             assertViolates("D3", () -> cluster.oracle.onSent(new RequestVote(3, N3, N1, END)));
@@ -142,7 +142,7 @@ class DurabilityOracleTest {
 
         @Test
         @DisplayName("reject a core that considers entries durable too early")
-        void ownDisk() {
+        void durableTooEarly() {
             cluster.step(N1).appends(entry(2, 2, "x")).unsynced();
 
             assertViolates("D3", () -> cluster.step(N1).believesDurable(2).unsynced());

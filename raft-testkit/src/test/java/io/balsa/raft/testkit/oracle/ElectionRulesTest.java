@@ -86,7 +86,7 @@ class ElectionRulesTest {
 
         @Test
         @DisplayName("reject a vote soon after startup, while a lease may rest on its earlier replies (L4 and R3)")
-        void votes() {
+        void voteSoonAfterStartup() {
             RealServer later = new RealServer(LEASES, CoreOptions.DEFAULT);
             assertViolates("L4", () -> {
                 later.receive(REQUEST);
@@ -138,7 +138,7 @@ class ElectionRulesTest {
 
         @Test
         @DisplayName("reject a pre-vote granted because another server is gone (L4)")
-        void ofAnother() {
+        void anotherServerIsGone() {
             RealServer server = follower(PLAIN);
             server.step(new Input.PeerGone(THIRD));
             server.receive(preVote);
@@ -148,7 +148,7 @@ class ElectionRulesTest {
 
         @Test
         @DisplayName("reject a pre-vote granted after renewed contact with the leader (L4)")
-        void heardAgain() {
+        void leaderHeardAgain() {
             RealServer server = follower(PLAIN);
             server.step(new Input.PeerGone(OTHER));
             followsOther(server);
@@ -159,7 +159,7 @@ class ElectionRulesTest {
 
         @Test
         @DisplayName("reject a pre-vote granted while bound by the leader's lease (L4)")
-        void bound() {
+        void preVoteDuringLease() {
             RealServer server = follower(LEASES); // the oracle assumes leases, but the core does not
             server.step(new Input.PeerGone(OTHER));
 

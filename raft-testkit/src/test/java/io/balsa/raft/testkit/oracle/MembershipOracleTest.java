@@ -86,7 +86,7 @@ class MembershipOracleTest {
 
         @Test
         @DisplayName("reject using an older membership because the latest is not committed yet")
-        void tooLate() {
+        void outdatedMembership() {
             assertViolates(
                     "M1",
                     () -> cluster.step(N1)
@@ -176,7 +176,7 @@ class MembershipOracleTest {
 
         @Test
         @DisplayName("reject exactly the changes whose majorities need not intersect")
-        void counts() {
+        void rejectsExactlyTheUnsafeChanges() {
             for (int a = 1; a < 32; a++) {
                 for (int b = 1; b < 32; b++) {
                     boolean intersect = MembershipRules.doMajoritiesIntersect(
@@ -208,7 +208,7 @@ class MembershipOracleTest {
 
         @Test
         @DisplayName("reject a joint phase that does not begin with the current voters or end with its target voters")
-        void wrongHalves() {
+        void wrongJointVoters() {
             Membership wrong = members(new long[] {3, 4, 5}, new long[] {1, 2}, new long[0]);
 
             assertViolates("M4", () -> leaderAppends(membershipEntry(2, 1, wrong)));
@@ -226,7 +226,7 @@ class MembershipOracleTest {
 
         @Test
         @DisplayName("reject two consecutive joint phases")
-        void twice() {
+        void consecutiveJointPhases() {
             cluster.step(N2).appends(membershipEntry(2, 1, JOINT)).unsynced();
 
             assertViolates(
@@ -236,7 +236,7 @@ class MembershipOracleTest {
 
         @Test
         @DisplayName("reject a joint phase that ends before it is committed")
-        void tooEarly() {
+        void jointPhaseEndsUncommitted() {
             leaderAppends(membershipEntry(2, 1, JOINT));
 
             assertViolates("M4", () -> leaderAppends(membershipEntry(3, 1, voters(3, 4, 5))));
@@ -313,7 +313,7 @@ class MembershipOracleTest {
 
         @Test
         @DisplayName("reject a server that campaigns although it knows that its removal is committed (M6)")
-        void campaigns() {
+        void removedServerCampaigns() {
             appendLeaderRemoval();
             cluster.step(N1).commits(2).role(RaftRole.LEARNER).unsynced();
 

@@ -123,7 +123,7 @@ class OtherInvariantsTest {
 
         @Test
         @DisplayName("reject a learner that campaigns")
-        void campaigns() {
+        void learnerCampaigns() {
             assertViolates(
                     "M5", () -> cluster.step(N4).role(RaftRole.PRE_CANDIDATE).unsynced());
         }
@@ -138,7 +138,7 @@ class OtherInvariantsTest {
 
         @Test
         @DisplayName("reject an election won with a learner's vote")
-        void votes() {
+        void learnerVoteCounted() {
             cluster.step(N4).votes(1, N1).role(RaftRole.LEARNER).synced();
 
             assertViolates("M5", () -> cluster.elect(N1, 1, N1));
@@ -146,7 +146,7 @@ class OtherInvariantsTest {
 
         @Test
         @DisplayName("reject a commit that counts a learner's disk")
-        void counts() {
+        void learnerDiskCounted() {
             cluster.elect(N1, 1, N1, N2);
             cluster.step(N4).term(1).role(RaftRole.LEARNER).appends(noOp(1, 1)).synced();
 

@@ -234,7 +234,7 @@ class SafetyOracleTest {
     @DisplayName("reject a log that differs from the server's committed prefix, in the full check (S9)")
     void losesItsPrefix() {
         CommittedLog committedLog = new CommittedLog(cluster.initialMembership);
-        LogMirror right = new LogMirror(committedLog, new MembershipRows.Row(0, cluster.initialMembership));
+        LogMirror right = new LogMirror(committedLog, new LoggedMemberships.Entry(0, cluster.initialMembership));
         right.append(entry(1, 1, "x"), EntryHashes.of(entry(1, 1, "x")));
         committedLog.extend(right, 1, 1);
         ServerView view = new ServerView(N1, Optional.empty(), committedLog, cluster.initialMembership);

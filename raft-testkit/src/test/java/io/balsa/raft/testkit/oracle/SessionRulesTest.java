@@ -112,7 +112,7 @@ class SessionRulesTest {
 
     @Test
     @DisplayName("reject an id at level 3 that the history before a restore gave out")
-    void idRepeats() {
+    void idReusedAfterRestore() {
         activateLevelThree(11);
         applies(13, new SessionRequest.Open(EXPIRY), new SessionAnswer.Opened(1L << 62));
         restoreAt(11);
@@ -154,7 +154,7 @@ class SessionRulesTest {
 
     @Test
     @DisplayName("reject a new command that is not executed")
-    void neverRun() {
+    void notExecuted() {
         assertViolates("R4", () -> applies(11, command(1, 0, "a"), executed(10, true)));
     }
 
@@ -168,7 +168,7 @@ class SessionRulesTest {
 
     @Test
     @DisplayName("reject an acknowledged command that is executed again")
-    void acknowledged() {
+    void executedAgainAfterAcknowledgement() {
         applies(11, command(1, 0, "a"), executed(11, false));
         applies(12, new SessionRequest.KeepAlive(SESSION, 1), new SessionAnswer.KeptAlive());
 

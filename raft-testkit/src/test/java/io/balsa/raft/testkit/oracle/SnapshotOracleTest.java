@@ -93,7 +93,7 @@ class SnapshotOracleTest {
 
     @Nested
     @DisplayName("for taking")
-    class Taken {
+    class Taking {
 
         @Test
         @DisplayName("reject a snapshot whose index differs from the applied index (S5)")
@@ -107,7 +107,7 @@ class SnapshotOracleTest {
         @Test
         @DisplayName(
                 "accept a capture at the snapshot's index followed by further applies, or by entries that are not commands")
-        void allowsLate() {
+        void acceptsAppliesAfterTheCapture() {
             cluster.step(N1).appends(noOp(5, 1)).synced();
             cluster.replicate(noOp(5, 1), N2);
             cluster.step(N1).commits(5).unsynced();
@@ -158,7 +158,7 @@ class SnapshotOracleTest {
 
     @Nested
     @DisplayName("for installing")
-    class Installed {
+    class Installing {
 
         @Test
         @DisplayName("reject relying on, installing or sending a snapshot that is not on disk (D3)")
@@ -170,14 +170,14 @@ class SnapshotOracleTest {
 
         @Test
         @DisplayName("reject a snapshot of uncommitted entries, or with a wrong membership (S6 and M8)")
-        void wrong() {
+        void wrongContents() {
             assertViolates("S6", () -> cluster.receives(N3, snapshot(5, 1, 0, cluster.initialMembership)));
             assertViolates("M8", () -> cluster.receives(N3, snapshot(4, 1, 0, voters(1, 2))));
         }
 
         @Test
         @DisplayName("reject a snapshot below the commit index (D5)")
-        void old() {
+        void belowCommitIndex() {
             cluster.receives(N2, upTo2);
 
             assertViolates("D5", () -> cluster.step(N2).installs(upTo2).unsynced());
@@ -213,7 +213,7 @@ class SnapshotOracleTest {
 
         @Test
         @DisplayName("reject an acknowledgement of later entries that are not on disk (D3)")
-        void acknowledged() {
+        void acknowledgedBeforeSync() {
             cluster.receives(N3, upTo2);
             cluster.step(N3)
                     .installs(upTo2)
@@ -226,7 +226,7 @@ class SnapshotOracleTest {
 
         @Test
         @DisplayName("reject a restore that moves the state machine backwards (D1)")
-        void restoredBack() {
+        void restoreMovesBackwards() {
             applies(N1, 2, 3);
             cluster.oracle.onCaptured(N1);
             cluster.receives(N1, upTo2);
@@ -236,7 +236,7 @@ class SnapshotOracleTest {
 
         @Test
         @DisplayName("reject a restore from a snapshot that the server does not have (S5)")
-        void restoredFromNothing() {
+        void restoreWithoutSnapshot() {
             assertViolates("S5", () -> cluster.oracle.onRestored(N1, upTo4));
         }
 
@@ -253,7 +253,7 @@ class SnapshotOracleTest {
 
     @Nested
     @DisplayName("for compaction")
-    class Dropped {
+    class Compaction {
 
         @Test
         @DisplayName("reject entries that no durable snapshot covers (D6)")
@@ -281,7 +281,7 @@ class SnapshotOracleTest {
 
         @Test
         @DisplayName("reject an older or missing snapshot, unless corruption destroyed the newest (D1)")
-        void isLost() {
+        void snapshotLost() {
             applies(N1, 2, 4);
             cluster.takesSnapshot(N1, upTo4);
 
@@ -301,7 +301,7 @@ class SnapshotOracleTest {
 
         @Test
         @DisplayName("reject a snapshot of uncommitted entries, or with a wrong membership (S6 and M8)")
-        void isWrong() {
+        void wrongContents() {
             assertViolates(
                     "S6",
                     () -> cluster.restartsAfterSnapshot(
@@ -312,7 +312,7 @@ class SnapshotOracleTest {
 
         @Test
         @DisplayName("accept a log that was dropped because it ended before the snapshot")
-        void logIsShort() {
+        void logEndsBeforeSnapshot() {
             cluster.step(N3).appends(noOp(1, 1)).synced();
             cluster.oracle.onSnapshotReceived(N3, upTo4);
             cluster.restartsAfterSnapshot(N3, upTo4, state(1, N1));
@@ -322,7 +322,7 @@ class SnapshotOracleTest {
 
         @Test
         @DisplayName("accept a log that was dropped because it conflicted with the snapshot")
-        void logContradicts() {
+        void logConflictsWithSnapshot() {
             ScriptedCluster other = ScriptedCluster.of(3, 0);
             other.elect(N3, 1, N3, N2);
             other.step(N3).appends(entries(2, 4, 1)).synced();
@@ -347,7 +347,7 @@ class SnapshotOracleTest {
 
         @Test
         @DisplayName("reject a log that lacks entries which were never compacted (D7)")
-        void beginsLate() {
+        void uncompactedEntriesMissing() {
             applies(N2, 2, 2);
             cluster.takesSnapshot(N2, upTo2);
 

@@ -51,7 +51,7 @@ final class MiscountingWorkload implements Workload {
     @Override
     public void operate(Call call) {
         Counting machine = (Counting) call.machine();
-        long invocation = ledger.begin();
+        long invocation = ledger.minVisibleIndex();
         if (call.draws().nextBoolean()) {
             var unused = call.node()
                     .read(ReadPolicy.LINEARIZABLE, () -> machine.lastIndex)

@@ -21,9 +21,9 @@ class SweepTest {
     private static final long SEEDS = Long.getLong("sweep.seeds", 1_500);
 
     /** Enough to catch frequent failures, but too few for the coverage floors. */
-    private static final long FEW_SEEDS = 120;
+    private static final long MORE_SEEDS = 120;
 
-    private static final long QUICK_SEEDS = 30;
+    private static final long FEW_SEEDS = 30;
 
     private static final long FROM = Long.getLong("sweep.from", 1);
 
@@ -32,20 +32,20 @@ class SweepTest {
     @Test
     @DisplayName("of a few fixed seeds finds no violation")
     void passesWithAFewSeeds() {
-        assertThat(sweep(QUICK_SEEDS).failures()).as("-Dsweep.from=%d", FROM).isEmpty();
+        assertThat(sweep(FEW_SEEDS).failures()).as("-Dsweep.from=%d", FROM).isEmpty();
     }
 
     @Tag("long")
     @Test
     @DisplayName("of more fixed seeds finds no violation")
     void passesWithMoreSeeds() {
-        assertThat(sweep(FEW_SEEDS).failures()).as("-Dsweep.from=%d", FROM).isEmpty();
+        assertThat(sweep(MORE_SEEDS).failures()).as("-Dsweep.from=%d", FROM).isEmpty();
     }
 
     @Tag("soak")
     @Test
     @DisplayName("of many seeds finds no violation and meets the coverage floors")
-    void passes() {
+    void meetsTheFloorsWithManySeeds() {
         SweepResult result = sweep(SEEDS);
 
         System.out.println(result.coverage().table(result.seeds()));
@@ -171,7 +171,7 @@ class SweepTest {
                 result.committed(),
                 result.scheduledFaults(),
                 result.crashes(),
-                result.answers(),
+                result.outcomes(),
                 result.coverage(),
                 Optional.of(new Violation("S1", "injected")));
     }

@@ -122,7 +122,7 @@ class RegisterHistoryTest {
 
     @Test
     @DisplayName("is not linearizable if a refused or unapplied command had a visible effect")
-    void phantoms() {
+    void effectOfAnUnappliedCommand() {
         history.failed(put("a"), Outcome.NOT_APPLIED, 0);
         read("a");
 

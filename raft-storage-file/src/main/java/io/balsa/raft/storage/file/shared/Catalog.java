@@ -41,11 +41,11 @@ public final class Catalog implements Closeable {
     private volatile long durableVersion;
 
     /** Creates the catalog from a recovered image. Call {@link #rewrite} before the first commit. */
-    Catalog(SharedParts parts, CatalogImage image) {
-        storeId = parts.host().storeId();
-        slackBytes = Preallocation.first(parts.settings().segmentBytes()) / 4;
-        latch = parts.latch();
-        files = new CatalogFiles(parts.disk(), parts.watch(), image.file());
+    Catalog(StoreContext context, CatalogImage image) {
+        storeId = context.host().storeId();
+        slackBytes = Preallocation.first(context.settings().segmentBytes()) / 4;
+        latch = context.latch();
+        files = new CatalogFiles(context.disk(), context.watch(), image.file());
         entries = new ConcurrentHashMap<>(image.entries());
         durableVersion = image.version();
         nextVersion = image.version() + 1;

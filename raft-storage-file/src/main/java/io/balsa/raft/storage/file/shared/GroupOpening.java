@@ -87,9 +87,9 @@ final class GroupOpening {
         }
         Optional<CorruptionException> corruption = missingSnapshot(
                         directory, index.baseIndex(), snapshots.newest(), snapshots.corruption())
-                .or(() -> index.corrupt().map(run -> run.corruption(store.parts.disk(), id)));
+                .or(() -> index.corrupt().map(run -> run.corruption(store.context.disk(), id)));
         if (corruption.isPresent()) {
-            if (!store.parts.settings().repairFromPeers() || isSoleVoter()) {
+            if (!store.context.settings().repairFromPeers() || isSoleVoter()) {
                 throw corruption.get();
             }
             store.report("group " + id + ": " + corruption.get().finding());
@@ -162,7 +162,7 @@ final class GroupOpening {
                 directory.delete(name);
             }
         }
-        snapshots.deleteObsolete(store.parts.settings().snapshotsToKeep());
+        snapshots.deleteObsolete(store.context.settings().snapshotsToKeep());
     }
 
     private StoredState state() throws IOException {
@@ -184,7 +184,7 @@ final class GroupOpening {
                         isRepairing() ? entry.promised() : log.last());
             }
             if (index.markCorrupt(unread.get(0))) { // otherwise the collector has just moved it
-                throw unread.get(0).corruption(store.parts.disk(), id);
+                throw unread.get(0).corruption(store.context.disk(), id);
             }
         }
     }

@@ -55,7 +55,7 @@ public final class GroupStorage implements Storage, Snapshots.Owner {
         if (opened != null) {
             throw new IllegalStateException("a view of a group can be opened only once; ask for a new one");
         }
-        store.parts.latch().check();
+        store.context.latch().check();
         if (store.openGroups.putIfAbsent(id, this) != null) {
             throw new StorageException(this + " is in use; close its node first");
         }
@@ -74,7 +74,7 @@ public final class GroupStorage implements Storage, Snapshots.Owner {
                     new Snapshots(
                             directory,
                             state.identity(),
-                            store.parts.settings().snapshotsToKeep(),
+                            store.context.settings().snapshotsToKeep(),
                             opening.published(),
                             this));
             recordSnapshot(state.snapshot().map(SnapshotInfo::index).orElse(0L));
@@ -149,7 +149,7 @@ public final class GroupStorage implements Storage, Snapshots.Owner {
                 if (whole.isPresent()) {
                     runs.add(whole.get().slice(Math.max(from, run.first()), Math.min(to, run.last())));
                 } else if (index.markCorrupt(run)) {
-                    throw run.corruption(store.parts.disk(), id);
+                    throw run.corruption(store.context.disk(), id);
                 }
             }
             if (runs.size() == wanted.size()) { // otherwise a segment was collected meanwhile
@@ -184,7 +184,7 @@ public final class GroupStorage implements Storage, Snapshots.Owner {
         Snapshots snapshots = requireOpen().snapshots;
         while (!store.directories.exists(id)) {
             try {
-                store.parts.latch().run("create a snapshot directory", () -> store.directories.create(id));
+                store.context.latch().run("create a snapshot directory", () -> store.directories.create(id));
             } catch (StorageFullException e) {
                 if (!freeSpace()) {
                     throw e;
@@ -256,7 +256,7 @@ public final class GroupStorage implements Storage, Snapshots.Owner {
         Optional<WalRun> run = group.index.corrupt();
         if (run.isPresent()) {
             return Optional.of(new Scrub.Damage(
-                    run.get().corruption(store.parts.disk(), id).finding(),
+                    run.get().corruption(store.context.disk(), id).finding(),
                     run.get().last()));
         }
         CorruptSnapshot snapshot = corruptSnapshot;
@@ -295,7 +295,7 @@ public final class GroupStorage implements Storage, Snapshots.Owner {
     }
 
     private Opened requireOpen() {
-        store.parts.latch().check();
+        store.context.latch().check();
         Opened group = opened;
         if (group == null) {
             throw new IllegalStateException(this + " was not opened");
@@ -326,6 +326,6 @@ public final class GroupStorage implements Storage, Snapshots.Owner {
 
     @Override
     public String toString() {
-        return "group " + id + " in " + store.parts.disk();
+        return "group " + id + " in " + store.context.disk();
     }
 }

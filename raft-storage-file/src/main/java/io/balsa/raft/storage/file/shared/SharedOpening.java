@@ -32,7 +32,7 @@ public final class SharedOpening {
 
     private static final int COPY_BYTES = 64 * 1024;
 
-    private final SharedParts parts;
+    private final StoreContext context;
     private final Disk disk;
     private final List<String> files;
     private final CatalogImage image;
@@ -41,18 +41,18 @@ public final class SharedOpening {
     private final WalSegments segments;
     private final GroupDirectories directories;
 
-    private SharedOpening(SharedParts parts) throws IOException {
-        this.parts = parts;
-        disk = parts.disk();
+    private SharedOpening(StoreContext context) throws IOException {
+        this.context = context;
+        disk = context.disk();
         files = disk.list();
-        image = CatalogImage.read(disk, parts.host(), files);
-        replay = WalReplay.of(disk, parts.host().storeId(), image, files);
+        image = CatalogImage.read(disk, context.host(), files);
+        replay = WalReplay.of(disk, context.host().storeId(), image, files);
         if (replay.needsNewerCatalog()) {
             throw CatalogImage.lost(disk);
         }
-        catalog = new Catalog(parts, image);
-        segments = new WalSegments(disk, parts.host().storeId());
-        directories = new GroupDirectories(disk, files, parts.latch());
+        catalog = new Catalog(context, image);
+        segments = new WalSegments(disk, context.host().storeId());
+        directories = new GroupDirectories(disk, files, context.latch());
     }
 
     public static SharedStore open(Disk disk, Settings settings, NodeIdentity requested) throws IOException {
@@ -74,15 +74,15 @@ public final class SharedOpening {
             String identityFile = files.contains(FileNames.IDENTITY) ? FileNames.IDENTITY : newIdentityFile;
             if (!files.contains(identityFile)) {
                 create(
-                        new SharedParts(disk, requested, settings, new FailureLatch(disk), new FileWatch(disk)),
+                        new StoreContext(disk, requested, settings, new FailureLatch(disk), new FileWatch(disk)),
                         identityFile);
             }
             NodeIdentity host = readIdentity(disk, identityFile);
             IdentityFile.requireOwner(disk, host, requested);
-            SharedParts parts = new SharedParts(disk, host, settings, new FailureLatch(disk), new FileWatch(disk));
-            parts.watch().watch(FileNames.LOCK);
-            parts.watch().expectIdentityIn(identityFile);
-            SharedOpening opening = new SharedOpening(parts);
+            StoreContext context = new StoreContext(disk, host, settings, new FailureLatch(disk), new FileWatch(disk));
+            context.watch().watch(FileNames.LOCK);
+            context.watch().expectIdentityIn(identityFile);
+            SharedOpening opening = new SharedOpening(context);
             open.push(opening.catalog);
             open.push(opening.segments);
             return opening.recover(open.getLast());
@@ -96,8 +96,8 @@ public final class SharedOpening {
      * Creates the store. The identity is written first under its temporary name, which marks the other files as
      * leftovers if a crash interrupts the creation.
      */
-    private static void create(SharedParts parts, String identityFile) throws IOException {
-        Disk disk = parts.disk();
+    private static void create(StoreContext context, String identityFile) throws IOException {
+        Disk disk = context.disk();
         List<String> files = disk.list();
         List<String> leftovers = files.contains(FileNames.IDENTITY + FileNames.TEMPORARY)
                 ? files.stream().filter(SharedNames::isStored).toList()
@@ -110,11 +110,11 @@ public final class SharedOpening {
         disk.syncDirectory();
         StoreDirectory.deleteTemporaryFiles(disk);
         ByteBuffer identity =
-                FileStamp.begin(FileStamp.IDENTITY_MAGIC, FileStamp.BYTES, parts.host(), FileStamp.SHARED_FORMAT);
+                FileStamp.begin(FileStamp.IDENTITY_MAGIC, FileStamp.BYTES, context.host(), FileStamp.SHARED_FORMAT);
         NewFile.prepare(disk, FileNames.IDENTITY, FileStamp.seal(identity), 0).close();
         disk.syncDirectory();
-        WalSpace.createSegment(disk, 0, parts.settings().segmentBytes());
-        try (Catalog catalog = new Catalog(parts, CatalogImage.empty())) {
+        WalSpace.createSegment(disk, 0, context.settings().segmentBytes());
+        try (Catalog catalog = new Catalog(context, CatalogImage.empty())) {
             catalog.rewrite();
         }
         disk.rename(FileNames.IDENTITY + FileNames.TEMPORARY, identityFile);
@@ -155,8 +155,8 @@ public final class SharedOpening {
         catalog.rewrite();
         removeSegmentsBefore(discardsLog ? end.segment() : image.start().segment());
         WalWriter writer =
-                new WalWriter(parts, catalog, segments, end, discardsLog ? List.of() : replay.unsummarized());
-        SharedStore store = new SharedStore(parts, catalog, segments, writer, directories, lock);
+                new WalWriter(context, catalog, segments, end, discardsLog ? List.of() : replay.unsummarized());
+        SharedStore store = new SharedStore(context, catalog, segments, writer, directories, lock);
         logs.forEach(store::addIndex);
         replay.corruption().keySet().forEach(store.collector::onCorruptSegment);
         Stream.concat(replay.corruption().values().stream(), replay.unattributedCorruption().stream())
@@ -176,7 +176,7 @@ public final class SharedOpening {
         // A repair starts only if there are other voters, but the entry that names them may be among those lost.
         boolean repairing = Stream.concat(Stream.of(found.last()), snapshot.map(SnapshotInfo::last).stream())
                 .noneMatch(last -> last.isAtLeastAsUpToDateAs(group.promised()));
-        boolean repairable = parts.settings().repairFromPeers()
+        boolean repairable = context.settings().repairFromPeers()
                 && (repairing || !found.isSoleVoter(segments, group.owner(), snapshot));
         if (replay.unattributedCorruption().isPresent()) {
             long term = Math.max(group.hardState().currentTerm(), found.last().term());
@@ -208,7 +208,7 @@ public final class SharedOpening {
      */
     private WalMark startNewLog() throws IOException {
         int number = SharedNames.segments(files).stream().reduce(replay.end().segment(), Math::max) + 2;
-        WalSpace.createSegment(disk, number, parts.settings().segmentBytes());
+        WalSpace.createSegment(disk, number, context.settings().segmentBytes());
         catalog.startLogAt(WalMark.startOf(number));
         return WalMark.startOf(number);
     }

@@ -38,7 +38,7 @@ public final class SharedScrubber implements Closeable {
 
     SharedScrubber(SharedStore store) {
         this.store = store;
-        scan = new WalScan(store.parts.disk(), store.parts.host().storeId(), segments);
+        scan = new WalScan(store.context.disk(), store.context.host().storeId(), segments);
     }
 
     /**
@@ -46,7 +46,7 @@ public final class SharedScrubber implements Closeable {
      * of bytes, so that small files are not opened too often.
      */
     public long step() throws IOException {
-        long bytesPerSecond = store.parts.settings().scrubBytesPerSecond();
+        long bytesPerSecond = store.context.settings().scrubBytesPerSecond();
         if (bytesPerSecond == 0) {
             return Long.MAX_VALUE;
         }
@@ -79,7 +79,7 @@ public final class SharedScrubber implements Closeable {
     private long readCatalog(String name) throws IOException {
         long version = store.catalog.durableVersion();
         CatalogImage.Copy copy = CatalogImage.Copy.read(
-                store.parts.disk(), name, store.parts.host().storeId());
+                store.context.disk(), name, store.context.host().storeId());
         if (copy.version() < version) {
             store.report(name + " does not reach version " + version);
             store.collector.onCorruptCatalog();

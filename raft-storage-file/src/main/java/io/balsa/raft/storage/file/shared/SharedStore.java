@@ -29,7 +29,7 @@ public final class SharedStore implements Closeable {
 
     private static final int MAX_GROUPS_TO_COMPACT = 256;
 
-    public final SharedParts parts;
+    public final StoreContext context;
     public final Catalog catalog;
     final WalSegments segments;
     final WalWriter writer;
@@ -44,13 +44,13 @@ public final class SharedStore implements Closeable {
     private final Closeable lock;
 
     SharedStore(
-            SharedParts parts,
+            StoreContext context,
             Catalog catalog,
             WalSegments segments,
             WalWriter writer,
             GroupDirectories directories,
             Closeable lock) {
-        this.parts = parts;
+        this.context = context;
         this.catalog = catalog;
         this.segments = segments;
         this.writer = writer;
@@ -68,9 +68,9 @@ public final class SharedStore implements Closeable {
 
     /** Checks that a group can be created, and removes files that an interrupted deletion or import left. */
     void prepare(int group, IdentityFile owner) throws IOException {
-        NodeIdentity host = parts.host();
+        NodeIdentity host = context.host();
         IdentityFile.requireOwner(
-                parts.disk(),
+                context.disk(),
                 host,
                 new NodeIdentity(host.cluster(), owner.identity().node(), 0));
         directories.delete(group);
@@ -86,7 +86,7 @@ public final class SharedStore implements Closeable {
 
     /** Durably adds a group that begins with this snapshot. */
     public void seed(int group, long storeId, SnapshotInfo snapshot, InputStream contents) throws IOException {
-        NodeIdentity host = parts.host();
+        NodeIdentity host = context.host();
         NodeIdentity replica = new NodeIdentity(NodeIdentity.groupName(host.cluster(), group), host.node(), storeId);
         IdentityFile owner = new IdentityFile(replica, snapshot.membership());
         prepare(group, owner);
@@ -132,7 +132,7 @@ public final class SharedStore implements Closeable {
     /** The exception for a failure that leaves the store usable. */
     public StorageException failure(String action, IOException cause) {
         return new StorageException(
-                "cannot " + action + " in " + parts.disk() + ": " + IoErrors.reasonOf(cause), cause);
+                "cannot " + action + " in " + context.disk() + ": " + IoErrors.reasonOf(cause), cause);
     }
 
     /** Logs corruption. The store logs it itself, because it may not belong to any open group. */
@@ -140,9 +140,9 @@ public final class SharedStore implements Closeable {
         LoggerFactory.getLogger("io.balsa.raft")
                 .warn(
                         "node={} cluster={} is repairing corruption in {}: {}; check the disk",
-                        parts.host().node().value(),
-                        parts.host().cluster(),
-                        parts.disk(),
+                        context.host().node().value(),
+                        context.host().cluster(),
+                        context.disk(),
                         finding);
     }
 
@@ -164,7 +164,7 @@ public final class SharedStore implements Closeable {
      * not count.
      */
     public List<Integer> groupsToCompact(long maxLiveBytes) {
-        long limit = writer.isFull() ? Math.min(maxLiveBytes, parts.settings().segmentBytes() / 2) : maxLiveBytes;
+        long limit = writer.isFull() ? Math.min(maxLiveBytes, context.settings().segmentBytes() / 2) : maxLiveBytes;
         if (segments.totalLiveBytes() <= limit) {
             return List.of();
         }
@@ -193,13 +193,13 @@ public final class SharedStore implements Closeable {
             Closing.all(openGroups.values().stream()
                     .<Closeable>map(view -> view::close)
                     .toList());
-            if (!parts.latch().hasFailed()) {
+            if (!context.latch().hasFailed()) {
                 writer.finish();
                 indexes.values().forEach(GroupIndex::recordBase);
                 catalog.commitAll();
             }
         } finally {
-            parts.latch().fail(new StorageException("it is closed"));
+            context.latch().fail(new StorageException("it is closed"));
         }
     }
 }

@@ -47,7 +47,7 @@ public final class WalCollector {
         if (catalogCorrupt.getAndSet(false)) {
             store.catalog.rewrite();
         }
-        int segmentBytes = store.parts.settings().segmentBytes();
+        int segmentBytes = store.context.settings().segmentBytes();
         long budget = Math.min(STEP_BYTES, segmentBytes / 4)
                 + 2 * store.writer.takeAppendedBytes(); // collect faster than the groups append
         while (budget > 0 && isDue()) {
@@ -77,7 +77,7 @@ public final class WalCollector {
                 .sum();
         long garbage = sealed.stream().mapToLong(WalSegments.Sealed::bytes).sum() - live;
         long maxGarbage =
-                store.writer.isFull() ? live / 8 : live + store.parts.settings().segmentBytes();
+                store.writer.isFull() ? live / 8 : live + store.context.settings().segmentBytes();
         return !groupsToCopy.isEmpty()
                 || store.segments.liveBytes(oldest) == 0
                 || oldest <= corruptThrough.get()

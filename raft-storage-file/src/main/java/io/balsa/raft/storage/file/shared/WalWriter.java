@@ -29,7 +29,7 @@ final class WalWriter implements Closeable {
     private static final byte[] PADDING = new byte[WalHeader.ALIGNMENT];
     private static final String WRITE = "write the log";
 
-    private final SharedParts parts;
+    private final StoreContext context;
     private final int segmentBytes;
     private final Catalog catalog;
     private final WalSegments segments;
@@ -48,27 +48,27 @@ final class WalWriter implements Closeable {
     private volatile WalMark end;
     private volatile long synced;
 
-    WalWriter(SharedParts parts, Catalog catalog, WalSegments segments, WalMark end, List<WalLabel> unsummarized)
+    WalWriter(StoreContext context, Catalog catalog, WalSegments segments, WalMark end, List<WalLabel> unsummarized)
             throws IOException {
-        this.parts = parts;
+        this.context = context;
         this.catalog = catalog;
         this.segments = segments;
         this.end = end;
         this.unsummarized = new ArrayList<>(unsummarized);
-        segmentBytes = parts.settings().segmentBytes();
-        space = new WalSpace(parts.disk(), segmentBytes, segments);
+        segmentBytes = context.settings().segmentBytes();
+        space = new WalSpace(context.disk(), segmentBytes, segments);
         staging = ByteBuffer.allocateDirect(Math.min(STAGING_BYTES, segmentBytes));
         preallocation = new Preallocation(segmentBytes);
-        headerChecksum = new HeaderChecksum(parts.host().storeId());
+        headerChecksum = new HeaderChecksum(context.host().storeId());
         synced = end.offset();
         file = openActive();
     }
 
     private DiskFile openActive() throws IOException {
         String name = SharedNames.segment(end.segment());
-        DiskFile active = parts.disk().open(name);
+        DiskFile active = context.disk().open(name);
         try {
-            parts.watch().watch(name);
+            context.watch().watch(name);
             allocated = active.size();
             written = end.position();
             return active;
@@ -92,7 +92,7 @@ final class WalWriter implements Closeable {
      */
     synchronized WalRun append(WalLabel label, Optional<EntryRun> run) {
         int length = run.isPresent() ? run.get().sizeBytes() : 0;
-        parts.latch().run(WRITE, () -> {
+        context.latch().run(WRITE, () -> {
             allocate(label, run, length);
             lastRunOffset = end.offset();
             if (run.isPresent()) {
@@ -160,7 +160,7 @@ final class WalWriter implements Closeable {
             file.preallocate(size);
             allocated = size;
         } catch (IOException e) {
-            if (!parts.disk().isFull(e)) {
+            if (!context.disk().isFull(e)) {
                 throw e;
             }
             file.truncate(allocated);
@@ -177,8 +177,8 @@ final class WalWriter implements Closeable {
         WalMark last = end;
         stage(WalLabel.of(WalLabel.END), ByteBuffer.allocate(0), 0);
         force();
-        parts.watch().check();
-        parts.watch().forget(SharedNames.segment(last.segment()));
+        context.watch().check();
+        context.watch().forget(SharedNames.segment(last.segment()));
         file.close();
         file = openActive();
         segments.seal(new WalSegments.Sealed(last.segment(), last.position(), end));
@@ -235,7 +235,7 @@ final class WalWriter implements Closeable {
         if (synced < end.offset() || requiredVersion.get() > catalog.durableVersion()) {
             locked(this::force);
         }
-        parts.latch().check();
+        context.latch().check();
     }
 
     boolean isSynced(long offset) {
@@ -255,7 +255,7 @@ final class WalWriter implements Closeable {
                 throw e;
             }
         }
-        parts.latch().check();
+        context.latch().check();
         if (synced < target.offset()) {
             if (WalMark.segmentOf(synced) == target.segment()) {
                 preallocation.onSync(target.offset() - synced);
@@ -305,7 +305,7 @@ final class WalWriter implements Closeable {
     }
 
     private synchronized void locked(IoStep step) {
-        parts.latch().run(WRITE, step);
+        context.latch().run(WRITE, step);
     }
 
     @Override

@@ -39,7 +39,7 @@ final class InboundStream {
     private final BooleanSupplier authorized;
     private final Thread reader = Thread.currentThread();
     private final ReentrantLock delivering = new ReentrantLock();
-    private boolean finished;
+    private boolean readReturned;
     private long unreportedBytes; // used only by the reader thread
     private volatile boolean ended;
     private volatile long lastActivityNanos = System.nanoTime();
@@ -97,7 +97,7 @@ final class InboundStream {
                 deliver(next, frames, listener, receiver);
             }
         } finally {
-            finish();
+            onReadReturned();
         }
     }
 
@@ -134,10 +134,10 @@ final class InboundStream {
         }
     }
 
-    private void finish() {
+    private void onReadReturned() {
         delivering.lock();
         try {
-            finished = true;
+            readReturned = true;
             // Clear an interrupt from end(), so that it does not hit this thread's next request.
             Thread.interrupted();
         } finally {
@@ -165,7 +165,7 @@ final class InboundStream {
             Thread.currentThread().interrupt();
         }
         try {
-            if (!finished) {
+            if (!readReturned) {
                 reader.interrupt();
             }
         } finally {

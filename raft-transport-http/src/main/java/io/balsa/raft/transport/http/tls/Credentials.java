@@ -28,7 +28,7 @@ import javax.net.ssl.X509ExtendedTrustManager;
  * @param path the node's certificate and its issuers, including the root CA if that is known
  */
 record Credentials(
-        PrivateKey key, List<X509Certificate> chain, List<X509Certificate> path, CertificateVerifier authorities) {
+        PrivateKey key, List<X509Certificate> chain, List<X509Certificate> path, CertificateVerifier verifier) {
 
     /**
      * Finds the certificate for the key, and orders the chain from it upwards.

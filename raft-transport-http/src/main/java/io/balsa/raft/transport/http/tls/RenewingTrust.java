@@ -40,7 +40,7 @@ final class RenewingTrust extends X509ExtendedTrustManager {
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine) throws CertificateException {
         try {
-            credentials.get().authorities().verifyServer(chain, type, engine);
+            credentials.get().verifier().verifyServer(chain, type, engine);
         } catch (CertificateException e) {
             throw withDescription(chain, e);
         }
@@ -53,7 +53,7 @@ final class RenewingTrust extends X509ExtendedTrustManager {
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine) throws CertificateException {
         try {
-            credentials.get().authorities().verifyClient(chain, type);
+            credentials.get().verifier().verifyClient(chain, type);
         } catch (CertificateException e) {
             CertificateException refusal = withDescription(chain, e);
             refusals.accept("a server at " + engine.getPeerHost(), String.valueOf(refusal.getMessage()));

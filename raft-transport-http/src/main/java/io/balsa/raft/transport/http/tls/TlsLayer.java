@@ -122,7 +122,7 @@ public final class TlsLayer {
 
     private static boolean isTrusted(Credentials own) {
         try {
-            own.authorities()
+            own.verifier()
                     .verifyClient(
                             own.chain().toArray(X509Certificate[]::new),
                             own.key().getAlgorithm());
@@ -221,7 +221,7 @@ public final class TlsLayer {
         Credentials now = credentials;
         if (chain.length > 0 && now != null) {
             try {
-                now.authorities().verifyClient(chain, chain[0].getPublicKey().getAlgorithm());
+                now.verifier().verifyClient(chain, chain[0].getPublicKey().getAlgorithm());
             } catch (CertificateException e) {
                 return Optional.of(CertificateText.describeRejection(List.of(chain), e));
             }

@@ -6,4 +6,4 @@ import io.balsa.raft.storage.file.directory.FileWatch;
 import io.balsa.raft.storage.file.directory.Settings;
 
 /** The objects that all classes of an open shared store use: its directory, owner, settings and failure detection. */
-public record SharedParts(Disk disk, NodeIdentity host, Settings settings, FailureLatch latch, FileWatch watch) {}
+public record StoreContext(Disk disk, NodeIdentity host, Settings settings, FailureLatch latch, FileWatch watch) {}
