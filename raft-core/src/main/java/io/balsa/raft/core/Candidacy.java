@@ -61,7 +61,9 @@ final class Candidacy {
         deadLeader = leader;
     }
 
-    /** Returns and clears the dead leader. Only the next election counts it as a refusal, because it may restart. */
+    /**
+     * Returns and clears the dead leader. Only the next election assumes that it will not vote, since it may restart.
+     */
     Optional<NodeId> takeDeadLeader() {
         Optional<NodeId> dead = Optional.ofNullable(deadLeader);
         deadLeader = null;

@@ -161,7 +161,7 @@ public sealed interface Notice {
 
     /**
      * A member has replied from another store than the membership records, so it has lost its votes and entries. The
-     * leader demotes it until it has caught up.
+     * leader makes that server a learner until it has caught up.
      */
     record StoreLost(NodeId peer, long knownStoreId, long storeId) implements Notice {
         @Override

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/** A membership change that a leader has accepted. Other changes may overtake it while it waits for its new voters. */
+/** A membership change that a leader has accepted. While its new voters catch up, other changes may be made first. */
 final class PendingChange {
 
     final Input.ChangeRequested input;

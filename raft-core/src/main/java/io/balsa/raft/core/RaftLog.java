@@ -172,7 +172,7 @@ final class RaftLog {
         return recent.bytes() / 2 > recent.maxBytes();
     }
 
-    /** Whether the runs contain commands that the log lacks. If it has a run's last entry, it has the whole run. */
+    /** Whether the runs contain commands that the log lacks. A log that has a run's last entry has the whole run. */
     boolean wouldAppendCommands(List<EntryRun> runs) {
         return runs.stream()
                 .anyMatch(run -> (run.kind() == EntryKind.COMMAND || run.kind() == EntryKind.SESSION)

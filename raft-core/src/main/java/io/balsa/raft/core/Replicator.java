@@ -105,7 +105,7 @@ final class Replicator {
 
     /**
      * The last contact that counts for CheckQuorum. It stops advancing when the follower loses its store, which leaves
-     * one election timeout to demote it.
+     * one election timeout to demote the follower.
      */
     long lastHeardNanos(NodeId id) {
         Progress follower = followers.get(id);

@@ -1,8 +1,8 @@
 package io.balsa.raft.core;
 
 /**
- * Tracks a follower that is catching up after a snapshot. The leader retains the entries that it needs while its lag
- * shrinks. Compacting them would force it through one snapshot after another.
+ * Tracks a follower that is catching up after a snapshot. While the follower's lag shrinks, the leader retains the
+ * entries that the follower lacks. Compacting them would require one snapshot after another.
  */
 final class SnapshotCatchUp {
 

@@ -99,7 +99,7 @@ final class StaleMessageHandler implements Message.Handler {
     @Override
     public void onHeartbeatReply(HeartbeatReply reply) {}
 
-    /** The sender will use the current leader once it hears from it. */
+    /** The sender's read fails when it learns the new term. */
     @Override
     public void onReadRequest(ReadRequest request) {}
 

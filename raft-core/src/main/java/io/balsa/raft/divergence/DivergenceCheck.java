@@ -16,8 +16,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares the hashes that servers report at checkpoints. A leader keeps one for its term, and passes it all reports,
- * including its own.
+ * Compares the hashes that servers report at checkpoints. A leader has one instance per term, which receives all
+ * reports, including the leader's own.
  *
  * <p>The correct hash is the one that a quorum of voters reports. A majority of the reports so far is not enough: a
  * diverged server is quarantined, and later reports could reverse the result. Learners are checked, but do not count

@@ -150,7 +150,7 @@ final class MemorySnapshots {
         }
     }
 
-    /** A committed snapshot. A reader's reference keeps it readable after it was dropped. */
+    /** A committed snapshot. An open reader can still read a dropped snapshot. */
     private static final class Snapshot implements SnapshotSource {
 
         private final SnapshotInfo info;

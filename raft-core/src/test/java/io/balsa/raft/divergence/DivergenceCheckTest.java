@@ -181,7 +181,7 @@ class DivergenceCheckTest extends DivergenceChecks {
     class Ignored {
 
         @Test
-        @DisplayName("a server that does not know its hash: it does not differ, and it does not count")
+        @DisplayName("a server that does not know its hash, which counts as neither agreeing nor differing")
         void unknownHashes() {
             assertThat(check.onReport(NodeId.of(1), 8, OptionalLong.empty())).isEmpty();
             report(2, 8, RIGHT);

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class FirstDifferenceTest extends DivergenceChecks {
 
     @Test
-    @DisplayName("exactly, when both windows reach back to where the servers agreed")
+    @DisplayName("exactly, when both windows include the last agreed checkpoint")
     void findsTheExactIndex() {
         agreeAt(8);
         divergeAt(16);
@@ -41,7 +41,7 @@ class FirstDifferenceTest extends DivergenceChecks {
     }
 
     @Test
-    @DisplayName("as a range, when a window no longer reaches back")
+    @DisplayName("as a range, when a window no longer includes that checkpoint")
     void findsARange() {
         agreeAt(8);
         divergeAt(24);

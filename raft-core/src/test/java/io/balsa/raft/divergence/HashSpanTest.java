@@ -47,13 +47,13 @@ class HashSpanTest {
             name = "ours {0}..{1}, theirs {2}..{3}, different from {4} on, equal up to {5}, differ at {6}: {7}..{8}")
     @DisplayName("finds its first difference from another span")
     @CsvSource({
-        // both windows reach back to where the servers agreed
+        // both windows include the last agreed checkpoint
         "1, 16, 1, 16, 11, 8, 16, 11, 11",
         "1, 20, 5, 18, 11, 8, 16, 11, 11",
         "9, 24, 9, 24, 9, 8, 16, 9, 9", // at the first index of a window
         "9, 16, 9, 16, 16, 8, 16, 16, 16", // at its last index
         "1, 8, 1, 8, 1, 0, 8, 1, 1", // at index 1
-        // a window does not reach back
+        // a window begins after that checkpoint
         "12, 24, 9, 24, 10, 8, 16, 9, 12",
         "9, 24, 13, 24, 16, 8, 16, 16, 16",
         "9, 24, 13, 24, 13, 8, 16, 9, 13",

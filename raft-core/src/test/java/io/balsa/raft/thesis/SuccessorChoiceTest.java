@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Leadership goes only to a voter that can take it, and otherwise to the next one. Node 2 has the highest priority. */
+/** A leadership transfer skips voters that are not ready. Node 2 has the highest priority. */
 class SuccessorChoiceTest {
 
     private final TestServer leader = Setup.of(

@@ -73,7 +73,8 @@ final class HostRestore {
                 if (!state.snapshot().equals(Optional.of(snapshot))
                         || state.hardState().votedFor().isPresent()
                         || !(forced || state.last().equals(snapshot.last()))) {
-                    throw conflictingStore("its group " + group + " has run, or has another snapshot or address");
+                    throw conflictingStore(
+                            "its group " + group + " has been used, or has a different snapshot or address");
                 }
                 done += forced ? 1 : 0;
             }

@@ -116,8 +116,8 @@ public final class OfflineStore {
      * and each group gets a new history id, as with {@link #forceMembership}. No host can open the store before all
      * groups are in it.
      *
-     * <p>After a crash or a failure, repeat the call: it skips the groups that are done. On a finished store that no host has
-     * run, it does nothing.
+     * <p>After a crash or a failure, repeat the call: it skips the groups that are done. It does nothing if the restore
+     * is complete and no host has used the store since.
      *
      * @param host the owner of the store, with the name of the host's cluster
      * @param address the host's peer address

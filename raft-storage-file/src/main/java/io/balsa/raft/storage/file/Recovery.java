@@ -79,8 +79,8 @@ public record Recovery(
      * @param newest the last entry covered by the newest intact snapshot, if any
      * @param damaged the file, offset and problem of each newer, corrupt snapshot; these were deleted because the log
      *     or an older snapshot holds their data
-     * @param logRestarted the log ended before the newest snapshot or conflicted with it, so it was discarded and
-     *     restarts after it
+     * @param logRestarted the log ended before the newest snapshot or conflicted with it, so it was discarded and now
+     *     begins after the snapshot
      * @param part the last entry of a partly received snapshot whose transfer can resume
      * @param deleted the number of snapshot files deleted: corrupt, too old, or partial and unusable
      */

@@ -12,8 +12,8 @@ import io.balsa.raft.storage.file.io.NamingDisk;
 import io.balsa.raft.storage.file.shared.CatalogEntry;
 import io.balsa.raft.storage.file.shared.GroupStorage;
 import io.balsa.raft.storage.file.shared.SharedOpening;
-import io.balsa.raft.storage.file.shared.StoreContext;
 import io.balsa.raft.storage.file.shared.SharedStore;
+import io.balsa.raft.storage.file.shared.StoreContext;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -147,7 +147,8 @@ public final class SharedFileStorage implements HostStorage {
     @Override
     public void checkIntact() {
         StoreContext context = opened().context;
-        context.latch().run("find the open store, which was deleted, replaced or made unreadable,", context.watch()::check);
+        context.latch()
+                .run("find the open store, which was deleted, replaced or made unreadable,", context.watch()::check);
     }
 
     /**

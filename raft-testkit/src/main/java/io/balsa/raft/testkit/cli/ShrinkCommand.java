@@ -80,7 +80,7 @@ final class ShrinkCommand implements Callable<Integer> {
                 + shrunk.scenario().scheduledFaults().size() + " faults, "
                 + shrunk.scenario().adminActions().size() + " admin requests, "
                 + shrunk.scenario().steps().size() + " client steps and "
-                + shrunk.scenario().fates().size() + " message fates are left after " + shrunk.runs() + " runs"
+                + shrunk.scenario().fates().size() + " message delays or losses remain after " + shrunk.runs() + " runs"
                 + (shrunk.complete() ? "." : "; stopped at the limit.");
     }
 

@@ -175,7 +175,7 @@ final class LivenessPhase {
 
     /**
      * Whether a server that cannot receive may keep sending. Without PreVote it could block elections forever if it has
-     * a higher priority than the others: each grants it a vote and resets its election timer.
+     * a higher priority than the others: each of them grants the vote and resets its own election timer.
      */
     private boolean mayKeepSending() {
         Set<ActionKind> kinds = run.plan().operatorProfile().actionKinds();

@@ -95,7 +95,8 @@ final class CommittedLog {
             throw new Violation(
                     "M8",
                     origin + ", " + snapshot + ", names the membership of " + snapshot.membershipIndex() + ", "
-                            + snapshot.membership() + ", but the membership at its last index is that of " + entry.index()
+                            + snapshot.membership() + ", but the membership at its last index is that of "
+                            + entry.index()
                             + ", "
                             + entry.membership());
         }

@@ -51,7 +51,8 @@ final class MembershipRules {
      * A leader changes the membership only after committing the previous one and an entry of its own term (M2). It
      * leaves the joint phase only after committing the joint membership (M4).
      */
-    private static void requirePreviousCommitted(ServerView view, Ready ready, LoggedMemberships.Entry before, long index) {
+    private static void requirePreviousCommitted(
+            ServerView view, Ready ready, LoggedMemberships.Entry before, long index) {
         if (before.index() > ready.commitIndex()) {
             throw new Violation(
                     before.membership().isJoint() ? "M4" : "M2",
@@ -81,7 +82,7 @@ final class MembershipRules {
             isValidJointStep = !after.isJoint() || after.outgoingVoters().equals(before.voters());
         }
         if (!isValidJointStep) {
-            throw new Violation("M4", view.id + " has at " + entry.index() + " " + after + " after " + before);
+            throw new Violation("M4", view.id + " changes " + before + " to " + after + " at index " + entry.index());
         }
         boolean joint = before.isJoint() || after.isJoint();
         boolean overlap = joint
@@ -91,7 +92,7 @@ final class MembershipRules {
         if (!overlap) {
             throw new Violation(
                     "M3",
-                    view.id + " has at " + entry.index() + " " + after + " after " + before
+                    view.id + " changes " + before + " to " + after + " at index " + entry.index()
                             + ": the two allow disjoint quorums");
         }
     }

@@ -427,8 +427,7 @@ public final class SafetyOracle {
         long hash = EntryHashes.mix(committedLog.hashAt(index - 1), EntryHashes.of(run, index));
         if (index <= view.applied || run.term() != committedLog.termAt(index) || hash != committedLog.hashAt(index)) {
             throw new Violation(
-                    "S5",
-                    id + " applies at " + index + ", after " + view.applied + ", an entry other than the expected one");
+                    "S5", id + " applies an unexpected entry at " + index + ", after applying " + view.applied);
         }
         view.applied = index;
         if (!committedLog.recordOrMatchResult(index, EntryHashes.of(result))) {

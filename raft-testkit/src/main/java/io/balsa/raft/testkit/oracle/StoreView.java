@@ -15,8 +15,8 @@ import java.util.Optional;
  * The durable contents of a server's store: term and vote, the votes of earlier terms, the log and the newest snapshot.
  * A wiped server restarts with a new, empty store.
  *
- * <p>A store that lost entries to corruption still counts for them while its server stays out of elections. Before it
- * votes again, a leader must have restored those that are committed.
+ * <p>A store that lost entries to corruption still counts for them while its server stays out of elections. The server
+ * may vote again only after a leader has restored the committed ones.
  *
  * <p>A snapshot counts as soon as it is durable, even before the log is reset to follow it, because opening the store
  * completes that step.

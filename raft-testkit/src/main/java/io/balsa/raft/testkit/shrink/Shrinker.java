@@ -25,9 +25,9 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * Minimizes a failing run. It reduces network faults, removes scheduled faults, client steps and message fates,
- * shortens the chaos phase and simplifies the options, as long as the same invariant is violated. The result is
- * deterministic unless the time limit is reached.
+ * Minimizes a failing run. It reduces network faults, removes scheduled faults, client steps and message fates (delays,
+ * losses and duplicates), shortens the chaos phase and simplifies the options, as long as the same invariant is
+ * violated. The result is deterministic unless the time limit is reached.
  */
 public final class Shrinker {
 

@@ -97,7 +97,7 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
                 return known.get()
                         .reply()
                         .result()
-                        .clone(); // the run ends with this failure, not with its consequences
+                        .clone(); // the first result, so that a mismatch causes no further failures
             }
             History.Entry entry = History.entry(command, reply, machine);
             if (!reply.hasResult()) {
@@ -121,7 +121,7 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
 
         @Override
         public void onRestored(CheckedMachine<M> machine) {
-            trace.ifPresent(sink -> sink.accept(machine.toString(), "begins after " + machine.lastIndex()));
+            trace.ifPresent(sink -> sink.accept(machine.toString(), "is restored to index " + machine.lastIndex()));
             ledger.check(() -> diagnoser.requireRestored(machine));
         }
 

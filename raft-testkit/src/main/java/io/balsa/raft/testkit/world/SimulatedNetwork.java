@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Carries frames between simulated servers. It loses, duplicates, delays and reorders them, and cuts links in one or
- * both directions. Servers are numbered from 1.
+ * both directions. A message's {@link Fate} says whether it is lost, delayed or duplicated. Servers are numbered from
+ * 1.
  */
 public final class SimulatedNetwork {
 

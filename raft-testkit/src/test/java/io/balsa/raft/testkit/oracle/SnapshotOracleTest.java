@@ -82,7 +82,7 @@ class SnapshotOracleTest {
         applies(N3, 3, 4);
         cluster.step(N1).appends(entry(5, 1, "x")).synced();
         cluster.replicate(entry(5, 1, "x"), N3);
-        cluster.step(N1).commits(5).unsynced(); // on 1 and 3, which have no entry 1
+        cluster.step(N1).commits(5).unsynced(); // the quorum is servers 1 and 3, whose logs are compacted
         cluster.restartsAfterSnapshot(N3, upTo2, state(1, N1), entries(3, 4, 1), entry(5, 1, "x"));
         cluster.oracle.onRestored(N3, upTo2);
         cluster.restartsAfterSnapshot(N1, upTo2, state(1, N1), entries(3, 4, 1), entry(5, 1, "x"));
@@ -92,7 +92,7 @@ class SnapshotOracleTest {
     }
 
     @Nested
-    @DisplayName("for taking")
+    @DisplayName("when a snapshot is taken")
     class Taking {
 
         @Test
@@ -157,7 +157,7 @@ class SnapshotOracleTest {
     }
 
     @Nested
-    @DisplayName("for installing")
+    @DisplayName("when a snapshot is installed")
     class Installing {
 
         @Test
@@ -252,11 +252,11 @@ class SnapshotOracleTest {
     }
 
     @Nested
-    @DisplayName("for compaction")
+    @DisplayName("when the log is compacted")
     class Compaction {
 
         @Test
-        @DisplayName("reject entries that no durable snapshot covers (D6)")
+        @DisplayName("reject dropping entries that no durable snapshot covers (D6)")
         void uncovered() {
             applies(N1, 2, 2);
             cluster.takesSnapshot(N1, upTo2);
@@ -276,7 +276,7 @@ class SnapshotOracleTest {
     }
 
     @Nested
-    @DisplayName("for restarts")
+    @DisplayName("when a server restarts")
     class AfterRestart {
 
         @Test

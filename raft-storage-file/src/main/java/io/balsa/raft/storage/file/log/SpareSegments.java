@@ -64,8 +64,8 @@ final class SpareSegments {
     }
 
     /**
-     * Renames a spare to this segment's temporary name, durably. Otherwise a crash could restore its old name after it
-     * was overwritten, and it would look like a corrupt segment.
+     * Renames a spare to this segment's temporary name, durably. Otherwise a crash could restore the old name of an
+     * overwritten file, which would then look like a corrupt segment.
      *
      * @return false if there is no spare
      */

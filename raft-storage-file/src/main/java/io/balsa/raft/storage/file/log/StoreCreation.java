@@ -60,7 +60,10 @@ public final class StoreCreation {
         }
     }
 
-    /** Creates a store whose log begins after {@code base}, in that term. A snapshot that covers it must be prepared already. */
+    /**
+     * Creates a store whose log begins after {@code base} and whose current term is that of {@code base}. A snapshot
+     * that covers {@code base} must already be prepared.
+     */
     void create(IdentityFile identity, LogPosition base, long segmentBytes) throws IOException {
         HardStateFile.prepare(disk, identity.identity(), new HardState(base.term(), Optional.empty()));
         SegmentHeader header = new SegmentHeader(identity.identity(), 0, base, 0);

@@ -135,7 +135,7 @@ public final class SharedStore implements Closeable {
                 "cannot " + action + " in " + context.disk() + ": " + IoErrors.reasonOf(cause), cause);
     }
 
-    /** Logs corruption. The store logs it itself, because it may not belong to any open group. */
+    /** Logs corruption. The store logs it directly, because it may not belong to any open group. */
     void report(String finding) {
         LoggerFactory.getLogger("io.balsa.raft")
                 .warn(

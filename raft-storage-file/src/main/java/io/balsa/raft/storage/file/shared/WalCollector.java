@@ -76,8 +76,9 @@ public final class WalCollector {
                 .mapToLong(segment -> store.segments.liveBytes(segment.number()))
                 .sum();
         long garbage = sealed.stream().mapToLong(WalSegments.Sealed::bytes).sum() - live;
-        long maxGarbage =
-                store.writer.isFull() ? live / 8 : live + store.context.settings().segmentBytes();
+        long maxGarbage = store.writer.isFull()
+                ? live / 8
+                : live + store.context.settings().segmentBytes();
         return !groupsToCopy.isEmpty()
                 || store.segments.liveBytes(oldest) == 0
                 || oldest <= corruptThrough.get()

@@ -239,7 +239,7 @@ class RepairedStoreTest {
     }
 
     @Test
-    @DisplayName("restarts its log if the snapshot that it needs is corrupt, and records how far it reached")
+    @DisplayName("discards its log if the snapshot before it is corrupt, and records where the log ended")
     void corruptSnapshot() {
         FaultyDisk disk = compacted();
         flip(disk, FileNames.snapshot(new LogPosition(4, 1)), 530);

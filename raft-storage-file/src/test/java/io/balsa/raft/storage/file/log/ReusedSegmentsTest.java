@@ -213,7 +213,7 @@ class ReusedSegmentsTest {
         assertThat(spares()).isEmpty();
         assertThat(storage.hasRoom()).isFalse();
         disk.removeSpaceLimit();
-        storage.append(run(last, 1, "there is room again"));
+        storage.append(run(last, 1, "space is free again"));
         storage.close();
         assertThat(entries(openStorage(disk), last, last)).hasSize(1);
     }

@@ -70,8 +70,8 @@ public final class StandaloneServer {
     }
 
     /**
-     * Releases a server that failed to bind. The JDK closes its selector only after it has run, so it is bound to a
-     * free loopback port and started first.
+     * Releases a server that failed to bind. The JDK closes the selector only of a server that was started, so the
+     * server is bound to a free loopback port and started first.
      */
     private static void discard(HttpServer unbound, Exception failure) {
         try {

@@ -8,8 +8,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The one thread that changes links. An {@link Error} on it can leave a link half-changed or end a periodic task, so the
- * timer records it and the transport reports it as a failure. Recording allocates nothing: the heap may be full.
+ * The one thread that changes links. An {@link Error} in a task can leave a link half-changed or end a periodic task,
+ * so the timer records the error, and the transport reports a failure. Recording allocates nothing: the heap may be
+ * full.
  *
  * <p>Thread-safe. Tasks submitted after shutdown are discarded.
  */
