@@ -134,7 +134,7 @@ final class ScriptedCluster {
     }
 
     private void put(NodeId id, Membership membership, TestDisk disk) {
-        Setup setup = Setup.of(membership).batch(batchBytes).snapshots(0, 100, 0);
+        Setup setup = Setup.of(membership).maxBatchBytes(batchBytes).snapshots(0, 100, 0);
         setup = preVote ? setup : setup.withoutPreVote();
         if (stores && disk.storeId() == 0) {
             disk.storeId(Setup.storeOf(id.value()));

@@ -125,7 +125,7 @@ public final class Setup {
     }
 
     /** Limits the bytes of entries in one message. */
-    public Setup batch(int bytes) {
+    public Setup maxBatchBytes(int bytes) {
         maxBatchBytes = bytes;
         return this;
     }

@@ -53,7 +53,7 @@ class ExplorationTest {
     @DisplayName("merges two states only if no event distinguishes them")
     void mergesAreSound() {
         Scope scope = Scope.of("merges", 2)
-                .terms(2)
+                .maxTerm(2)
                 .atMost(2, Budget.ELECTIONS)
                 .atMost(1, Budget.PROPOSALS)
                 .atMost(1, Budget.CRASHES);

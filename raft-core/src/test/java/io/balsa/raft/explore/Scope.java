@@ -51,8 +51,8 @@ final class Scope {
     private final List<TestDisk> disks = new ArrayList<>();
     private final Membership membership;
     private CoreSettings settings;
-    private long terms = 1;
-    private int batch = 1;
+    private long maxTerm = 1;
+    private int inputsPerReady = 1;
     private boolean heartbeats;
     private boolean preVote;
     private RuntimeBehaviour behaviour = RuntimeBehaviour.SOUND;
@@ -79,14 +79,14 @@ final class Scope {
     }
 
     /** Sets the highest term in which an election may start. */
-    Scope terms(long highest) {
-        terms = highest;
+    Scope maxTerm(long highest) {
+        maxTerm = highest;
         return this;
     }
 
     /** Lets up to this many inputs share a Ready; by default each input has its own. */
-    Scope batch(int inputs) {
-        batch = inputs;
+    Scope inputsPerReady(int inputs) {
+        inputsPerReady = inputs;
         return this;
     }
 
@@ -138,12 +138,12 @@ final class Scope {
         return bounds[budget.position()];
     }
 
-    long terms() {
-        return terms;
+    long maxTerm() {
+        return maxTerm;
     }
 
-    int batch() {
-        return batch;
+    int inputsPerReady() {
+        return inputsPerReady;
     }
 
     boolean hasHeartbeats() {
@@ -185,14 +185,14 @@ final class Scope {
 
     /** Allows one run of entries per message, so that messages are many and small. */
     private Setup setup() {
-        return Setup.of(membership).batch(1);
+        return Setup.of(membership).maxBatchBytes(1);
     }
 
     @Override
     public String toString() {
         StringBuilder text =
                 new StringBuilder(name).append(": ").append(servers).append(" servers, ");
-        text.append(terms).append(" terms");
+        text.append(maxTerm).append(" terms");
         for (Budget budget : Budget.values()) {
             if (bound(budget) > 0) {
                 text.append(", ")

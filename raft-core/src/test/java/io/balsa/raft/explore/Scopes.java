@@ -17,19 +17,19 @@ final class Scopes {
     static Stream<Scope> small() {
         return Stream.of(
                 twoServers("two servers")
-                        .terms(2)
+                        .maxTerm(2)
                         .atMost(2, ELECTIONS)
                         .atMost(1, PROPOSALS)
                         .atMost(1, CRASHES)
                         .atMost(1, DUPLICATES),
                 twoServers("two servers, three terms")
-                        .terms(3)
+                        .maxTerm(3)
                         .atMost(3, ELECTIONS)
                         .atMost(1, CRASHES)
                         .atMost(1, DUPLICATES),
                 twoServers("Readies of two inputs")
-                        .batch(2)
-                        .terms(2)
+                        .inputsPerReady(2)
+                        .maxTerm(2)
                         .atMost(2, ELECTIONS)
                         .atMost(1, PROPOSALS)
                         .atMost(1, CRASHES),
@@ -41,14 +41,14 @@ final class Scopes {
                         .atMost(1, LEADER_TIMEOUTS),
                 twoServers("PreVote and CheckQuorum")
                         .preVote()
-                        .terms(2)
+                        .maxTerm(2)
                         .atMost(2, ELECTIONS)
                         .atMost(1, CRASHES),
                 threeServers("a split vote")
                         .atMost(2, ELECTIONS)
                         .atMost(1, PROPOSALS)
                         .atMost(1, CRASHES),
-                threeServers("three servers").terms(2).atMost(2, ELECTIONS),
+                threeServers("three servers").maxTerm(2).atMost(2, ELECTIONS),
                 figure3_7().atMost(1, ELECTIONS));
     }
 
@@ -56,21 +56,21 @@ final class Scopes {
     static Stream<Scope> large() {
         return Stream.of(
                 twoServers("two servers, two commands")
-                        .terms(2)
+                        .maxTerm(2)
                         .atMost(2, ELECTIONS)
                         .atMost(2, PROPOSALS)
                         .atMost(1, DUPLICATES),
                 threeServers("three servers, a crash")
-                        .terms(2)
+                        .maxTerm(2)
                         .atMost(2, ELECTIONS)
                         .atMost(1, CRASHES),
                 threeServers("three servers, a command")
-                        .terms(2)
+                        .maxTerm(2)
                         .atMost(2, ELECTIONS)
                         .atMost(1, PROPOSALS),
                 threeServers("three servers, PreVote and CheckQuorum")
                         .preVote()
-                        .terms(1)
+                        .maxTerm(1)
                         .atMost(2, ELECTIONS)
                         .atMost(1, CRASHES),
                 figure3_7().atMost(2, ELECTIONS));
@@ -94,6 +94,6 @@ final class Scopes {
                 .startingWith(2, 1)
                 .startingWith(2, 2)
                 .startingWith(2)
-                .terms(4);
+                .maxTerm(4);
     }
 }

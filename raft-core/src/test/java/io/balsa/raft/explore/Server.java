@@ -74,7 +74,7 @@ final class Server {
                     step(inputOf(event, messages));
                 }
                 inputsSinceWork++;
-                if (inputsSinceWork >= scope.batch()) {
+                if (inputsSinceWork >= scope.inputsPerReady()) {
                     work();
                 }
             }

@@ -239,7 +239,7 @@ final class ServerGraph {
             events.add(Event.WORK);
         }
         boolean leads = server.core().role() == RaftRole.LEADER;
-        if (leads || server.core().currentTerm() < scope.terms()) {
+        if (leads || server.core().currentTerm() < scope.maxTerm()) {
             events.add(Event.TIMEOUT);
         }
         if (server.canLoseLeaderContact()) {

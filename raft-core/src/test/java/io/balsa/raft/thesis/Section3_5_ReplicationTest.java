@@ -151,7 +151,7 @@ class Section3_5_ReplicationTest {
     @Test
     @DisplayName("the uncommitted tail is bounded: commands are refused until it shrinks")
     void boundsTheUncommittedTail() {
-        TestServer leader = Setup.cluster(3).batch(1).uncommitted(60).leader(1);
+        TestServer leader = Setup.cluster(3).maxBatchBytes(1).uncommitted(60).leader(1);
 
         propose(leader, "x", "y", "z");
         List<Notice> whenFull = leader.takeNotices();

@@ -493,7 +493,7 @@ public final class SimulatedDisk implements Disk {
         return new SimulatedHandle(this, file, found);
     }
 
-    void closed(SimulatedFile file) {
+    void onClosed(SimulatedFile file) {
         openFiles.remove(file);
     }
 

@@ -130,7 +130,7 @@ final class SimulatedHandle implements DiskFile {
     @Override
     public void close() {
         if (!closed && openedInIncarnation == disk.incarnation()) {
-            disk.closed(file);
+            disk.onClosed(file);
         }
         closed = true;
     }

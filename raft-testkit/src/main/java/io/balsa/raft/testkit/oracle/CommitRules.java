@@ -64,7 +64,7 @@ final class CommitRules {
         long hash = leader.log.hashAt(index);
         if (!electorate.isDurable(index, hash)) {
             throw new Violation(
-                    electorate.violatedByCommitOf(leader, index, hash),
+                    electorate.invariantViolatedByCommit(leader, index, hash),
                     "entry " + index + " is committed on " + leader.id + " but not durable on a quorum of "
                             + electorate.membership());
         }

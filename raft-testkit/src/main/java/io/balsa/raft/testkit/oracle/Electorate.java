@@ -68,19 +68,19 @@ final class Electorate {
     }
 
     /** The invariant that a leader violates by committing this entry without a quorum. */
-    String violatedByCommitOf(ServerView leader, long index, long hash) {
+    String invariantViolatedByCommit(ServerView leader, long index, long hash) {
         boolean countsItself = !isVoter(leader)
                 && leader.store().holds(index, hash)
                 && 2 * (count(voters, member -> member.holds(index, hash)) + 1) > voters.size();
-        return countsItself ? "M6" : violatedBy(member -> member.holds(index, hash), "S7");
+        return countsItself ? "M6" : invariantViolated(member -> member.holds(index, hash), "S7");
     }
 
     /** The invariant that a candidate violates by winning this term without a quorum. */
-    String violatedByElectionOf(NodeId candidate, long term) {
-        return violatedBy(member -> member.votedFor(candidate, term), "S1");
+    String invariantViolatedByElection(NodeId candidate, long term) {
+        return invariantViolated(member -> member.votedFor(candidate, term), "S1");
     }
 
-    private String violatedBy(Predicate<MemberStore> condition, String otherwise) {
+    private String invariantViolated(Predicate<MemberStore> condition, String otherwise) {
         if (!outgoing.isEmpty() && (isMajority(voters, condition) || isMajority(outgoing, condition))) {
             return "M4";
         }

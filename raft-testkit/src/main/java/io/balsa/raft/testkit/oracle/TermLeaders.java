@@ -34,7 +34,7 @@ final class TermLeaders {
         }
         if (!view.electorate().isElected(view.id, term)) {
             throw new Violation(
-                    view.electorate().violatedByElectionOf(view.id, term),
+                    view.electorate().invariantViolatedByElection(view.id, term),
                     view.id + " leads term " + term + " without the votes of a quorum");
         }
         long committed = committedLog.committedBefore(term);

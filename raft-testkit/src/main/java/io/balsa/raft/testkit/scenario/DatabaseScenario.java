@@ -125,7 +125,7 @@ public final class DatabaseScenario {
 
         cluster.network().endFaults(); // a lost hash report would not be sent again in this scenario
         restartBeforeReport(victim);
-        cluster.retryUntilDone(node -> node.propose(LifecycleCluster.COUNT.getBytes(StandardCharsets.UTF_8)), 1, 2, 3);
+        cluster.retryUntilDone(node -> node.propose(LifecycleCluster.COUNT_COMMAND.getBytes(StandardCharsets.UTF_8)), 1, 2, 3);
         cluster.advance(10 * LifecycleCluster.SECOND);
         require(isQuarantined(id), "a restart hid a divergence");
 
@@ -146,7 +146,7 @@ public final class DatabaseScenario {
     private void restartBeforeReport(Replica victim) {
         List<String> journal = cluster.get(victim.store.id()).journal();
         beforeCommit = () -> {
-            if (journal.contains(LifecycleCluster.COUNT)) {
+            if (journal.contains(LifecycleCluster.COUNT_COMMAND)) {
                 beforeCommit = () -> {};
                 cluster.world().in(0, () -> start(victim));
             }

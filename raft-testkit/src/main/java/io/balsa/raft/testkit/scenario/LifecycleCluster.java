@@ -54,7 +54,7 @@ public final class LifecycleCluster {
     static final long SECOND = 1_000 * MILLISECOND;
 
     /** The only command that returns a result: the number of lines in the node's journal. */
-    static final String COUNT = "count";
+    static final String COUNT_COMMAND = "count";
 
     private static final int NODES = 4;
     private static final long MAX_WAIT_NANOS = 120 * SECOND;
@@ -247,7 +247,7 @@ public final class LifecycleCluster {
         @Override
         public byte[] apply(Command command) {
             lines.add(new String(command.data(), StandardCharsets.UTF_8));
-            return lines.get(lines.size() - 1).equals(COUNT) ? new byte[] {(byte) lines.size()} : new byte[0];
+            return lines.get(lines.size() - 1).equals(COUNT_COMMAND) ? new byte[] {(byte) lines.size()} : new byte[0];
         }
 
         @Override

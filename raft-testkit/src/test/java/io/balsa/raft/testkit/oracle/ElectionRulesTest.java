@@ -39,7 +39,7 @@ class ElectionRulesTest {
     private static final long NEVER = Long.MAX_VALUE / 4;
     private static final RequestVote REQUEST = new RequestVote(1, THIRD, SELF, LogPosition.ZERO);
 
-    private static void followsOther(RealServer server) {
+    private static void heartbeatFromOther(RealServer server) {
         server.receive(new Heartbeat(1, OTHER, SELF, 0, 1));
     }
 
@@ -53,7 +53,7 @@ class ElectionRulesTest {
         @Test
         @DisplayName("accept a target that campaigns at once")
         void campaigns() {
-            followsOther(server);
+            heartbeatFromOther(server);
             server.oracle.onStep(SELF, server.core, new Input.Received(request));
             server.core.step(new Input.Received(request));
             server.oracle.onStep(SELF, server.core, new Input.TimePassed(server.now()));
@@ -64,7 +64,7 @@ class ElectionRulesTest {
         @Test
         @DisplayName("reject a target that does not campaign (L2)")
         void doesNotCampaign() {
-            followsOther(server);
+            heartbeatFromOther(server);
             server.receiveInOracleOnly(request);
 
             assertViolates("L2", () -> server.advanceTime(1));
@@ -73,7 +73,7 @@ class ElectionRulesTest {
         @Test
         @DisplayName("accept ignoring a request from a non-leader or from an earlier term")
         void allowsRefusal() {
-            followsOther(server);
+            heartbeatFromOther(server);
             server.receive(new TimeoutNow(1, THIRD, SELF));
             server.receive(new TimeoutNow(0, OTHER, SELF));
             server.advanceTime(1);
@@ -87,16 +87,16 @@ class ElectionRulesTest {
         @Test
         @DisplayName("reject a vote soon after startup, while a lease may rest on its earlier replies (L4 and R3)")
         void voteSoonAfterStartup() {
-            RealServer later = new RealServer(LEASES, CoreOptions.DEFAULT);
+            RealServer inEarlierTerm = new RealServer(LEASES, CoreOptions.DEFAULT);
             assertViolates("L4", () -> {
-                later.receive(REQUEST);
-                later.advanceTime(1);
+                inEarlierTerm.receive(REQUEST);
+                inEarlierTerm.advanceTime(1);
             });
-            RealServer same = new RealServer(LEASES, CoreOptions.DEFAULT);
-            same.receive(new HeartbeatReply(1, OTHER, SELF, 1)); // moves it to term 1
+            RealServer inSameTerm = new RealServer(LEASES, CoreOptions.DEFAULT);
+            inSameTerm.receive(new HeartbeatReply(1, OTHER, SELF, 1)); // moves it to term 1
             assertViolates("R3", () -> {
-                same.receive(REQUEST);
-                same.advanceTime(1);
+                inSameTerm.receive(REQUEST);
+                inSameTerm.advanceTime(1);
             });
         }
 
@@ -122,13 +122,13 @@ class ElectionRulesTest {
 
         private RealServer follower(RaftConfig config) {
             RealServer server = new RealServer(config, CoreOptions.DEFAULT);
-            followsOther(server);
+            heartbeatFromOther(server);
             return server;
         }
 
         @Test
         @DisplayName("accept a pre-vote granted because the leader is gone")
-        void ofTheLeader() {
+        void leaderIsGone() {
             RealServer server = follower(PLAIN);
             server.step(new Input.PeerGone(OTHER));
             server.receive(preVote);
@@ -151,7 +151,7 @@ class ElectionRulesTest {
         void leaderHeardAgain() {
             RealServer server = follower(PLAIN);
             server.step(new Input.PeerGone(OTHER));
-            followsOther(server);
+            heartbeatFromOther(server);
             server.receive(preVote);
 
             assertViolates("L4", () -> server.oracle.onSent(grant));
@@ -175,7 +175,7 @@ class ElectionRulesTest {
         @DisplayName("accept longer waits of servers with a lower priority")
         void priorities() {
             RealServer server = new RealServer(PLAIN, CoreOptions.DEFAULT, 0, 1, 2);
-            followsOther(server);
+            heartbeatFromOther(server);
             server.advanceTime(1);
 
             assertThat(server.core.nextDeadlineNanos() - server.now()).isGreaterThan(3 * TIMEOUT - 2);
@@ -206,7 +206,7 @@ class ElectionRulesTest {
                     RaftConfig.builder().maxSyncDelay(maxSyncDelay).build();
             RealServer server = new RealServer(oracleConfig, RealServer.options(0, TIMEOUT));
             server.stallDisk();
-            followsOther(server); // in a new term, which must be written
+            heartbeatFromOther(server); // in a new term, which must be written
             return server;
         }
 

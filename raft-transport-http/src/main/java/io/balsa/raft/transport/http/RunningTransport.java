@@ -93,7 +93,7 @@ final class RunningTransport {
     private HttpHandler newHandler() {
         Sessions sessions = new Sessions();
         RefusalLog refusals = new RefusalLog(self.node());
-        tls.ifPresent(layer -> layer.startAs(self, refusals::refused));
+        tls.ifPresent(layer -> layer.startAs(self, refusals::onRefused));
         ConnectionCheck check = new ConnectionCheck(tls, options.security().plainAllowed());
         HelloHandler hello =
                 new HelloHandler(self, options.protocols(), check, refusals, sessions, streams, links::onAccepted);

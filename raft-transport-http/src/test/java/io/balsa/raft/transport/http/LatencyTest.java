@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(120)
 class LatencyTest {
 
-    private static final long DELAYED_ACKNOWLEDGEMENT_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+    private static final long MAX_P90_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final NodeId ECHO = NodeId.of(2);
     private static final NodeId CALLER = NodeId.of(3);
     private static final NodeId SILENT = NodeId.of(4);
@@ -46,7 +46,7 @@ class LatencyTest {
     @BeforeEach
     void connect() {
         echo.start(new NodeIdentity("test", ECHO, 2), echoing());
-        caller.start(new NodeIdentity("test", CALLER, 3), releasing());
+        caller.start(new NodeIdentity("test", CALLER, 3), countingReplies());
         echo.members(List.of(Member.of(3, caller.address())));
         caller.members(List.of(Member.of(2, echo.address())));
         await().until(() -> {
@@ -117,7 +117,7 @@ class LatencyTest {
 
     private static void assertNoDelayedAck(long[] nanos) {
         Arrays.sort(nanos);
-        assertThat(nanos[nanos.length * 9 / 10]).isLessThan(DELAYED_ACKNOWLEDGEMENT_NANOS);
+        assertThat(nanos[nanos.length * 9 / 10]).isLessThan(MAX_P90_NANOS);
     }
 
     private long[] roundTrips(Frame frame, int count) throws InterruptedException {
@@ -153,7 +153,7 @@ class LatencyTest {
         };
     }
 
-    private Transport.Receiver releasing() {
+    private Transport.Receiver countingReplies() {
         return new Transport.Receiver() {
             @Override
             public void onFrame(NodeId from, int group, ByteBuffer payload) {

@@ -44,7 +44,7 @@ public final class FileNames {
      * The file that a local snapshot is adding to the <em>pool</em>, which stores the files of file-set snapshots by
      * content.
      */
-    public static final String LOCAL_CONTENT = "file" + TEMPORARY;
+    public static final String LOCAL_POOL_FILE = "file" + TEMPORARY;
 
     /** The suffix of a pool file that was found corrupt. */
     public static final String CORRUPT = ".corrupt";
@@ -54,7 +54,7 @@ public final class FileNames {
      */
     public static final String VERIFY = "verify" + TEMPORARY;
 
-    private static final Pattern CONTENT = Pattern.compile("file-[0-9a-f]{64}\\.dat");
+    private static final Pattern POOL_FILE = Pattern.compile("file-[0-9a-f]{64}\\.dat");
     private static final HexFormat HEX = HexFormat.of();
     private static final Pattern SEGMENT = Pattern.compile("log-[0-9a-f]{16}\\.seg");
     private static final int BASE_AT = "log-".length();
@@ -96,31 +96,31 @@ public final class FileNames {
     }
 
     /** The pool file with this content. */
-    public static String content(FileManifest.Entry entry) {
+    public static String poolFile(FileManifest.Entry entry) {
         return "file-" + entry.sha256() + ".dat";
     }
 
-    public static boolean isContent(String name) {
-        return CONTENT.matcher(name).matches();
+    public static boolean isPoolFile(String name) {
+        return POOL_FILE.matcher(name).matches();
     }
 
-    public static boolean isCorruptContent(String name) {
-        return name.endsWith(CORRUPT) && isContent(stripSuffix(CORRUPT, name));
+    public static boolean isCorruptPoolFile(String name) {
+        return name.endsWith(CORRUPT) && isPoolFile(stripSuffix(CORRUPT, name));
     }
 
     /** Whether the file is a complete or partial pool file. */
     public static boolean isPooled(String name) {
-        return name.equals(LOCAL_CONTENT) || isContent(name.endsWith(PART) ? stripSuffix(PART, name) : name);
+        return name.equals(LOCAL_POOL_FILE) || isPoolFile(name.endsWith(PART) ? stripSuffix(PART, name) : name);
     }
 
     /** Whether the file is a snapshot that is being received. */
-    public static boolean isPart(String name) {
+    public static boolean isPartialSnapshot(String name) {
         return name.endsWith(PART) && isSnapshot(stripSuffix(PART, name));
     }
 
     /** Whether this is a temporary file of the store, which startup deletes. */
     public static boolean isTemporary(String name) {
-        return List.of(LOCAL_SNAPSHOT, LOCAL_CONTENT, VERIFY, RESERVE).contains(name)
+        return List.of(LOCAL_SNAPSHOT, LOCAL_POOL_FILE, VERIFY, RESERVE).contains(name)
                 || (name.endsWith(TEMPORARY)
                         && (isStored(stripSuffix(TEMPORARY, name)) || isSetAside(stripSuffix(TEMPORARY, name))));
     }

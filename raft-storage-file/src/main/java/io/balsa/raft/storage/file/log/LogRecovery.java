@@ -35,18 +35,18 @@ final class LogRecovery {
     private long end;
     private long endOfTornTail;
     private int chain;
-    private long synced;
+    private long syncedOffset;
     private long hardStateVersion;
     private long runs;
     private int tornRuns;
     private boolean closed;
     private boolean unreadableEnd; // the last record is unreadable and may have been acknowledged
 
-    /** Prepares the recovery of a log that, according to the hard state, was durable up to {@code synced}. */
-    LogRecovery(Disk disk, NodeIdentity identity, long synced) {
+    /** Prepares the recovery of a log that, according to the hard state, was durable up to {@code syncedOffset}. */
+    LogRecovery(Disk disk, NodeIdentity identity, long syncedOffset) {
         this.disk = disk;
         this.identity = identity;
-        this.synced = synced;
+        this.syncedOffset = syncedOffset;
     }
 
     RecoveredLog recover(List<String> files) throws IOException {
@@ -69,7 +69,7 @@ final class LogRecovery {
         }
         requireNothingLost(active(), unused);
         complete = true;
-        return recovered(unused, synced);
+        return recovered(unused, syncedOffset);
     }
 
     private RecoveredLog recovered(List<SegmentHeader> unused, long durable) {
@@ -93,9 +93,9 @@ final class LogRecovery {
      */
     LogRemains remains(List<String> files) throws IOException {
         if (complete) {
-            return new LogRemains(recovered(List.of(), synced), false, List.of(), Optional.of(summary.last()));
+            return new LogRemains(recovered(List.of(), syncedOffset), false, List.of(), Optional.of(summary.last()));
         }
-        LostTail tail = new LostTail(synced);
+        LostTail tail = new LostTail(syncedOffset);
         List<String> names = segmentsOf(files);
         if (!replayedSegments.isEmpty()) {
             walk(active(), end, tail);
@@ -107,7 +107,7 @@ final class LogRecovery {
             walk(new SegmentHeader(identity, base, LogPosition.ZERO, 0), base + SegmentHeader.BYTES, tail);
         }
         hardStateVersion = Math.max(hardStateVersion, tail.hardStateVersion());
-        return new LogRemains(recovered(List.of(), Math.min(synced, end)), continued, later, tail.last());
+        return new LogRemains(recovered(List.of(), Math.min(syncedOffset, end)), continued, later, tail.last());
     }
 
     private void walk(SegmentHeader segment, long from, LostTail tail) throws IOException {
@@ -254,7 +254,7 @@ final class LogRecovery {
      * Records which log offset and hard-state version a header shows to be durable, even if its record is then dropped.
      */
     private void observe(RecordHeader header) {
-        synced = Math.max(synced, header.synced());
+        syncedOffset = Math.max(syncedOffset, header.synced());
         hardStateVersion = Math.max(hardStateVersion, header.hardStateVersion());
     }
 
@@ -263,11 +263,11 @@ final class LogRecovery {
         if (unreadableEnd) {
             throw corrupt(file, end - active.base(), "the log record is unreadable");
         }
-        if (synced > end) {
+        if (syncedOffset > end) {
             throw corrupt(
                     file,
                     end - active.base(),
-                    "the log ends here, but at least " + (synced - end) + " more bytes were durable");
+                    "the log ends here, but at least " + (syncedOffset - end) + " more bytes were durable");
         }
         // A crash leaves at most one unused segment, because the next is created only when the previous one is
         // complete.

@@ -36,7 +36,7 @@ final class LogSummary {
             base = new LogPosition(run.firstIndex(), run.term());
         }
         long first = Math.max(run.firstIndex(), base.index() + 1);
-        if (first <= run.lastIndex() && (termStarts.isEmpty() || lastTermStart() != run.term())) {
+        if (first <= run.lastIndex() && (termStarts.isEmpty() || lastTerm() != run.term())) {
             termStarts.add(new LogPosition(first, run.term()));
         }
         if (run.kind() == EntryKind.MEMBERSHIP) {
@@ -45,7 +45,7 @@ final class LogSummary {
         last = run.lastPosition();
     }
 
-    private long lastTermStart() {
+    private long lastTerm() {
         return termStarts.get(termStarts.size() - 1).term();
     }
 

@@ -41,9 +41,9 @@ final class WalReplay {
     private List<WalLabel> unsummarized = List.of();
     private Optional<CorruptionException> unattributedCorruption = Optional.empty();
     private WalMark end;
-    private int applied;
+    private int appliedCount;
     private long gapOffset;
-    private long synced;
+    private long syncedOffset;
     private long catalogVersion;
 
     private WalReplay(Disk disk, CatalogImage catalog, WalScan scan) {
@@ -51,8 +51,8 @@ final class WalReplay {
         this.catalog = catalog;
         this.scan = scan;
         end = catalog.start();
-        applied = end.sequence();
-        synced = catalog.synced().offset();
+        appliedCount = end.sequence();
+        syncedOffset = catalog.synced().offset();
     }
 
     static WalReplay of(Disk disk, long storeId, CatalogImage catalog, List<String> files) throws IOException {
@@ -106,7 +106,7 @@ final class WalReplay {
 
     private boolean wasSynced() throws IOException {
         long from = end.offset();
-        while (synced <= end.offset()) {
+        while (syncedOffset <= end.offset()) {
             Optional<WalScan.Found> later = scan.search(from);
             if (later.isEmpty()) {
                 return false;
@@ -121,13 +121,13 @@ final class WalReplay {
     }
 
     private void trackDurability(WalHeader header) {
-        synced = Math.max(synced, header.synced());
+        syncedOffset = Math.max(syncedOffset, header.synced());
         catalogVersion = Math.max(catalogVersion, header.catalogVersion());
     }
 
     private void accept(WalHeader header, Optional<ByteBuffer> body) {
         trackDurability(header);
-        int count = end.sequence() - applied;
+        int count = end.sequence() - appliedCount;
         if (header.label().hasEntries()) {
             pending.put(count, new Pending(header.label(), end.offset(), body.isPresent() ? header.length() : 0));
             return;
@@ -159,13 +159,13 @@ final class WalReplay {
     }
 
     private void applyPending() {
-        if (pending.size() != end.sequence() - applied && unattributedCorruption.isEmpty()) {
+        if (pending.size() != end.sequence() - appliedCount && unattributedCorruption.isEmpty()) {
             unattributedCorruption =
                     Optional.of(corruptionAt(gapOffset, "log records of unknown groups are corrupt or missing"));
         }
         pending.values().forEach(this::apply);
         pending.clear();
-        applied = end.sequence();
+        appliedCount = end.sequence();
     }
 
     private void apply(Pending record) {
@@ -229,7 +229,7 @@ final class WalReplay {
     }
 
     long synced() {
-        return synced;
+        return syncedOffset;
     }
 
     /** The offsets of intact headers beyond the end. */

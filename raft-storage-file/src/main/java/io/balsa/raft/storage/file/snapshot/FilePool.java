@@ -64,7 +64,7 @@ final class FilePool {
 
     /** Gives a complete, synced file its content name, replacing any other copy. */
     synchronized void add(String temporary, FileManifest.Entry entry) throws IOException {
-        disk.rename(temporary, FileNames.content(entry));
+        disk.rename(temporary, FileNames.poolFile(entry));
     }
 
     /** The entries of all manifests, by stored name. Partial transfers count only above {@code coveredIndex}. */
@@ -72,10 +72,10 @@ final class FilePool {
         Map<String, FileManifest.Entry> entries = new TreeMap<>();
         for (String name : files) {
             if (FileNames.isSnapshot(name)
-                    || (FileNames.isPart(name) && FileNames.lastOf(name).index() > coveredIndex)
+                    || (FileNames.isPartialSnapshot(name) && FileNames.lastOf(name).index() > coveredIndex)
                     || (FileNames.isSetAside(name)
                             && FileNames.isSnapshot(FileNames.stripSuffix(FileNames.SET_ASIDE, name)))) {
-                entriesOf(name).forEach(entry -> entries.put(FileNames.content(entry), entry));
+                entriesOf(name).forEach(entry -> entries.put(FileNames.poolFile(entry), entry));
             }
         }
         return entries;
@@ -99,7 +99,7 @@ final class FilePool {
         }
         Set<String> present = Set.copyOf(disk.list());
         for (FileManifest.Entry entry : entriesOf(draft)) {
-            if (entry.length() > 0 && !present.contains(FileNames.content(entry))) {
+            if (entry.length() > 0 && !present.contains(FileNames.poolFile(entry))) {
                 throw new IOException("its file " + entry.name() + " was found corrupt meanwhile");
             }
         }
@@ -129,7 +129,7 @@ final class FilePool {
      * checksums.
      */
     synchronized void setAside(String name, long offset) throws IOException {
-        if (!FileNames.isContent(name)) {
+        if (!FileNames.isPoolFile(name)) {
             return;
         }
         List<String> files = disk.list();

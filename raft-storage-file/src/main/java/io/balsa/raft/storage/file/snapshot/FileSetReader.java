@@ -57,7 +57,7 @@ final class FileSetReader extends StoredSnapshot {
     }
 
     private void add(FileManifest.Entry entry, long position, Set<String> present) throws IOException {
-        String stored = FileNames.content(entry);
+        String stored = FileNames.poolFile(entry);
         if (!present.contains(stored)) {
             throw Corruption.ofSnapshot(
                     disk, stored, 0, "snapshot file " + entry.name() + " is missing, or was set aside as corrupt");
@@ -91,7 +91,7 @@ final class FileSetReader extends StoredSnapshot {
             blockPosition = NONE;
             FileManifest.Entry entry = found.getValue();
             long offset = position - within - found.getKey();
-            String stored = FileNames.content(entry);
+            String stored = FileNames.poolFile(entry);
             if (!FilePool.readBlock(Objects.requireNonNull(files.get(stored)), entry, offset, block)) {
                 throw Corruption.ofSnapshot(disk, stored, offset, "snapshot file " + entry.name() + " is corrupt");
             }

@@ -21,7 +21,7 @@ import java.util.Set;
  */
 final class FileSetWriter {
 
-    private static final String TEMPORARY = FileNames.LOCAL_CONTENT;
+    private static final String TEMPORARY = FileNames.LOCAL_POOL_FILE;
 
     private final Disk disk;
     private final FilePool pool;
@@ -63,7 +63,7 @@ final class FileSetWriter {
             FileManifest.Entry entry = known.get(name);
             if (entry != null) {
                 addToIndex(entry);
-            } else if (FileNames.isCorruptContent(name)) {
+            } else if (FileNames.isCorruptPoolFile(name)) {
                 corrupt.add(name);
                 disk.fileKey(name).ifPresent(corruptKeys::add);
             }
@@ -72,8 +72,8 @@ final class FileSetWriter {
     }
 
     private void addToIndex(FileManifest.Entry entry) throws IOException {
-        pooledNames.add(FileNames.content(entry));
-        disk.fileKey(FileNames.content(entry)).ifPresent(key -> entriesByKey.put(key, entry));
+        pooledNames.add(FileNames.poolFile(entry));
+        disk.fileKey(FileNames.poolFile(entry)).ifPresent(key -> entriesByKey.put(key, entry));
     }
 
     private FileManifest.Entry add(SnapshotFile file) throws IOException {
@@ -110,10 +110,10 @@ final class FileSetWriter {
     }
 
     private boolean hasIntactCopy(FileManifest.Entry entry) throws IOException {
-        if (!pooledNames.contains(FileNames.content(entry))) {
+        if (!pooledNames.contains(FileNames.poolFile(entry))) {
             return false;
         }
-        try (DiskFile file = disk.open(FileNames.content(entry))) {
+        try (DiskFile file = disk.open(FileNames.poolFile(entry))) {
             ByteBuffer block = ByteBuffer.allocate(entry.blockBytesAt(0));
             boolean intact = file.size() == entry.length();
             for (long offset = 0; intact && offset < entry.length(); offset += FileManifest.BLOCK_BYTES) {

@@ -43,7 +43,7 @@ final class IncomingFile implements Closeable {
         this.pool = pool;
         this.entry = entry;
         this.present = present;
-        name = FileNames.content(entry);
+        name = FileNames.poolFile(entry);
         block = ByteBuffer.allocate(entry.blockBytesAt(0));
         file = present.contains(name) ? disk.open(name) : openPart();
         out = new PoolOutput(file);

@@ -51,7 +51,7 @@ public final class SnapshotRecovery {
         boolean verifyFully = files.contains(FileNames.VERIFY) || files.contains(FileNames.REPAIR_MARKER);
         files.stream().filter(FileNames::isSnapshot).map(FileNames::lastOf).forEach(published::add);
         files.stream()
-                .filter(FileNames::isPart)
+                .filter(FileNames::isPartialSnapshot)
                 .map(name -> FileNames.lastOf(FileNames.stripSuffix(FileNames.PART, name)))
                 .forEach(parts::add);
         published.sort(Snapshots.OLDEST_FIRST.reversed());

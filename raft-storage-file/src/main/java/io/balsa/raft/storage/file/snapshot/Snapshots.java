@@ -130,7 +130,7 @@ public final class Snapshots implements Closeable {
             if (found.equals(file)) {
                 writer = IncomingSnapshot.resume(draftDisk, pool, file, header).orElse(null);
             }
-            if (FileNames.isPart(found) && (writer == null || !found.equals(file))) {
+            if (FileNames.isPartialSnapshot(found) && (writer == null || !found.equals(file))) {
                 disk.delete(found);
             }
         }
@@ -296,7 +296,7 @@ public final class Snapshots implements Closeable {
         }
         foundCorrupt = true;
         try {
-            if (FileNames.isContent(corruption.file())) {
+            if (FileNames.isPoolFile(corruption.file())) {
                 pool.setAside(corruption.file(), corruption.offset());
             } else if (corruption.offset() >= SnapshotRecovery.PREFIX_BYTES
                     && !disk.list().contains(FileNames.VERIFY)) {

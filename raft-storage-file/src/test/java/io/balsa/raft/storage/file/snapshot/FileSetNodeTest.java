@@ -149,7 +149,7 @@ class FileSetNodeTest {
     }
 
     private static Path pooled(Path store, Path file) throws IOException {
-        return store.resolve(FileNames.content(SnapshotFile.copied(file).scan(block -> {})));
+        return store.resolve(FileNames.poolFile(SnapshotFile.copied(file).scan(block -> {})));
     }
 
     @ParameterizedTest

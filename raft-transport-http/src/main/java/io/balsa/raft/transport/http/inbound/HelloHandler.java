@@ -109,7 +109,7 @@ public final class HelloHandler {
         if (refusal.reason().equals(NO_ACTIVE_STREAM)) {
             LOG.debug("{}: {} must reconnect: {}", self.node(), client, refusal.reason());
         } else {
-            refusals.refused(client, refusal.reason());
+            refusals.onRefused(client, refusal.reason());
         }
         exchange.getResponseHeaders().set(Hello.REASON, refusal.reason());
         RaftHandler.respond(exchange, refusal.status());

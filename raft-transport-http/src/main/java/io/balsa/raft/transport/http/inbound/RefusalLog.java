@@ -30,11 +30,11 @@ public final class RefusalLog {
         this.nextLineAtNanos = System.nanoTime() - BURST_LINES * NANOS_PER_LINE;
     }
 
-    public void refused(String client, String reason) {
-        refused(client, reason, System.nanoTime());
+    public void onRefused(String client, String reason) {
+        onRefused(client, reason, System.nanoTime());
     }
 
-    synchronized void refused(String client, String reason, long nowNanos) {
+    synchronized void onRefused(String client, String reason, long nowNanos) {
         String subject = client + ": " + reason;
         Long loggedAt = loggedAtNanos.get(subject);
         if (loggedAt != null && nowNanos - loggedAt < REPEAT_NANOS) {

@@ -63,7 +63,7 @@ public final class StreamHandler {
         try {
             stream.read(exchange.getRequestBody(), maxFrameBytes, listener, receiver);
         } catch (FrameException e) {
-            refusals.refused(
+            refusals.onRefused(
                     "the " + hello.kind().label() + " stream of " + stream.peer(), String.valueOf(e.getMessage()));
         } finally {
             streams.remove(stream);

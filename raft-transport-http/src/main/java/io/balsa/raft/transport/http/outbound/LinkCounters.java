@@ -23,7 +23,7 @@ final class LinkCounters {
     private final LongAdder droppedTooLarge = new LongAdder();
     private final AtomicLong roundTripNanos = new AtomicLong();
 
-    void connected() {
+    void onConnected() {
         connections.increment();
     }
 
@@ -32,7 +32,7 @@ final class LinkCounters {
         sentBytes.add(bytes);
     }
 
-    void received(int frames, long bytes) {
+    void onReceived(int frames, long bytes) {
         receivedFrames.add(frames);
         receivedBytes.add(bytes);
     }

@@ -64,12 +64,12 @@ public final class OutboundLink {
 
         @Override
         public void onOpen() {
-            timer.execute(() -> opened(this));
+            timer.execute(() -> onOpened(this));
         }
 
         @Override
         public void onClosed() {
-            timer.execute(() -> ended(this, DialFailure.CLOSED));
+            timer.execute(() -> onEnded(this, DialFailure.CLOSED));
         }
     }
 
@@ -173,7 +173,7 @@ public final class OutboundLink {
         timer.execute(() -> {
             Attempt current = attempt;
             if (current != null && current.target.equals(withdrawn)) {
-                failed(current, "the peer now advertises another address");
+                onFailed(current, "the peer now advertises another address");
             }
         });
     }
@@ -212,7 +212,7 @@ public final class OutboundLink {
         if (phase != Phase.OPEN) {
             if (System.nanoTime() - current.startedNanos
                     > services.options().dialTimeout().toNanos()) {
-                failed(current, DialFailure.TIMED_OUT);
+                onFailed(current, DialFailure.TIMED_OUT);
             }
             return;
         }
@@ -221,7 +221,7 @@ public final class OutboundLink {
         long silentNanos = System.nanoTime() - lastActivityNanos;
         long limitNanos = services.silenceTimeout().toNanos();
         if (silentNanos > limitNanos) {
-            failed(current, lossDetector.timedOut());
+            onFailed(current, lossDetector.timedOut());
         } else if (silentNanos > limitNanos / 2) {
             probe(current);
         } else if (confirmed) {
@@ -296,7 +296,7 @@ public final class OutboundLink {
         started.request = hello;
         onTimer(hello, (response, failure) -> {
             if (failure != null) {
-                failed(started, services.dialer().describe(failure));
+                onFailed(started, services.dialer().describe(failure));
             } else {
                 onHelloResponse(started, response);
             }
@@ -310,7 +310,7 @@ public final class OutboundLink {
         try {
             session = services.dialer().grantedSession(response, peer);
         } catch (HelloRefusedException e) {
-            failed(current, String.valueOf(e.getMessage()));
+            onFailed(current, String.valueOf(e.getMessage()));
             return;
         }
         openStream(current);
@@ -324,12 +324,12 @@ public final class OutboundLink {
         onTimer(
                 stream,
                 (response, failure) ->
-                        ended(current, failure == null ? "the peer ended the stream" : DialFailure.describe(failure)));
+                        onEnded(current, failure == null ? "the peer ended the stream" : DialFailure.describe(failure)));
     }
 
-    private void ended(Attempt current, String reason) {
+    private void onEnded(Attempt current, String reason) {
         if (attempt != current || current.nextSession.isEmpty()) {
-            failed(current, reason);
+            onFailed(current, reason);
             return;
         }
         session = current.nextSession.get();
@@ -346,7 +346,7 @@ public final class OutboundLink {
         request.whenComplete((response, failure) -> timer.execute(() -> action.accept(response, failure)));
     }
 
-    private void opened(Attempt current) {
+    private void onOpened(Attempt current) {
         if (attempt != current) {
             return;
         }
@@ -357,8 +357,8 @@ public final class OutboundLink {
         phase = Phase.OPEN;
         open = current.publisher;
         if (kind == StreamKind.MAIN) {
-            counters.connected();
-            lossDetector.opened();
+            counters.onConnected();
+            lossDetector.onOpened();
         }
         current.publisher.keepAlive(services.keepAliveFor(peer));
     }
@@ -416,7 +416,7 @@ public final class OutboundLink {
         }
     }
 
-    private void failed(Attempt current, String reason) {
+    private void onFailed(Attempt current, String reason) {
         if (attempt != current || phase == Phase.ENDED) {
             return;
         }

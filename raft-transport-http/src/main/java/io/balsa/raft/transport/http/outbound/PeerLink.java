@@ -59,8 +59,8 @@ final class PeerLink {
         return framesAtLastCheck != before;
     }
 
-    void received(int frames, long bytes) {
-        counters.received(frames, bytes);
+    void onReceived(int frames, long bytes) {
+        counters.onReceived(frames, bytes);
     }
 
     /** Applies the acknowledgements in the peer's keep-alive, and samples the round-trip time. */

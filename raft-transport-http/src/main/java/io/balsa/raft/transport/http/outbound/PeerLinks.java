@@ -195,7 +195,7 @@ public final class PeerLinks implements StreamListener {
     public void onFrames(NodeId from, int frames, long bytes) {
         PeerLink link = links.get(from);
         if (link != null) {
-            link.received(frames, bytes);
+            link.onReceived(frames, bytes);
         }
     }
 

@@ -35,7 +35,7 @@ final class PeerLossDetector {
     }
 
     /** Records that the main outbound stream is open. */
-    void opened() {
+    void onOpened() {
         lost = false;
         wasAlive = true;
     }
@@ -63,13 +63,13 @@ final class PeerLossDetector {
         if (mayBeDead()) {
             services.executor().execute(() -> {
                 if (isRefusedAt(address)) {
-                    services.timer().execute(this::refused);
+                    services.timer().execute(this::onRefused);
                 }
             });
         }
     }
 
-    private void refused() {
+    private void onRefused() {
         if (mayBeDead()) {
             wasAlive = false;
             services.receiver().onGone(peer);

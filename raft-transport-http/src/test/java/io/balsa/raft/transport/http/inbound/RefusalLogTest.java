@@ -22,7 +22,7 @@ class RefusalLogTest {
     }
 
     private void refuse(String client) {
-        refusals.refused(client, "a reason", nowNanos);
+        refusals.onRefused(client, "a reason", nowNanos);
     }
 
     @Test
