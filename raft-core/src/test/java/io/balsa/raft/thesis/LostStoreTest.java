@@ -60,7 +60,7 @@ class LostStoreTest {
     }
 
     @Test
-    @DisplayName("counts with its new store despite a late reply from the lost one, if the membership records neither")
+    @DisplayName("counts towards a commit with its new store despite a late reply from the lost one")
     void theNewStoreCounts() {
         TestServer leader = leaderWithoutStoreIds();
         long round = nextRound(leader);
@@ -73,7 +73,7 @@ class LostStoreTest {
     }
 
     @Test
-    @DisplayName("does not count with its lost store, even if that replied to a later heartbeat than the new store")
+    @DisplayName("does not count towards a commit with its lost store, even if that answered a later heartbeat")
     void theLostStoreDoesNotCountDespiteALaterRound() {
         TestServer leader = leaderWithoutStoreIds();
         long delayed = nextRound(leader);
@@ -87,7 +87,7 @@ class LostStoreTest {
     }
 
     @Test
-    @DisplayName("counts with its new store once that replies to a heartbeat sent after the lost store's last reply")
+    @DisplayName("counts towards a commit once its new store answers a heartbeat sent after the old one's last reply")
     void theNewStoreCountsAfterAFreshHeartbeat() {
         TestServer leader = leaderWithoutStoreIds();
         long before = nextRound(leader);

@@ -74,7 +74,8 @@ class Section10_2_PipelineTest {
     @Test
     @DisplayName("limits the messages in flight to one follower")
     void boundsMessages() {
-        TestServer leader = Setup.cluster(3).maxBatchBytes(1).inflight(2, 1 << 20).leader(1);
+        TestServer leader =
+                Setup.cluster(3).maxBatchBytes(1).inflight(2, 1 << 20).leader(1);
 
         propose(leader, "a", "b", "c", "d");
         int first = sentToTwo(leader).size();
@@ -192,7 +193,8 @@ class Section10_2_PipelineTest {
     @Test
     @DisplayName("limits the bytes in a message that has more than one run of entries")
     void boundsBatches() {
-        TestServer leader = Setup.cluster(3).maxBatchBytes(70).inflight(1, 1 << 20).leader(1);
+        TestServer leader =
+                Setup.cluster(3).maxBatchBytes(70).inflight(1, 1 << 20).leader(1);
 
         propose(leader, "a");
         propose(leader, "b");

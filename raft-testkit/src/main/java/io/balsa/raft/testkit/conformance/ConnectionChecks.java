@@ -30,8 +30,7 @@ final class ConnectionChecks {
         two = fixture.start(2);
         one.setMembers(two.member());
         two.setMembers(one.member());
-        // deliver sends its frame once, after any repeated probes, so its arrival shows that no probe is still in
-        // flight.
+        // Connect both ways. Frames arrive in order, so no earlier test frame is in flight afterwards.
         fixture.deliver(one, two, numbered(Lane.ENTRIES, -1));
         fixture.deliver(two, one, numbered(Lane.ENTRIES, -1));
         one.received.clear();

@@ -7,6 +7,7 @@
  * <ul>
  *   <li>An <i>incarnation</i> is one process of a server, from a start to the next crash or stop.
  *   <li>A <i>store</i> is a server's durable data. It has an id, and a wiped server gets a new one.
+ *   <li>An <i>electorate</i> is a membership's voters, each with the store that holds its votes and entries.
  *   <li>A <i>Ready</i> is one batch of a core's output: writes, messages and notices.
  *   <li>A <i>run</i> is a sequence of consecutive entries of one term and kind.
  *   <li>A store's <i>promised end</i> is the furthest position that its log has reached, counting entries that

@@ -118,14 +118,15 @@ public final class DatabaseScenario {
         int id = cluster.awaitLeader(1, 2, 3).store().id() % 3 + 1;
         Replica victim = replicas.get(id - 1);
         cluster.get(id).journal().add("stray row");
-        cluster.write("hides the row", 1, 2, 3);
+        cluster.write("hides the row", 1, 2, 3); // its result is equal everywhere, so the stray row goes unnoticed
         if (draws.nextBoolean()) {
             cluster.awaitDone(cluster.get(id).node().snapshots().trigger()).join();
         }
 
         cluster.network().endFaults(); // a lost hash report would not be sent again in this scenario
         restartBeforeReport(victim);
-        cluster.retryUntilDone(node -> node.propose(LifecycleCluster.COUNT_COMMAND.getBytes(StandardCharsets.UTF_8)), 1, 2, 3);
+        cluster.retryUntilDone(
+                node -> node.propose(LifecycleCluster.COUNT_COMMAND.getBytes(StandardCharsets.UTF_8)), 1, 2, 3);
         cluster.advance(10 * LifecycleCluster.SECOND);
         require(isQuarantined(id), "a restart hid a divergence");
 
@@ -142,7 +143,10 @@ public final class DatabaseScenario {
         coverage.count(Counter.DATABASES_QUARANTINED);
     }
 
-    /** Restarts the node right after it commits the wrong result, so that only the database still has its hash. */
+    /**
+     * Restarts the node right after it commits the wrong result and before it reports the hash, which then survives
+     * only in the database.
+     */
     private void restartBeforeReport(Replica victim) {
         List<String> journal = cluster.get(victim.store.id()).journal();
         beforeCommit = () -> {

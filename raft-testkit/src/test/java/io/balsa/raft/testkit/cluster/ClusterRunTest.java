@@ -25,7 +25,7 @@ class ClusterRunTest {
     private static final int RUNS = 3;
 
     @Test
-    @DisplayName("repeats its run for the same seed")
+    @DisplayName("is deterministic for a given seed")
     void isDeterministic() {
         for (long seed = 1; seed <= 5; seed++) {
             RunResult first = new ClusterRun(seed).run();

@@ -85,7 +85,7 @@ class OperatorTest {
     }
 
     @Test
-    @DisplayName("repeats its run for the same seed")
+    @DisplayName("is deterministic for a given seed")
     void isDeterministic() {
         for (long seed = 1; seed <= RUNS; seed++) {
             Plan plan =

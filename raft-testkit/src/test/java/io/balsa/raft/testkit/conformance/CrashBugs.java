@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Storage bugs that only a crash or a failing disk reveals. */
+/** Storage bugs that only a crash or a failing disk reveals. Each names the check that must catch it. */
 final class CrashBugs {
 
     static final List<StorageBug> ALL = List.of(

@@ -13,7 +13,7 @@ import io.balsa.raft.storage.StorageException;
 import io.balsa.raft.storage.StoredState;
 import java.util.List;
 
-/** Storage bugs in installing snapshots. */
+/** Storage bugs in installing snapshots. Each names the check that must catch it. */
 final class InstallBugs {
 
     static final List<StorageBug> ALL = List.of(

@@ -15,7 +15,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/** Storage bugs in appending and truncating. */
+/** Storage bugs in appending and truncating. Each names the check that must catch it. */
 final class LogBugs {
 
     private static final int MAX_PAYLOAD_BYTES = 1 << 20;

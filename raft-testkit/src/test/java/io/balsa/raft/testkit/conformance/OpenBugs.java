@@ -11,7 +11,7 @@ import io.balsa.raft.storage.StoredState;
 import java.util.List;
 import java.util.Optional;
 
-/** Storage bugs in the store's identity, and in the term and vote. */
+/** Storage bugs in the store's identity, term and vote. Each names the check that must catch it. */
 final class OpenBugs {
 
     static final List<StorageBug> ALL = List.of(

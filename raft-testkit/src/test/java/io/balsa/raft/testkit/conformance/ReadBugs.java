@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** Storage bugs in reading. */
+/** Storage bugs in reading. Each names the check that must catch it. */
 final class ReadBugs {
 
     static final List<StorageBug> ALL = List.of(

@@ -20,7 +20,7 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** Storage bugs in taking and receiving snapshots. */
+/** Storage bugs in taking and receiving snapshots. Each names the check that must catch it. */
 final class SnapshotBugs {
 
     static final List<StorageBug> ALL = List.of(

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 final class HostRunTest {
 
     @Test
-    @DisplayName("multi-group hosts pass fixed seeds, and a seed repeats its run")
+    @DisplayName("multi-group hosts pass fixed seeds, and are deterministic")
     void fixedSeeds() {
         SweepResult result = new Sweep(new Sweep.Request(1, 8, 2), HostRun::run, new Sweep.Listener() {}).run();
 

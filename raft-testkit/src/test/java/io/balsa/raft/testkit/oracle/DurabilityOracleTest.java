@@ -37,7 +37,7 @@ class DurabilityOracleTest {
     }
 
     @Nested
-    @DisplayName("D1:")
+    @DisplayName("for terms (D1)")
     class Terms {
 
         @Test
@@ -69,7 +69,7 @@ class DurabilityOracleTest {
     }
 
     @Nested
-    @DisplayName("D2:")
+    @DisplayName("for votes (D2)")
     class Votes {
 
         @Test
@@ -86,7 +86,7 @@ class DurabilityOracleTest {
     }
 
     @Nested
-    @DisplayName("D3:")
+    @DisplayName("for durability before sending (D3)")
     class BeforeSending {
 
         private static final LogPosition END = new LogPosition(1, 2);
@@ -176,7 +176,7 @@ class DurabilityOracleTest {
     }
 
     @Nested
-    @DisplayName("D4:")
+    @DisplayName("for acknowledged entries (D4)")
     class Acknowledged {
 
         @Test
@@ -204,7 +204,7 @@ class DurabilityOracleTest {
     }
 
     @Nested
-    @DisplayName("D5 and D6:")
+    @DisplayName("for the order of writes (D5 and D6)")
     class Order {
 
         @Test
@@ -255,7 +255,7 @@ class DurabilityOracleTest {
     }
 
     @Nested
-    @DisplayName("D7:")
+    @DisplayName("for restarts (D7)")
     class AfterRestart {
 
         @BeforeEach

@@ -85,7 +85,7 @@ class ElectionRulesTest {
     class BoundByLease {
 
         @Test
-        @DisplayName("reject a vote soon after startup, while a lease may rest on its earlier replies (L4 and R3)")
+        @DisplayName("reject a vote soon after startup, when a leader may still hold a lease from before (L4 and R3)")
         void voteSoonAfterStartup() {
             RealServer inEarlierTerm = new RealServer(LEASES, CoreOptions.DEFAULT);
             assertViolates("L4", () -> {

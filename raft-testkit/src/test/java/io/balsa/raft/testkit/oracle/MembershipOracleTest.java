@@ -81,7 +81,7 @@ class MembershipOracleTest {
     }
 
     @Nested
-    @DisplayName("M1:")
+    @DisplayName("for the membership in use (M1)")
     class Latest {
 
         @Test
@@ -120,7 +120,7 @@ class MembershipOracleTest {
     }
 
     @Nested
-    @DisplayName("M2:")
+    @DisplayName("for one change at a time (M2)")
     class OneAtATime {
 
         @Test
@@ -148,7 +148,7 @@ class MembershipOracleTest {
     }
 
     @Nested
-    @DisplayName("M3:")
+    @DisplayName("for overlapping quorums (M3)")
     class Overlap {
 
         @Test
@@ -203,7 +203,7 @@ class MembershipOracleTest {
     }
 
     @Nested
-    @DisplayName("M4:")
+    @DisplayName("for joint consensus (M4)")
     class Joint {
 
         @Test
@@ -272,7 +272,7 @@ class MembershipOracleTest {
     }
 
     @Nested
-    @DisplayName("M5 and M6:")
+    @DisplayName("for servers that are not voters (M5 and M6)")
     class WithoutVote {
 
         private void appendLeaderRemoval() {

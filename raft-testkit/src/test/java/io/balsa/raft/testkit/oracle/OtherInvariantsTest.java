@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 class OtherInvariantsTest {
 
     @Nested
-    @DisplayName("R2:")
+    @DisplayName("for reads (R2)")
     class Reads {
 
         private final ScriptedCluster cluster = ScriptedCluster.of(3, 0);
@@ -116,7 +116,7 @@ class OtherInvariantsTest {
     }
 
     @Nested
-    @DisplayName("M5:")
+    @DisplayName("for learners (M5)")
     class Learners {
 
         private final ScriptedCluster cluster = ScriptedCluster.of(3, 1); // 4 is a learner
@@ -174,7 +174,7 @@ class OtherInvariantsTest {
     }
 
     @Nested
-    @DisplayName("A1:")
+    @DisplayName("for incarnations (A1)")
     class Incarnations {
 
         private final ScriptedCluster cluster = ScriptedCluster.of(3, 0);
@@ -200,7 +200,7 @@ class OtherInvariantsTest {
     }
 
     @Nested
-    @DisplayName("A3:")
+    @DisplayName("for bounds (A3)")
     class Bounds {
 
         private final ScriptedCluster cluster = ScriptedCluster.of(

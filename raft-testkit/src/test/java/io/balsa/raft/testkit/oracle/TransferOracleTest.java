@@ -142,7 +142,7 @@ class TransferOracleTest {
     }
 
     @Nested
-    @DisplayName("R3:")
+    @DisplayName("for leases (R3)")
     class Leases {
 
         private void grantLeaseRead(long read, long index) {

@@ -5,7 +5,9 @@
  * <p>Each log record holds one <em>run</em> of a group's entries, and a <em>label</em> that says which. A run is
  * <em>live</em> until it is truncated or compacted, and the <em>collector</em> frees old segments by copying their live
  * runs to the end of the log. A segment is <em>sealed</em> once it is no longer written to. The <em>catalog</em> holds
- * each group's term, vote and <em>base</em>, the position before its first entry.
+ * each group's term, vote and <em>base</em>, the position before its first entry. After corruption it also holds the
+ * <em>promised</em> position, where the group's log ended before the loss. A <em>summary</em> record repeats the labels
+ * of the runs since the previous summary.
  */
 @org.jspecify.annotations.NullMarked
 package io.balsa.raft.storage.file.shared;

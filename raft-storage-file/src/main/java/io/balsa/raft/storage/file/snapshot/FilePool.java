@@ -72,7 +72,8 @@ final class FilePool {
         Map<String, FileManifest.Entry> entries = new TreeMap<>();
         for (String name : files) {
             if (FileNames.isSnapshot(name)
-                    || (FileNames.isPartialSnapshot(name) && FileNames.lastOf(name).index() > coveredIndex)
+                    || (FileNames.isPartialSnapshot(name)
+                            && FileNames.lastOf(name).index() > coveredIndex)
                     || (FileNames.isSetAside(name)
                             && FileNames.isSnapshot(FileNames.stripSuffix(FileNames.SET_ASIDE, name)))) {
                 entriesOf(name).forEach(entry -> entries.put(FileNames.poolFile(entry), entry));

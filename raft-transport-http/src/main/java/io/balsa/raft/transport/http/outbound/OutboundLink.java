@@ -323,8 +323,8 @@ public final class OutboundLink {
         usesOldCertificate = false;
         onTimer(
                 stream,
-                (response, failure) ->
-                        onEnded(current, failure == null ? "the peer ended the stream" : DialFailure.describe(failure)));
+                (response, failure) -> onEnded(
+                        current, failure == null ? "the peer ended the stream" : DialFailure.describe(failure)));
     }
 
     private void onEnded(Attempt current, String reason) {
