@@ -11,6 +11,7 @@ import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.message.AppendEntries;
 import io.balsa.raft.message.AppendEntriesAccepted;
+import io.balsa.raft.message.Heartbeat;
 import io.balsa.raft.message.MessageCodec;
 import io.balsa.raft.message.RequestVote;
 import io.balsa.raft.metrics.RaftMetrics;
@@ -202,7 +203,9 @@ final class RoutineCyclesTest {
     }
 
     @Test
-    void reportsNoStallWhileCommandsFlow() {
+    void reportsNoStallWhileOnlyEntriesArrive() {
+        cluster.loses = Heartbeat.class::isInstance;
+
         for (int i = 0; i < 400; i++) {
             cluster.pause(HEARTBEAT.dividedBy(3));
             cluster.propose(leader, "a");
