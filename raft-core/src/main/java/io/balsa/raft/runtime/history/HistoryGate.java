@@ -75,6 +75,9 @@ public final class HistoryGate {
     private record Encoded(
             View view, long peer, byte[] stamp, @Nullable Encoded next) {}
 
+    /** A history id as text, which an endpoint asks for with every command. */
+    private record Named(long id, String text) {}
+
     private static final class Link {
         private volatile Release release = Release.UNKNOWN;
         private volatile boolean hasHistory;
@@ -100,6 +103,7 @@ public final class HistoryGate {
     private final Map<NodeId, Link> links = new ConcurrentSkipListMap<>();
     private volatile View view;
     private volatile @Nullable Encoded encoded;
+    private volatile @Nullable Named named;
     private long steadyHistory; // this and the next, as of the last call of isSteady
     private long steadyLevels;
     private Supplier<Readiness> readiness = () -> Readiness.READY;
@@ -383,7 +387,15 @@ public final class HistoryGate {
     /** Empty until the id is committed. Called by any thread. */
     public Optional<String> historyId() {
         View now = view;
-        return now.established ? Optional.of(now.latest.history().toString()) : Optional.empty();
+        if (!now.established) {
+            return Optional.empty();
+        }
+        Named known = named;
+        if (known == null || known.id != now.latest.history().id()) {
+            known = new Named(now.latest.history().id(), now.latest.history().toString());
+            named = known;
+        }
+        return Optional.of(known.text);
     }
 
     public List<RaftHealth.Problem> problems() {
