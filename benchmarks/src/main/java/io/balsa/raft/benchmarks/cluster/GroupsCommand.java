@@ -19,6 +19,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -303,9 +304,23 @@ public final class GroupsCommand implements Callable<Integer> {
     private HostCluster open(Workplace workplace, Contender build) throws IOException {
         ProcessGroup hosts = workplace.open(build, Set.of());
         if (facts.isEmpty()) {
-            facts.putAll(processes.state(hosts, "commands of " + payloadBytes + " bytes; " + times));
+            facts.putAll(processes.state(hosts, work()));
         }
         return new HostCluster(hosts);
+    }
+
+    private String work() {
+        return "commands of " + payloadBytes + " bytes"
+                + parts.stream().map(part -> "; " + work(part)).collect(Collectors.joining());
+    }
+
+    private String work(Part part) {
+        return switch (part) {
+            case IDLE -> "the worst host, over " + idleSeconds + " s from " + settleSeconds + " s after the load";
+            case STARTUP -> "one restart with a warm page cache";
+            case FAILOVER -> times.rounds() + " failures for each signal, without client traffic";
+            case THROUGHPUT -> times.toString();
+        };
     }
 
     private Setting prepareIdle(HostCluster cluster, int count) throws IOException, InterruptedException {

@@ -54,8 +54,8 @@ final class ThreadLoop implements Load {
     private void submit(List<Supplier<CompletableFuture<?>>> operations) {
         int concurrency = operations.size();
         Semaphore window = new Semaphore(concurrency);
+        window.acquireUninterruptibly();
         for (int next = 0; !stopped; next = (next + 1) % concurrency) {
-            window.acquireUninterruptibly();
             long start = System.nanoTime();
             operations.get(next).get().whenComplete((result, problem) -> {
                 latencies.record(System.nanoTime() - start);
@@ -64,8 +64,9 @@ final class ThreadLoop implements Load {
                 }
                 window.release();
             });
+            window.acquireUninterruptibly();
         }
-        window.acquireUninterruptibly(concurrency);
+        window.acquireUninterruptibly(concurrency - 1); // this thread already holds one permit
     }
 
     private void submitAndWait(Supplier<CompletableFuture<?>> operation) {
