@@ -98,7 +98,7 @@ public final class ConsensusAgent extends AbstractAgent {
     /** Makes the next cycle a full one, and wakes the agent. Call it after queueing work for any part of the upkeep. */
     public void requestUpkeep() {
         upkeepRequested = true;
-        afterRequest();
+        wake();
     }
 
     /** Queues an input that is never dropped while the agent runs. */
@@ -150,7 +150,8 @@ public final class ConsensusAgent extends AbstractAgent {
 
     public void ask(AdminRequest request) {
         upkeep.put(request);
-        requestUpkeep();
+        upkeepRequested = true;
+        afterRequest();
     }
 
     public void batching(BatchConfig config) {
