@@ -218,8 +218,10 @@ final class MembershipChanger {
         }
         boolean ready = !leader.isTransferring() && change.awaited.stream().allMatch(leader::hasCaughtUp);
         if (ready && target.equals(log.membership())) {
+            Notice.ChangeDone result = change.foundInEffect == null ? done(change.input) : change.foundInEffect;
+            change.foundInEffect = result;
             if (isConfirmed(change)) {
-                complete(change.input);
+                core.emit(result);
                 return true;
             }
         } else if (ready && hasQuorum(target)) {
@@ -287,7 +289,11 @@ final class MembershipChanger {
     }
 
     private void complete(Input.ChangeRequested input) {
-        core.emit(new Notice.ChangeDone(input.request(), log.membership(), log.membershipIndex()));
+        core.emit(done(input));
+    }
+
+    private Notice.ChangeDone done(Input.ChangeRequested input) {
+        return new Notice.ChangeDone(input.request(), log.membership(), log.membershipIndex());
     }
 
     private void refuse(PendingChange change, ChangeRefusal reason) {

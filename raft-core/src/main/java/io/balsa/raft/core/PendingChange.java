@@ -7,6 +7,7 @@ import io.balsa.raft.cluster.NodeId;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /** A membership change that a leader has accepted. While its new voters catch up, other changes may be made first. */
 final class PendingChange {
@@ -22,6 +23,9 @@ final class PendingChange {
 
     /** The heartbeat round that confirms that the change is already in effect; 0 until that is needed. */
     long confirmingRound;
+
+    /** The result when the change was first found in effect. A change that commits before the confirmation comes after it. */
+    Notice.@Nullable ChangeDone foundInEffect;
 
     private final Membership base;
     private final Membership requested;

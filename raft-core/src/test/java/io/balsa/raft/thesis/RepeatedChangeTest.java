@@ -91,6 +91,21 @@ class RepeatedChangeTest {
     class Waiting {
 
         @Test
+        @DisplayName("does not appear in the result of a request that was found in effect before it was made")
+        void overtakesAConfirmation() {
+            startAndAwaitLearner(begin().addVoter(member(4)).alter(member(2).withPriority(1)));
+            changeRepeatably(begin().alter(member(2)));
+
+            settle(2, 3, 4);
+            confirm(2, 3, 4);
+
+            assertThat(Actions.notices(leader, Notice.ChangeDone.class))
+                    .extracting(done ->
+                            done.request() + ": priority " + done.membership().priorityOf(id(2)))
+                    .containsExactly("1: priority 1", "2: priority 0");
+        }
+
+        @Test
         @DisplayName("is withdrawn by removing the learner")
         void withdrawnByRemoval() {
             startAndAwaitLearner(ADD);
