@@ -126,16 +126,17 @@ public final class RaftCore implements Input.Handler {
         long number = ++lastNumber;
         Optional<HardState> toWrite = hardStateUnwritten ? Optional.of(hardState) : Optional.empty();
         hardStateUnwritten = false;
+        boolean silent = outbox.isEmpty(); // then taking from it would only make work for the garbage collector
         Ready ready = new Ready(
                 number,
-                outbox.takeMessages(),
+                silent ? List.of() : outbox.takeMessages(),
                 new Ready.Metadata(toWrite, log.takeRepairEnd()),
                 log.takeUnwritten(number),
-                outbox.takeMessagesAfterSync(currentTerm()),
-                outbox.takeLoads(),
+                silent ? List.of() : outbox.takeMessagesAfterSync(currentTerm()),
+                silent ? List.of() : outbox.takeLoads(),
                 snapshots.takeWork(number),
                 log.takeCommitted(),
-                outbox.takeNotices(),
+                silent ? List.of() : outbox.takeNotices(),
                 new Ready.Status(role(), currentTerm(), leader(), log.commitIndex(), log.lastIndex()));
         disk.onReadyTaken(ready, nowNanos);
         evictIfHosted();

@@ -332,8 +332,8 @@ final class RaftLog {
     /** The snapshot to be installed with the next Ready. */
     Optional<SnapshotInfo> takePendingInstall(long number) {
         Optional<SnapshotInfo> taken = pendingInstall;
-        pendingInstall = Optional.empty();
         if (taken.isPresent()) {
+            pendingInstall = Optional.empty();
             writes.add(number, taken.get().index());
             installReadyNumber = number;
         }
@@ -357,8 +357,8 @@ final class RaftLog {
     /** The entries to be written with the Ready of this number. */
     List<EntryRun> takeUnwritten(long number) {
         List<EntryRun> taken = unwritten;
-        unwritten = List.of();
         if (!taken.isEmpty()) {
+            unwritten = List.of();
             writes.add(number, lastIndex());
         }
         return taken;

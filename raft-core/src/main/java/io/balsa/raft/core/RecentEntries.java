@@ -61,12 +61,14 @@ final class RecentEntries {
 
     void trim(long durableIndex, long maxBytes) {
         while (bytes > maxBytes && head < runs.size() && runs.get(head).lastIndex() <= durableIndex) {
+            if (head == runs.size() - 1) {
+                clear();
+                return;
+            }
             bytes -= runs.set(head++, VACANT).sizeBytes();
         }
         // Shifting is linear in the number of runs, so wait until half of the slots are vacant.
-        if (head == runs.size()) {
-            clear();
-        } else if (head >= runs.size() - head) {
+        if (head > 0 && head >= runs.size() - head) {
             runs.subList(0, head).clear();
             head = 0;
         }

@@ -76,7 +76,9 @@ final class Snapshots {
     /** Takes the snapshot work for the next Ready. */
     SnapshotWork takeWork(long number) {
         Optional<InstallSnapshot> received = chunk;
-        chunk = Optional.empty();
+        if (received.isPresent()) {
+            chunk = Optional.empty();
+        }
         Optional<SnapshotInfo> install = log.takePendingInstall(number);
         long compactTo = log.takePendingCompaction();
         return received.isEmpty() && install.isEmpty() && compactTo == 0
