@@ -69,11 +69,15 @@ final class SessionExchange {
         attempt();
     }
 
+    private SessionChannel channel() {
+        return Objects.requireNonNull(route.get());
+    }
+
     private void attempt() {
         attempts++;
         CompletableFuture<byte[]> answer;
         try {
-            answer = Objects.requireNonNull(route.get().propose(request.get()), "the session channel returned null");
+            answer = Objects.requireNonNull(channel().propose(request.get()), "the session channel returned null");
         } catch (RuntimeException e) {
             answer = CompletableFuture.failedFuture(e);
         }
@@ -105,7 +109,7 @@ final class SessionExchange {
             asker.onGivenUp(failure, mayBeApplied); // another node's validator may have accepted an earlier attempt
             return;
         }
-        SessionChannel current = route.get();
+        SessionChannel current = channel();
         Optional<CompletionStage<SessionChannel>> again;
         try {
             again = Objects.requireNonNull(retry.after(current, attempts, failure), "the retry policy returned null");

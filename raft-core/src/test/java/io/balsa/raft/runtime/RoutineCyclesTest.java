@@ -78,8 +78,8 @@ final class RoutineCyclesTest {
     void updatesTheStatusWithEachCommit() {
         long last = cluster.node(leader).status().lastIndex();
 
-        cluster.propose(leader, "a");
-        cluster.propose(leader, "b");
+        submit("a");
+        submit("b");
 
         assertThat(indexes(leader)).containsExactly(last + 2, last + 2, last + 2);
         assertThat(indexes(late)).containsExactly(last + 2, last + 1, last + 1);
@@ -89,7 +89,7 @@ final class RoutineCyclesTest {
     void updatesTheMetricsWithEachCommit() {
         List<Long> before = counters();
 
-        cluster.propose(leader, "a");
+        submit("a");
 
         assertThat(counters()).isEqualTo(before.stream().map(count -> count + 1).toList());
         assertThat(cluster.node(leader).metrics().queues().oldestWrite()).isZero();
@@ -97,7 +97,7 @@ final class RoutineCyclesTest {
 
     @Test
     void servesAReadBetweenCommits() {
-        cluster.propose(leader, "a");
+        submit("a");
 
         CompletableFuture<List<String>> read =
                 cluster.node(late).read(ReadPolicy.LINEARIZABLE, () -> cluster.applied(late));
@@ -122,8 +122,8 @@ final class RoutineCyclesTest {
     @Test
     void stepsASyncAtOnceIfItsEntriesAreCommitted() {
         agents(late).block("log");
-        cluster.propose(leader, "a");
-        cluster.propose(leader, "b");
+        submit("a");
+        submit("b");
         int before = agents(late).cycles("consensus");
 
         agents(late).unblock("log");
@@ -135,7 +135,7 @@ final class RoutineCyclesTest {
     @Test
     void countsALateAcknowledgementInTheNextCycle() {
         long received = cluster.node(leader).metrics().messages().received();
-        cluster.propose(leader, "a");
+        submit("a");
         assertThat(cluster.sent(AppendEntriesAccepted.class)).hasSize(2);
         assertThat(cluster.node(leader).metrics().messages().received()).isEqualTo(received + 1);
 
@@ -147,7 +147,7 @@ final class RoutineCyclesTest {
 
     @Test
     void announcesACommitToALateFollowerWithTheNextHeartbeat() {
-        cluster.propose(leader, "a");
+        submit("a");
 
         cluster.pause(HEARTBEAT);
         runCycle(leader);
@@ -160,7 +160,7 @@ final class RoutineCyclesTest {
     void keepsALeaderWhoseSyncReportHasWaited() {
         cluster.loses = message -> true;
         int before = agents(leader).cycles("consensus");
-        cluster.propose(leader, "a");
+        submit("a");
         assertThat(agents(leader).cycles("consensus")).isEqualTo(before + 1);
 
         List<String> stalls = stallsLoggedAfterAPauseOf(leader);
@@ -172,7 +172,7 @@ final class RoutineCyclesTest {
     @Test
     void letsAFollowerWhoseSyncReportHasWaitedCampaignOnTime() {
         int before = agents(late).cycles("consensus");
-        cluster.propose(leader, "a");
+        submit("a");
         assertThat(agents(late).cycles("consensus")).isEqualTo(before + 1);
         cluster.loses = message -> true;
 
@@ -188,7 +188,7 @@ final class RoutineCyclesTest {
     void logsAStalledDiskAndItsRecovery() {
         try (CapturedLog log = new CapturedLog()) {
             agents(late).block("log");
-            cluster.propose(leader, "a");
+            submit("a");
             cluster.advance(TIMEOUT.multipliedBy(3));
 
             agents(late).unblock("log");
@@ -208,7 +208,7 @@ final class RoutineCyclesTest {
 
         for (int i = 0; i < 400; i++) {
             cluster.pause(HEARTBEAT.dividedBy(3));
-            cluster.propose(leader, "a");
+            submit("a");
 
             for (long id = 1; id <= 3; id++) {
                 assertThat(untilDeadline(id)).isPositive();
@@ -310,5 +310,10 @@ final class RoutineCyclesTest {
                 real.readiness());
         cluster.deliver(new Frame(
                 Sender.GROUP, Lane.ENTRIES, MessageCodec.encode(changed.encode().array(), message)));
+    }
+
+    /** Proposes at the leader, for a test that does not look at the result. */
+    private void submit(String command) {
+        var unused = cluster.propose(leader, command);
     }
 }

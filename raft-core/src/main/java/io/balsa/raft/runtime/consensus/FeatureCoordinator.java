@@ -29,7 +29,6 @@ import io.balsa.raft.session.SessionRequest;
 import io.balsa.raft.storage.EntryKind;
 import java.util.List;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
@@ -74,7 +73,7 @@ public final class FeatureCoordinator {
     private final ApplyAgent apply;
     private final Completer completer;
     private final long timeoutNanos;
-    private final Queue<Request<?>> requests = new ConcurrentLinkedQueue<>();
+    private final ConcurrentLinkedQueue<Request<?>> requests = new ConcurrentLinkedQueue<>();
     private @Nullable LevelSurvey automatic;
     private long bootstrapTerm; // in which this node appended the first entry; 0 once it has surveyed the members
     private long surveyedTerm; // in which the first round of the automatic survey has ended

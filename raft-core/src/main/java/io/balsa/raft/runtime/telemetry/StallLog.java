@@ -37,7 +37,7 @@ public final class StallLog {
         }
     }
 
-    /** @param waitNanos how long the oldest write has waited for its sync */
+    /** Logs a change, given how long the oldest write has waited for its sync. */
     public void poll(long waitNanos, long nowNanos) {
         if (!warned && !full && waitNanos >= longestNanos) {
             warned = true;

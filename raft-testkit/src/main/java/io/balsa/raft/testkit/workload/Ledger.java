@@ -84,7 +84,7 @@ public final class Ledger {
     }
 
     /**
-     * Wraps a future's handler in {@link #check}. It is meant for {@code handle}, which is cheaper than
+     * Wraps a future's handler in {@link #check}. It is meant for {@code CompletableFuture.handle}, which is cheaper than
      * {@code whenComplete}, because that creates a second exception for each failure.
      */
     <T> BiFunction<T, @Nullable Throwable, Boolean> checking(BiConsumer<T, @Nullable Throwable> handler) {
