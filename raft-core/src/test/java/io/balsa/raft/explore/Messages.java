@@ -38,8 +38,8 @@ final class Messages {
     }
 
     int numberOf(Message message) {
-        Message counted = withoutRound(message);
-        Integer known = numbers.putIfAbsent(counted, messages.size());
+        Message normalized = withoutRound(message);
+        Integer known = numbers.putIfAbsent(normalized, messages.size());
         if (known != null) {
             return known;
         }
@@ -49,8 +49,8 @@ final class Messages {
                         || message instanceof AppendEntriesAccepted
                         || message instanceof AppendEntriesRejected
                         || message instanceof HeartbeatReply);
-        messages.add(counted);
-        hashes.add(renaming -> "message " + CanonicalText.of(counted, renaming));
+        messages.add(normalized);
+        hashes.add(renaming -> "message " + CanonicalText.of(normalized, renaming));
         return messages.size() - 1;
     }
 

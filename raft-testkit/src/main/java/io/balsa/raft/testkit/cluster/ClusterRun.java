@@ -186,7 +186,7 @@ public final class ClusterRun {
             clients.forEach(SimulatedClient::stop);
             advance(end / 3);
             clients.forEach(SimulatedClient::start);
-        } else if (plan.isGentle()) {
+        } else if (plan.hasMildFaults()) {
             advanceRequiringCommits(end);
         } else {
             advance(end);

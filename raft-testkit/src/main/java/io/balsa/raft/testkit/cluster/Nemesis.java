@@ -34,7 +34,7 @@ final class Nemesis {
     private final ServerSupervisor supervisor;
     private final Partitions partitions;
     private final LateSnapshots lateSnapshots;
-    private final SnapshotsInsideTail insideTail;
+    private final SnapshotsInsideTail snapshotsInsideTail;
     private final Draws draws;
     private final Draws leasePauses;
     private Optional<FigureEight> figureEight = Optional.empty();
@@ -60,7 +60,7 @@ final class Nemesis {
         partitions = new Partitions(world, network, servers);
         lateSnapshots = new LateSnapshots(world, network, Draws.stream(plan.seed(), "late snapshots"));
         leasePauses = Draws.stream(plan.seed(), "lease pauses");
-        insideTail = new SnapshotsInsideTail(world, network, this, Draws.stream(plan.seed(), "inside tail"));
+        snapshotsInsideTail = new SnapshotsInsideTail(world, network, this, Draws.stream(plan.seed(), "inside tail"));
     }
 
     ServerSupervisor supervisor() {
@@ -193,7 +193,7 @@ final class Nemesis {
     private void isolateAfterFirstCommit(SimulatedServer leader, long term, long oldCommitIndex, long untilNanos) {
         boolean leads = !ended && leader.leads() && leader.term() == term;
         boolean followerKnowsCommit =
-                servers.stream().anyMatch(other -> !other.equals(leader) && committed(other) > oldCommitIndex);
+                servers.stream().anyMatch(other -> !other.equals(leader) && commitIndexOf(other) > oldCommitIndex);
         if (leads && followerKnowsCommit) {
             partitions.isolate(leader, 3 * SECOND);
         } else if (leads && world.nowNanos() < untilNanos) {
@@ -201,7 +201,7 @@ final class Nemesis {
         }
     }
 
-    private static long committed(SimulatedServer server) {
+    private static long commitIndexOf(SimulatedServer server) {
         return server.node().map(node -> node.status().commitIndex()).orElse(0L);
     }
 
@@ -267,7 +267,7 @@ final class Nemesis {
             lateSnapshots.onSent(message);
         }
         if (!ended && message instanceof AppendEntriesAccepted reply && plan.has(Trait.LATE_SNAPSHOTS)) {
-            insideTail.onAcknowledged(server(reply.from()), server(reply.to()), reply);
+            snapshotsInsideTail.onAcknowledged(server(reply.from()), server(reply.to()), reply);
         }
     }
 
@@ -292,7 +292,7 @@ final class Nemesis {
         if (!ended && world.nowNanos() < isolateAfterCommitUntilNanos) {
             long untilNanos = isolateAfterCommitUntilNanos;
             // The delay lets the node's status reflect the new term.
-            world.in(POLL_NANOS, () -> isolateAfterFirstCommit(leader, leader.term(), committed(leader), untilNanos));
+            world.in(POLL_NANOS, () -> isolateAfterFirstCommit(leader, leader.term(), commitIndexOf(leader), untilNanos));
             return;
         }
         if (!ended && world.nowNanos() < attackLeadersUntilNanos) {
@@ -339,7 +339,7 @@ final class Nemesis {
         boolean blockedOnDisk = victim.isSyncing() && (fault == Fault.RESTART || fault == Fault.BIT_ROT || wiped);
         DataIntegrity integrity = supervisor.integrity();
         return (wiped || (victim.isUp() && !victim.hasFailed()))
-                && !(plan.isGentle() && integrity.isAtFailureLimit())
+                && !(plan.hasMildFaults() && integrity.isAtFailureLimit())
                 && !blockedOnDisk
                 && (fault != Fault.BIT_ROT || integrity.canLose(victim))
                 && (!wiped || integrity.canBeWiped(victim));
@@ -348,7 +348,7 @@ final class Nemesis {
     /** Injects a fault that takes a server down, now or soon. */
     private void takeDown(ScheduledFault scheduled, SimulatedServer victim, Draws faultDraws) {
         supervisor.setNextOutage(victim, scheduled.durationNanos());
-        if (!plan.isGentle() && (scheduled.fault() == Fault.SYNC_FAILURE || scheduled.fault() == Fault.IO_ERROR)) {
+        if (!plan.hasMildFaults() && (scheduled.fault() == Fault.SYNC_FAILURE || scheduled.fault() == Fault.IO_ERROR)) {
             victim.diskFaults().failSnapshotReceipt(true); // it may need a snapshot when it returns
         }
         switch (scheduled.fault()) {

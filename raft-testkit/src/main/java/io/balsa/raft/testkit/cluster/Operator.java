@@ -44,7 +44,7 @@ final class Operator {
     private final List<WaitingAction> waiting = new ArrayList<>();
     private final List<JointPhaseFault> awaitingJoint = new ArrayList<>();
     private Optional<AdminAction> lastIllegalAction = Optional.empty();
-    private final boolean isGentle;
+    private final boolean hasMildFaults;
     private boolean ended;
 
     Operator(World world, Plan plan, Nemesis nemesis, List<SimulatedServer> servers, MembershipTracker tracker) {
@@ -53,7 +53,7 @@ final class Operator {
         supervisor = nemesis.supervisor();
         this.servers = servers;
         this.tracker = tracker;
-        isGentle = plan.isGentle();
+        hasMildFaults = plan.hasMildFaults();
         resultChecks = new AdminResultChecks(world, tracker, supervisor.counters()::onSnapshotRefused);
         requests = new AdminRequests(servers, supervisor, plan.config());
         followUps = new FollowUps(
@@ -62,7 +62,7 @@ final class Operator {
                 servers,
                 tracker,
                 resultChecks,
-                !isGentle && !plan.faults().isEmpty());
+                !hasMildFaults && !plan.faults().isEmpty());
         supervisor.onCrash(() -> onTrigger(Trigger.AFTER_CRASH));
     }
 
@@ -189,7 +189,7 @@ final class Operator {
             send(adminAction, request, recipient.get(), node.get());
             startJoiningServers(request);
             request.repeatable().ifPresent(change -> followUps.plan(adminAction, change, recipient.get()));
-            if (adminAction.kind() == ActionKind.REPLACE && !isGentle) {
+            if (adminAction.kind() == ActionKind.REPLACE && !hasMildFaults) {
                 request.target().ifPresent(target -> partitionOneVoter(adminAction, status, target));
             }
         }
@@ -264,7 +264,7 @@ final class Operator {
         long delayNanos = draws.between(0, adminAction.maxFaultDelayNanos());
         long outageNanos = draws.between(SECOND, 6 * SECOND);
         Draws jointDraws = new Draws(~adminAction.seed()); // a separate random stream
-        if (mayBeJoint(adminAction) && jointDraws.chance(0.5) && !isGentle) {
+        if (mayBeJoint(adminAction) && jointDraws.chance(0.5) && !hasMildFaults) {
             awaitJointPhase(recipient, true, 0, () -> nemesis.isolate(recipient, outageNanos));
         }
         if (trigger == Trigger.THEN_CUT_OFF) {

@@ -29,7 +29,7 @@ final class ServerDatabase {
 
     /** Draws the faults of the next incarnation's database and file sets. */
     void injectFaults() {
-        if (setup.plan().isGentle()) {
+        if (setup.plan().hasMildFaults()) {
             return;
         }
         if (setup.plan().has(Trait.FILE_SNAPSHOTS) && draws.chance(0.3)) {

@@ -161,7 +161,7 @@ public final class CoverageWatch {
 
     /** The storage has written the term and vote. */
     public void onWritten(NodeId id, HardState state) {
-        server(id).statesWritten++;
+        server(id).hardStatesWritten++;
     }
 
     /** The storage has appended entries, which are not yet synced. */
@@ -173,7 +173,7 @@ public final class CoverageWatch {
     public void onDurable(NodeId id, long number) {
         WatchedServer server = server(id);
         server.written.clear();
-        server.statesWritten = 0;
+        server.hardStatesWritten = 0;
         while (!server.unsynced.isEmpty() && server.unsynced.peek().number() <= number) {
             WatchedServer.Write write = server.unsynced.remove();
             write.install().ifPresent(snapshot -> majorities.onRecovered(server, snapshot.last(), List.of()));
@@ -353,7 +353,7 @@ public final class CoverageWatch {
     public void onSent(Message message) {
         message.dispatch(sent);
         if (message instanceof RequestVoteReply reply && !reply.granted()) {
-            HardState state = server(reply.from()).state;
+            HardState state = server(reply.from()).hardState;
             if (state.currentTerm() == reply.term()
                     && state.votedFor().isPresent()
                     && !state.votedFor().get().equals(reply.to())) {

@@ -19,7 +19,7 @@ import java.util.Optional;
 final class WatchedServer {
 
     /** The writes of a Ready, and the time at which they were requested. */
-    record Write(long number, long nanos, boolean hasState, Optional<SnapshotInfo> install, List<EntryRun> runs) {}
+    record Write(long number, long nanos, boolean hasHardState, Optional<SnapshotInfo> install, List<EntryRun> runs) {}
 
     final NodeId id;
     final TermLog log;
@@ -28,12 +28,12 @@ final class WatchedServer {
     final Deque<Write> unsynced = new ArrayDeque<>();
     final List<EntryRun> written = new ArrayList<>(); // since the last sync
     final Deque<Counter> preVotes = new ArrayDeque<>(); // for each unanswered pre-vote, the counter for its refusal
-    int statesWritten; // since the last sync
+    int hardStatesWritten; // since the last sync
     int incarnations;
     RaftRole role = RaftRole.FOLLOWER;
     long term;
     long candidacyTerm; // the term of its candidacy; 0 if it is not a candidate
-    HardState state = HardState.INITIAL;
+    HardState hardState = HardState.INITIAL;
     long lastProposedIndex; // the index of the last command that it appended in its current leadership
     long commitIndex;
     long nowNanos;
@@ -62,8 +62,8 @@ final class WatchedServer {
             durable.clear();
             written.clear();
         }
-        state = stored.hardState();
-        term = state.currentTerm();
+        hardState = stored.hardState();
+        term = hardState.currentTerm();
         log.clear();
         log.beginAfter(stored.base().index());
         memberships.resetTo(stored.snapshot()
@@ -105,18 +105,18 @@ final class WatchedServer {
                     ready.snapshots().install(),
                     ready.entries()));
         }
-        ready.hardState().ifPresent(next -> state = next);
+        ready.hardState().ifPresent(next -> hardState = next);
     }
 
     /** Whether the storage was given the term and vote of a Ready, but not yet its entries. */
     boolean isBetweenWrites() {
-        int states = statesWritten;
+        int states = hardStatesWritten;
         int runs = written.size();
         for (Write write : unsynced) {
-            if (write.hasState && --states < 0) {
+            if (write.hasHardState && --states < 0) {
                 return false;
             }
-            if (write.hasState && !write.runs.isEmpty() && runs == 0) {
+            if (write.hasHardState && !write.runs.isEmpty() && runs == 0) {
                 return true;
             }
             runs -= write.runs.size();
@@ -131,7 +131,7 @@ final class WatchedServer {
     void onStopped() {
         unsynced.clear();
         preVotes.clear();
-        statesWritten = 0;
+        hardStatesWritten = 0;
         role = RaftRole.FOLLOWER;
         candidacyTerm = 0;
         lastProposedIndex = 0;

@@ -56,7 +56,7 @@ public record Plan(
     public static final long MEMORY_BUDGET = 336L << 20;
 
     private static final long SECOND = 1_000_000_000L;
-    private static final Set<Fault> GENTLE_FAULTS =
+    private static final Set<Fault> MILD_FAULTS =
             EnumSet.of(Fault.CRASH, Fault.RESTART, Fault.FALSE_ALARM, Fault.FALSE_DEATH);
     private static final int MAX_DRIFT_PPM_WITH_LEASES = 40_000;
 
@@ -81,7 +81,7 @@ public record Plan(
         Draws profile = Draws.stream(seed, "profile");
         return profile.chance(0.08)
                 ? plan.withLeaderChurn()
-                : profile.chance(0.06) ? plan.gentle() : plan.withTraits(traits).forDatabases();
+                : profile.chance(0.06) ? plan.withMildFaults() : plan.withTraits(traits).forDatabases();
     }
 
     /** Makes sessions and log repairs more likely in runs with a database, because they complicate its recovery the most. */
@@ -108,13 +108,13 @@ public record Plan(
         return traits;
     }
 
-    /** Returns a copy whose faults are so mild that the cluster must keep making progress; see {@link #isGentle}. */
-    private Plan gentle() {
+    /** Returns a copy whose faults are so mild that the cluster must keep making progress; see {@link #hasMildFaults}. */
+    private Plan withMildFaults() {
         NetworkProfile mild = new NetworkProfile(
                 20_000, 5_000_000, networkProfile.inOrder(), Math.min(networkProfile.loss(), 0.05), 0, 0, 0);
         RunTiming longer =
                 new RunTiming(100 * SECOND, 2 * SECOND, 4, SECOND / 5, timing.sessionPercent(), false, false);
-        Set<Fault> few = EnumSet.copyOf(GENTLE_FAULTS);
+        Set<Fault> few = EnumSet.copyOf(MILD_FAULTS);
         if (!faults.contains(Fault.FALSE_DEATH)) {
             few.remove(Fault.FALSE_DEATH);
         }
@@ -122,11 +122,11 @@ public record Plan(
     }
 
     /** Whether at most a minority is down and at most one message in twenty is lost, so that progress must continue. */
-    public boolean isGentle() {
+    public boolean hasMildFaults() {
         return networkProfile.loss() <= 0.05
                 && networkProfile.lateness() == 0
                 && !timing.quietTail()
-                && GENTLE_FAULTS.containsAll(faults);
+                && MILD_FAULTS.containsAll(faults);
     }
 
     /**

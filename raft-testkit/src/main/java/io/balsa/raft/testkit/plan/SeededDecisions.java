@@ -100,7 +100,7 @@ public final class SeededDecisions implements Decisions {
                     ? Trigger.THEN_CUT_OFF
                     : Trigger.THEN_CRASH; // possibly during the joint phase
         }
-        return plan.isGentle() && !drawn.waitsForEvent() ? Trigger.ANY : drawn;
+        return plan.hasMildFaults() && !drawn.waitsForEvent() ? Trigger.ANY : drawn;
     }
 
     @Override

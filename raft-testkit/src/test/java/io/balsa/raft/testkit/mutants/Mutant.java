@@ -103,7 +103,7 @@ record Mutant(String name, Map<String, String> header, Patch patch) {
 
     private boolean suits(long seed) {
         Plan plan = Plan.of(seed);
-        boolean isLongWithFewFaults = plan.isGentle() || plan.timing().checksStability();
+        boolean isLongWithFewFaults = plan.hasMildFaults() || plan.timing().checksStability();
         if (isLongWithFewFaults
                 && !header("breaks").contains("L4")
                 && !header("breaks").contains("L6")) {

@@ -98,10 +98,10 @@ class PeerAddressTest {
     void revertsToTheListedAddressWhenTheMemberReturns() {
         String listed = Server.closedAddress();
         one.setPeers(Member.of(2, listed));
-        try (Server copy = Server.start(2)) {
-            introduce(copy, one);
-            awaitDelivery(one, copy, 1);
-            copy.setPeers();
+        try (Server atOtherAddress = Server.start(2)) {
+            introduce(atOtherAddress, one);
+            awaitDelivery(one, atOtherAddress, 1);
+            atOtherAddress.setPeers();
 
             try (Server member = Server.start(2, listed, settings -> settings)) {
                 introduce(member, one);

@@ -39,7 +39,7 @@ final class LogRecovery {
     private long hardStateVersion;
     private long runs;
     private int tornRuns;
-    private boolean closed;
+    private boolean closedCleanly;
     private boolean unreadableEnd; // the last record is unreadable and may have been acknowledged
 
     /** Prepares the recovery of a log that, according to the hard state, was durable up to {@code syncedOffset}. */
@@ -73,7 +73,7 @@ final class LogRecovery {
     }
 
     private RecoveredLog recovered(List<SegmentHeader> unused, long durable) {
-        RecoveredLog.Counts counts = new RecoveredLog.Counts(runs, tornRuns, closed);
+        RecoveredLog.Counts counts = new RecoveredLog.Counts(runs, tornRuns, closedCleanly);
         return new RecoveredLog(
                 index,
                 summary,
@@ -136,7 +136,7 @@ final class LogRecovery {
 
     /** The part that {@link #recover} has replayed, whether it returned or threw. */
     Replayed replayed() {
-        return new Replayed(index, summary, new RecoveredLog.Counts(runs, tornRuns, closed));
+        return new Replayed(index, summary, new RecoveredLog.Counts(runs, tornRuns, closedCleanly));
     }
 
     private SegmentHeader readHeader(String name) throws IOException {
@@ -207,7 +207,7 @@ final class LogRecovery {
                     return false;
                 }
                 observe(header.get());
-                closed = header.get().kind() == RecordKind.CLOSED;
+                closedCleanly = header.get().kind() == RecordKind.CLOSED;
                 chain = chainValue;
                 end += header.get().recordBytes();
                 if (header.get().kind() == RecordKind.CONTINUED) {

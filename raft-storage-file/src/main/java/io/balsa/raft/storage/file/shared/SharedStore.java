@@ -150,8 +150,8 @@ public final class SharedStore implements Closeable {
         SortedSet<Integer> groups = new TreeSet<>();
         for (int id : List.copyOf(possiblyCorruptGroups)) {
             possiblyCorruptGroups.remove(id); // before the check, so that a concurrent finding is kept
-            GroupStorage view = openGroups.get(id);
-            if (view != null && view.corruption().isPresent()) {
+            GroupStorage storage = openGroups.get(id);
+            if (storage != null && storage.corruption().isPresent()) {
                 groups.add(id);
             }
         }
@@ -191,7 +191,7 @@ public final class SharedStore implements Closeable {
                 writer;
                 scrubber) {
             Closing.all(openGroups.values().stream()
-                    .<Closeable>map(view -> view::close)
+                    .<Closeable>map(storage -> storage::close)
                     .toList());
             if (!context.latch().hasFailed()) {
                 writer.finish();

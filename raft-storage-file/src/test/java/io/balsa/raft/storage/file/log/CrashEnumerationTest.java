@@ -60,7 +60,7 @@ class CrashEnumerationTest {
     @EnumSource(Crash.class)
     @DisplayName("loses no synced data and invents none, and the recovered state is durable")
     void everyOperationOfTheScript(Crash mode) {
-        int crashes = enumerate(FaultyDisk::new, Workload::script, mode, this::recoverAndAppend);
+        int crashes = enumerate(FaultyDisk::new, Workload::runLogScript, mode, this::recoverAndAppend);
 
         assertThat(crashes).isGreaterThan(80);
     }
@@ -70,7 +70,7 @@ class CrashEnumerationTest {
     @EnumSource(Crash.class)
     @DisplayName("loses no synced data while snapshots are taken, received and installed, and the log is compacted")
     void everyOperationWithSnapshots(Crash mode) {
-        int crashes = enumerate(FaultyDisk::new, Workload::snapshots, mode, this::recoverAndAppend);
+        int crashes = enumerate(FaultyDisk::new, Workload::runSnapshotScript, mode, this::recoverAndAppend);
 
         assertThat(crashes).isGreaterThan(150);
     }
@@ -80,7 +80,7 @@ class CrashEnumerationTest {
     @EnumSource(Crash.class)
     @DisplayName("loses no synced data while segment files are reused")
     void everyOperationWithReusedSegments(Crash mode) {
-        int crashes = enumerate(FaultyDisk::new, Workload::reusing, mode, this::recoverAndAppend);
+        int crashes = enumerate(FaultyDisk::new, Workload::runReuseScript, mode, this::recoverAndAppend);
 
         assertThat(crashes).isGreaterThan(100);
     }
@@ -90,7 +90,7 @@ class CrashEnumerationTest {
     @EnumSource(Crash.class)
     @DisplayName("lets an interrupted transfer resume and yield the announced snapshot")
     void everyOperationOfATransfer(Crash mode) {
-        enumerate(FaultyDisk::new, Workload::snapshots, mode, (workload, crashed) -> {
+        enumerate(FaultyDisk::new, Workload::runSnapshotScript, mode, (workload, crashed) -> {
             FileStorage storage = repairingStorage(crashed);
             open(storage);
             try (SnapshotSink sink = storage.receiveSnapshot(Workload.INTERRUPTED)) {
@@ -133,7 +133,7 @@ class CrashEnumerationTest {
     void noticesADiskThatIgnoresForce() {
         assertThatThrownBy(() -> enumerate(
                         () -> new FaultyDisk().ignoringForce(),
-                        Workload::script,
+                        Workload::runLogScript,
                         Crash.LOSE_ALL,
                         this::recoverAndAppend))
                 .isNotInstanceOf(PowerCut.class);
@@ -144,7 +144,7 @@ class CrashEnumerationTest {
     void noticesADiskThatIgnoresDirectorySyncs() {
         assertThatThrownBy(() -> enumerate(
                         () -> new FaultyDisk().ignoringDirectorySync(),
-                        Workload::script,
+                        Workload::runLogScript,
                         Crash.LOSE_ALL,
                         this::recoverAndAppend))
                 .isNotInstanceOf(PowerCut.class);
@@ -154,13 +154,13 @@ class CrashEnumerationTest {
     @DisplayName("stops the storage and loses no synced data, if it is an I/O error")
     void everyOperationFails() {
         FaultyDisk intact = new FaultyDisk();
-        new Workload(intact).script();
+        new Workload(intact).runLogScript();
         int operations = intact.trace().size();
         for (int operation = 0; operation < operations; operation++) {
             FaultyDisk disk = new FaultyDisk().failAt(operation);
             Workload workload = new Workload(disk);
 
-            assertThatThrownBy(workload::script)
+            assertThatThrownBy(workload::runLogScript)
                     .as("operation %d: %s", operation, disk.trace())
                     .isInstanceOf(StorageException.class);
 
@@ -175,13 +175,13 @@ class CrashEnumerationTest {
     @DisplayName("loses no synced data or committed snapshot, if it is an I/O error")
     void everyOperationWithSnapshotsFails() {
         FaultyDisk intact = new FaultyDisk();
-        new Workload(intact).snapshots();
+        new Workload(intact).runSnapshotScript();
         int failures = 0;
         for (int operation = 0; operation < intact.trace().size(); operation++) {
             FaultyDisk disk = new FaultyDisk().failAt(operation);
             Workload workload = new Workload(disk);
             try {
-                workload.snapshots();
+                workload.runSnapshotScript();
             } catch (StorageException e) {
                 failures++;
             }

@@ -47,10 +47,10 @@ class ExhaustiveCorruptionTest {
     /**
      * A store and its contents.
      *
-     * @param script the workload that wrote it
+     * @param workload the workload that wrote it
      * @param torn the minimum contents if its last batch is treated as torn; empty if it was closed cleanly
      */
-    private record Sample(String name, Workload script, FaultyDisk disk, Contents whole, Optional<Contents> torn) {
+    private record Sample(String name, Workload workload, FaultyDisk disk, Contents whole, Optional<Contents> torn) {
 
         boolean isTorn(Contents found) {
             return torn.isPresent()
@@ -86,11 +86,11 @@ class ExhaustiveCorruptionTest {
 
     static Stream<Sample> samples() {
         FaultyDisk log = new FaultyDisk();
-        Workload ofLog = new Workload(log).script();
+        Workload ofLog = new Workload(log).runLogScript();
         FaultyDisk snapshots = new FaultyDisk();
-        Workload ofSnapshots = new Workload(snapshots).snapshots();
+        Workload ofSnapshots = new Workload(snapshots).runSnapshotScript();
         FaultyDisk reused = new FaultyDisk();
-        Workload ofReused = new Workload(reused).reusing();
+        Workload ofReused = new Workload(reused).runReuseScript();
         return Stream.of(
                 closed("closed", ofLog, log),
                 closed("closed, with snapshots", ofSnapshots, snapshots),
@@ -100,11 +100,11 @@ class ExhaustiveCorruptionTest {
                 notClosed("not closed, in a reused file", ofReused, reused));
     }
 
-    private static Sample closed(String name, Workload script, FaultyDisk disk) {
-        return new Sample(name, script, disk, contentsOf(disk.copy()), Optional.empty());
+    private static Sample closed(String name, Workload workload, FaultyDisk disk) {
+        return new Sample(name, workload, disk, contentsOf(disk.copy()), Optional.empty());
     }
 
-    private static Sample notClosed(String name, Workload script, FaultyDisk closed) {
+    private static Sample notClosed(String name, Workload workload, FaultyDisk closed) {
         FaultyDisk disk = closed.copy();
         FileStorage storage = refusingStorage(disk);
         LogPosition last = open(storage).last();
@@ -112,7 +112,7 @@ class ExhaustiveCorruptionTest {
         storage.append(run(last.index() + 3, last.term(), "batch"));
         storage.sync();
         FaultyDisk crashed = disk.crash(Crash.LOSE_ALL, new Random(0));
-        return new Sample(name, script, crashed, contentsOf(crashed.copy()), Optional.of(contentsOf(closed.copy())));
+        return new Sample(name, workload, crashed, contentsOf(crashed.copy()), Optional.of(contentsOf(closed.copy())));
     }
 
     @ParameterizedTest(name = "{0}")
@@ -203,7 +203,7 @@ class ExhaustiveCorruptionTest {
                 .isTrue();
         List<LogEntry> remaining =
                 entries(storage, found.base().index() + 1, found.last().index());
-        boolean isPrefix = sample.script.everHadPrefix(found.base(), remaining)
+        boolean isPrefix = sample.workload.everHadPrefix(found.base(), remaining)
                 || remaining.equals(sample.whole
                         .entries()
                         .subList(

@@ -41,7 +41,7 @@ class RecoveryCrashTest {
     @EnumSource(Crash.class)
     @DisplayName("loses no synced data, and the next recovery finds the same state")
     void everyOperationOfTheRecovery(Crash mode) {
-        everyOperationOfTheRecovery(mode, Workload::script);
+        everyOperationOfTheRecovery(mode, Workload::runLogScript);
     }
 
     @Tag("soak")
@@ -49,7 +49,7 @@ class RecoveryCrashTest {
     @EnumSource(Crash.class)
     @DisplayName("loses no synced data with snapshots, including one that the recovery installs")
     void everyOperationOfTheRecoveryOfSnapshots(Crash mode) {
-        everyOperationOfTheRecovery(mode, Workload::snapshots);
+        everyOperationOfTheRecovery(mode, Workload::runSnapshotScript);
     }
 
     @Tag("soak")
@@ -57,7 +57,7 @@ class RecoveryCrashTest {
     @EnumSource(Crash.class)
     @DisplayName("loses no synced data with reused segment files")
     void everyOperationOfTheRecoveryOfReusedSegments(Crash mode) {
-        everyOperationOfTheRecovery(mode, Workload::reusing);
+        everyOperationOfTheRecovery(mode, Workload::runReuseScript);
     }
 
     private static void everyOperationOfTheRecovery(Crash mode, Consumer<Workload> script) {

@@ -193,8 +193,8 @@ class RecoveryTest {
     void everyOutcomeOccurs() {
         Map<String, Integer> seen = new TreeMap<>();
         for (Crash mode : Crash.values()) {
-            countOutcomesOfCrashes(seen, mode, Workload::script);
-            countOutcomesOfCrashes(seen, mode, Workload::snapshots);
+            countOutcomesOfCrashes(seen, mode, Workload::runLogScript);
+            countOutcomesOfCrashes(seen, mode, Workload::runSnapshotScript);
         }
         System.out.println("recoveries: " + seen);
         assertThat(seen)
