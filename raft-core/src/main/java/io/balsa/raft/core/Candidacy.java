@@ -78,7 +78,7 @@ final class Candidacy {
     /**
      * Whether a peer's committed membership at this index, which omits this server, proves that the server was removed.
      * It does unless a later membership made the server a voter. A later membership that also omits the server is not
-     * compared, because it may never commit.
+     * compared, because that membership may never commit.
      */
     boolean isRemovedBy(long membershipIndex) {
         boolean isVoterNow = log.membership().isVoter(core.self());
@@ -128,7 +128,10 @@ final class Candidacy {
         return core.nowNanos() - leaderContactNanos < leasePromiseNanos() && !log.neverHadAnotherVoter(core.self());
     }
 
-    /** Whether this server may campaign. One with a full disk can still serve reads, so it may as a last resort. */
+    /**
+     * Whether this server may campaign. One with a full disk can still serve reads, so it may campaign as a last
+     * resort.
+     */
     boolean mayCampaign() {
         return isEligible() && !removed && !isBoundByLease() && (!core.disk().isFull() || mayLeadWhileFull());
     }

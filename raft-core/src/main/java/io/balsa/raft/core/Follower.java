@@ -103,9 +103,9 @@ final class Follower extends Role {
     }
 
     /**
-     * Skips the election timeout when the leader's process is reported dead. One server's evidence may be wrong, so it
-     * only sends and grants pre-votes: a majority must reach the same conclusion independently. A lease promise to the
-     * leader still holds (ADR 33).
+     * Skips the election timeout when the leader's process is reported dead. One server's evidence may be wrong, so
+     * this server only sends and grants pre-votes: a majority must reach the same conclusion independently. A lease
+     * promise to the leader still holds (ADR 33).
      */
     @Override
     void onPeerGone(NodeId peer) {

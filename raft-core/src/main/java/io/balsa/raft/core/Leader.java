@@ -120,8 +120,8 @@ final class Leader extends Role {
 
     /**
      * Whether this leader has a full disk and has failed to commit its no-op in time. Followers with full disks refuse
-     * the commands that precede the no-op, so it may never commit or serve a read. A node with a shorter log, which a
-     * majority already has, could do both (ADR 84).
+     * the commands that precede the no-op, so the leader may never commit or serve a read. A node with a shorter log,
+     * which a majority already has, could do both (ADR 84).
      */
     private boolean isBlockedByFullDisks() {
         return core.disk().isFull()

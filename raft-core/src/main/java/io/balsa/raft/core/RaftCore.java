@@ -84,7 +84,7 @@ public final class RaftCore implements Input.Handler {
      *
      * @param commitTerm a term in which the index was known to be committed. The stored term may be lower after a
      *     crash, and a leader of a lower term may lack the entry (figure 3.7), so the server adopts this one. That is
-     *     safe, because it sent no vote in a term that was not durable
+     *     safe, because the server sent no vote in a term that was not durable
      */
     public void resume(long appliedIndex, long commitTerm) {
         log.commitTo(appliedIndex);

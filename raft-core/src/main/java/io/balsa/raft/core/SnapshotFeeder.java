@@ -42,7 +42,8 @@ final class SnapshotFeeder {
             return;
         }
         if (transfer.offset() != load.offset()) {
-            // A reply moved the offset during the load, because it was late or the follower lost its partial copy.
+            // A reply moved the offset during the load, because the reply was late or the follower lost its partial
+            // copy.
             transfer.discardChunk();
             return;
         }

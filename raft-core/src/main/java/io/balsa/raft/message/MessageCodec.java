@@ -159,7 +159,8 @@ public final class MessageCodec {
         while (in.hasRemaining()) {
             int length = in.remaining() < EntryRun.HEADER_BYTES ? 0 : in.getInt(in.position() + EntryRun.LENGTH_AT);
             if (length < EntryRun.HEADER_BYTES || length > in.remaining()) {
-                throw new MalformedMessageException("a run of " + length + " bytes in " + in.remaining());
+                throw new MalformedMessageException(
+                        "a run of " + length + " bytes, but only " + in.remaining() + " remain");
             }
             runs.add(checked(EntryRun.decode(in.slice(in.position(), length))));
             in.position(in.position() + length);
@@ -175,7 +176,8 @@ public final class MessageCodec {
         long membershipIndex = notNegative(in.getLong());
         int length = in.getInt();
         if (length < 0 || length > in.remaining()) {
-            throw new MalformedMessageException("a membership of " + length + " bytes in " + in.remaining());
+            throw new MalformedMessageException(
+                    "a membership of " + length + " bytes, but only " + in.remaining() + " remain");
         }
         byte[] membership = new byte[length];
         in.get(membership);
@@ -184,7 +186,8 @@ public final class MessageCodec {
         long offset = notNegative(in.getLong());
         int size = in.getInt();
         if (size != in.remaining()) {
-            throw new MalformedMessageException("a chunk of " + size + " bytes in " + in.remaining());
+            throw new MalformedMessageException(
+                    "a chunk of " + size + " bytes, but only " + in.remaining() + " remain");
         }
         SnapshotBytes data = SnapshotBytes.of(in.slice());
         in.position(in.limit());

@@ -8,9 +8,9 @@ import java.util.Optional;
 
 /**
  * The part of {@link MessageCodec} for {@link NodeMessage}s, whose kinds start at {@value #FIRST_KIND}. The record's
- * components follow the header in order. A proposal id is its incarnation and number, and a position its index and
- * term. An entry kind or a reason takes one byte. An optional server is its id or 0. A byte array follows its length
- * (u32).
+ * components follow the header in order. A proposal id is written as incarnation and number. A position is written as
+ * index and term. An entry kind or a reason takes one byte. An optional server is its id or 0. A byte array is preceded
+ * by its length (u32).
  */
 final class NodeMessageCodec {
 
@@ -77,7 +77,8 @@ final class NodeMessageCodec {
     private static byte[] bytes(ByteBuffer in) {
         int length = in.getInt();
         if (length < 0 || length > in.remaining()) {
-            throw new MalformedMessageException(length + " bytes in " + in.remaining());
+            throw new MalformedMessageException(
+                    "an array of " + length + " bytes, but only " + in.remaining() + " remain");
         }
         byte[] bytes = new byte[length];
         in.get(bytes);

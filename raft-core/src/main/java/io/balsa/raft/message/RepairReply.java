@@ -3,8 +3,8 @@ package io.balsa.raft.message;
 import io.balsa.raft.cluster.NodeId;
 
 /**
- * The reply to a {@link RepairRequest}. The leader's log ended at {@code lastIndex} when the request arrived, so it had
- * sent no later entry before then.
+ * The reply to a {@link RepairRequest}. The leader's log ended at {@code lastIndex} when the request arrived, so the
+ * leader had sent no later entry before then.
  *
  * @param id the request's id
  */

@@ -15,7 +15,8 @@ import java.util.stream.Stream;
  *
  * @param identity the owner of the store
  * @param founding see {@link #initialMembership}
- * @param inUse a node was using the store, so it may have changed, and corruption of data being written is not reported
+ * @param inUse a node was using the store, so the store may have changed, and corruption of data being written is not
+ *     reported
  * @param hardState the term and vote; empty if corrupt
  * @param log the log, up to any corruption
  * @param snapshots all snapshots, newest first

@@ -124,7 +124,7 @@ final class Nemesis {
             return;
         }
         switch (scheduled.fault()) {
-            case HUNT -> {
+            case HUNT -> { // crashes or partitions each new leader
                 attackLeadersUntilNanos = world.nowNanos() + scheduled.durationNanos();
                 leader().ifPresent(this::onLeader);
             }
@@ -292,7 +292,9 @@ final class Nemesis {
         if (!ended && world.nowNanos() < isolateAfterCommitUntilNanos) {
             long untilNanos = isolateAfterCommitUntilNanos;
             // The delay lets the node's status reflect the new term.
-            world.in(POLL_NANOS, () -> isolateAfterFirstCommit(leader, leader.term(), commitIndexOf(leader), untilNanos));
+            world.in(
+                    POLL_NANOS,
+                    () -> isolateAfterFirstCommit(leader, leader.term(), commitIndexOf(leader), untilNanos));
             return;
         }
         if (!ended && world.nowNanos() < attackLeadersUntilNanos) {
@@ -349,7 +351,7 @@ final class Nemesis {
     private void takeDown(ScheduledFault scheduled, SimulatedServer victim, Draws faultDraws) {
         supervisor.setNextOutage(victim, scheduled.durationNanos());
         if (!plan.hasMildFaults() && (scheduled.fault() == Fault.SYNC_FAILURE || scheduled.fault() == Fault.IO_ERROR)) {
-            victim.diskFaults().failSnapshotReceipt(true); // it may need a snapshot when it returns
+            victim.diskFaults().failSnapshotReceipt(true); // the server may need a snapshot after its restart
         }
         switch (scheduled.fault()) {
             case CRASH -> supervisor.crash(victim, CrashModes.any(faultDraws));

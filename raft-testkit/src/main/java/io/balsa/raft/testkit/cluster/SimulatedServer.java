@@ -364,7 +364,7 @@ final class SimulatedServer extends SimulatedProcess {
         }
     }
 
-    /** Rethrows a power cut that the node has caught, because it must still crash the machine. */
+    /** Rethrows a power cut that the node has caught, because the power cut must still crash the machine. */
     private void requirePower() {
         if (diskFaults().hasLostPower()) {
             throw new SimulatedDisk.PowerCut(0);

@@ -17,7 +17,7 @@ final class WriteHistory {
     private int syncedLog;
     private int syncedHardState;
 
-    /** Records the hard state before writing it, because it may survive a crash during the write. */
+    /** Records the hard state before it is written, because an interrupted write may still take effect. */
     void write(StorageFixture fixture, HardState next) {
         hardStates.add(next);
         fixture.storage().writeHardState(next);

@@ -12,7 +12,7 @@ import java.util.function.Predicate;
  * membership, and a quorum of that membership must have logs no more up-to-date than its own.
  *
  * <p>A live majority is not always enough. A candidate's uncommitted membership may need the vote of a server that has
- * a more up-to-date log but cannot campaign, because it considers itself a learner.
+ * a more up-to-date log but cannot campaign, as that server considers itself a learner.
  */
 final class Electability {
 

@@ -109,7 +109,10 @@ final class ElectionEligibility {
         return !membership.isJoint() && membership.voters().size() == 1 && membership.isVoter(core.self());
     }
 
-    /** Whether the server replied to a leader so recently that the leader may hold a lease, so it must not vote. */
+    /**
+     * Whether the server replied to a leader so recently that the leader may hold a lease. The server must then not
+     * vote.
+     */
     boolean isBoundByLease(RaftCore core) {
         return isBoundSince(earliestContactNanos) && !isOnlyVoter(core);
     }

@@ -81,7 +81,9 @@ public record Plan(
         Draws profile = Draws.stream(seed, "profile");
         return profile.chance(0.08)
                 ? plan.withLeaderChurn()
-                : profile.chance(0.06) ? plan.withMildFaults() : plan.withTraits(traits).forDatabases();
+                : profile.chance(0.06)
+                        ? plan.withMildFaults()
+                        : plan.withTraits(traits).forDatabases();
     }
 
     /** Makes sessions and log repairs more likely in runs with a database, because they complicate its recovery the most. */

@@ -38,7 +38,7 @@ public final class RegisterWorkload implements Workload {
 
     private record Seen(String value, long index) {}
 
-    /** Thrown by a query. The exception reveals state as a result does, so it is checked as one. */
+    /** Thrown by a query. The exception reveals the state, so it is checked like a result. */
     private static final class QueryException extends RuntimeException {
 
         private static final long serialVersionUID = 1L;

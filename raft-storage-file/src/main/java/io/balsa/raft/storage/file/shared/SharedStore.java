@@ -135,7 +135,7 @@ public final class SharedStore implements Closeable {
                 "cannot " + action + " in " + context.disk() + ": " + IoErrors.reasonOf(cause), cause);
     }
 
-    /** Logs corruption. The store logs it directly, because it may not belong to any open group. */
+    /** Logs corruption here rather than through a group, because the corrupt data may belong to no open group. */
     void report(String finding) {
         LoggerFactory.getLogger("io.balsa.raft")
                 .warn(

@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
  * Logs refused clients. Any client that reaches the port can cause a refusal under any name, so the log is
  * rate-limited: each client and reason once in ten minutes and, after a burst, one line in ten seconds overall.
  *
- * <p>Thread-safe. The HTTP client references this log, so it must not reference the transport.
+ * <p>Thread-safe. This log must not reference the transport, because the HTTP client keeps the log reachable.
  */
 public final class RefusalLog {
 
