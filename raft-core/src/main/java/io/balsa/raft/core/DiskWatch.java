@@ -32,7 +32,7 @@ final class DiskWatch {
     }
 
     /** Records that the writes of all Readies up to this number are durable. */
-    void persisted(long number) {
+    void onPersisted(long number) {
         while (pending.hasUpTo(number)) {
             pending.remove();
         }

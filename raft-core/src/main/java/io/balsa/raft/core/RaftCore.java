@@ -346,8 +346,8 @@ public final class RaftCore implements Input.Handler {
 
     @Override
     public void onPersisted(Input.Persisted input) {
-        log.persisted(input.number());
-        disk.persisted(input.number());
+        log.onPersisted(input.number());
+        disk.onPersisted(input.number());
         role.onPersisted(input.number());
         evictIfHosted();
     }

@@ -365,7 +365,7 @@ final class RaftLog {
     }
 
     /** Records that the writes of all Readies up to this number are durable. */
-    void persisted(long number) {
+    void onPersisted(long number) {
         while (writes.hasUpTo(number)) {
             durableIndex = Math.max(durableIndex, writes.remove());
         }

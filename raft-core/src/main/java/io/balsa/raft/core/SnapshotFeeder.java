@@ -71,7 +71,7 @@ final class SnapshotFeeder {
     void onReply(Progress follower, InstallSnapshotReply reply) {
         SnapshotTransfer transfer = follower.transfer();
         if (transfer != null && transfer.snapshot().last().equals(reply.snapshot())) {
-            transfer.received(reply.received(), core.nowNanos());
+            transfer.onReceived(reply.received(), core.nowNanos());
         }
     }
 

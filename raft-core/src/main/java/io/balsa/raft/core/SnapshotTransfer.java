@@ -83,7 +83,7 @@ final class SnapshotTransfer {
     }
 
     /** Records how many bytes the follower reports having. */
-    void received(long bytes, long nowNanos) {
+    void onReceived(long bytes, long nowNanos) {
         if (bytes > offset) {
             lastProgressNanos = nowNanos;
         }

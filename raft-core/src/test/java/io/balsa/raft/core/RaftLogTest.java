@@ -79,7 +79,7 @@ class RaftLogTest {
                     compare(log, model, disk);
                 }
                 if (random.nextInt(3) == 0) {
-                    log.persisted(number - 1 - random.nextInt(3));
+                    log.onPersisted(number - 1 - random.nextInt(3));
                 }
             }
         }
@@ -120,9 +120,9 @@ class RaftLogTest {
         log.merge(List.of(Setup.run(2, 2, "x", "y", "z")));
         log.takeUnwritten(2);
 
-        log.persisted(1);
+        log.onPersisted(1);
         long afterTheFirst = log.durableIndex();
-        log.persisted(2);
+        log.onPersisted(2);
 
         assertThat(afterTheFirst).isEqualTo(1);
         assertThat(log.durableIndex()).isEqualTo(4);
@@ -134,7 +134,7 @@ class RaftLogTest {
         RaftLog log = emptyLog(LogPosition.ZERO);
         log.append(Setup.run(1, 1, "a", "b", "c"));
         log.takeUnwritten(1);
-        log.persisted(1);
+        log.onPersisted(1);
 
         log.merge(List.of(Setup.run(2, 2, "x", "y")));
 

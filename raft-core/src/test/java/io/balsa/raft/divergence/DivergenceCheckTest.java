@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
 @DisplayName("The divergence check")
-class DivergenceCheckTest extends DivergenceChecks {
+class DivergenceCheckTest extends DivergenceFixture {
 
     @Nested
     @DisplayName("among three voters")

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 @DisplayName("The divergence check locates the first differing index")
-class FirstDifferenceTest extends DivergenceChecks {
+class FirstDifferenceTest extends DivergenceFixture {
 
     @Test
     @DisplayName("exactly, when both windows include the last agreed checkpoint")

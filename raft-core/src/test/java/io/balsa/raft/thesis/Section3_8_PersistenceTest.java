@@ -192,7 +192,7 @@ class Section3_8_PersistenceTest {
 
     @Test
     @DisplayName("drops an unsent reply of an earlier term")
-    void dropsPromisesOfAnEarlierTerm() {
+    void dropsUnsentRepliesOfAnEarlierTerm() {
         TestServer server = Setup.cluster(3).server(2);
 
         server.step(new Input.Received(new RequestVote(2, ONE, TWO, LogPosition.ZERO)));

@@ -16,7 +16,7 @@ public final class BrokenPromiseError extends AssertionError {
 
     private static String describe(Throwable evidence) {
         @Nullable String message = evidence.getMessage();
-        return evidence instanceof Evidence ? String.valueOf(message) : "It threw " + evidence;
+        return evidence instanceof CheckFailure ? String.valueOf(message) : "It threw " + evidence;
     }
 
     /** The {@linkplain StoragePromise#name name} of the broken promise. */
@@ -25,11 +25,11 @@ public final class BrokenPromiseError extends AssertionError {
     }
 
     /** Describes the observed behaviour that breaks the contract. */
-    static final class Evidence extends RuntimeException {
+    static final class CheckFailure extends RuntimeException {
 
         private static final long serialVersionUID = 1L;
 
-        Evidence(String seen) {
+        CheckFailure(String seen) {
             super(seen);
         }
     }

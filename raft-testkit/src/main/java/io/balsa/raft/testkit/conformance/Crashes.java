@@ -1,7 +1,7 @@
 package io.balsa.raft.testkit.conformance;
 
 import io.balsa.raft.storage.StoredState;
-import io.balsa.raft.testkit.conformance.BrokenPromiseError.Evidence;
+import io.balsa.raft.testkit.conformance.BrokenPromiseError.CheckFailure;
 import io.balsa.raft.testkit.conformance.StorageUnderTest.Ability;
 import java.util.List;
 import java.util.function.Supplier;
@@ -84,10 +84,10 @@ final class Crashes {
         try {
             StoredState found = fixture.open();
             scenario.verify(fixture, found);
-        } catch (Evidence e) {
-            throw new Evidence(when + ": " + e.getMessage());
+        } catch (CheckFailure e) {
+            throw new CheckFailure(when + ": " + e.getMessage());
         } catch (RuntimeException e) {
-            Evidence evidence = new Evidence(when + ", the next open or read threw " + e);
+            CheckFailure evidence = new CheckFailure(when + ", the next open or read threw " + e);
             evidence.initCause(e);
             throw evidence;
         }

@@ -11,7 +11,7 @@ import io.balsa.raft.storage.SnapshotInfo;
 import io.balsa.raft.storage.StorageException;
 import io.balsa.raft.storage.StorageFullException;
 import io.balsa.raft.storage.StoredState;
-import io.balsa.raft.testkit.conformance.BrokenPromiseError.Evidence;
+import io.balsa.raft.testkit.conformance.BrokenPromiseError.CheckFailure;
 import io.balsa.raft.testkit.conformance.StorageUnderTest.Ability;
 import java.util.ArrayList;
 import java.util.List;
@@ -65,8 +65,8 @@ final class DiskSpaceChecks {
             StorageFixture.use(storage, fixture -> {
                 try {
                     attempt.on(fixture, freeBytes);
-                } catch (Evidence e) {
-                    throw new Evidence("With " + freeBytes + " bytes free: " + e.getMessage());
+                } catch (CheckFailure e) {
+                    throw new CheckFailure("With " + freeBytes + " bytes free: " + e.getMessage());
                 }
             });
         }

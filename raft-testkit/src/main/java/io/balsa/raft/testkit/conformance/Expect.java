@@ -1,6 +1,6 @@
 package io.balsa.raft.testkit.conformance;
 
-import io.balsa.raft.testkit.conformance.BrokenPromiseError.Evidence;
+import io.balsa.raft.testkit.conformance.BrokenPromiseError.CheckFailure;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -12,8 +12,8 @@ final class Expect {
     private Expect() {}
 
     /** Creates the exception for an observed violation. */
-    static Evidence failure(String sentence) {
-        return new Evidence(sentence);
+    static CheckFailure failure(String sentence) {
+        return new CheckFailure(sentence);
     }
 
     /** Throws unless the condition holds. The sentence describes the violation, not the expectation. */

@@ -13,7 +13,7 @@ import io.balsa.raft.storage.SnapshotInfo;
 import io.balsa.raft.storage.SnapshotSink;
 import io.balsa.raft.storage.StorageException;
 import io.balsa.raft.storage.StoredState;
-import io.balsa.raft.testkit.conformance.BrokenPromiseError.Evidence;
+import io.balsa.raft.testkit.conformance.BrokenPromiseError.CheckFailure;
 import io.balsa.raft.testkit.conformance.StorageUnderTest.Ability;
 import java.util.List;
 import java.util.Optional;
@@ -65,8 +65,8 @@ final class FailureChecks {
             StorageFixture.use(storage, fixture -> {
                 try {
                     hit[0] = attempt.runWithFailureAt(fixture, at);
-                } catch (Evidence e) {
-                    throw new Evidence("When operation " + at + " fails: " + e.getMessage());
+                } catch (CheckFailure e) {
+                    throw new CheckFailure("When operation " + at + " fails: " + e.getMessage());
                 }
             });
         }
@@ -79,7 +79,7 @@ final class FailureChecks {
         try {
             calls.run();
             return Optional.empty();
-        } catch (Evidence e) {
+        } catch (CheckFailure e) {
             throw e;
         } catch (RuntimeException | Error e) {
             if (!fixture.store().isHit()) {

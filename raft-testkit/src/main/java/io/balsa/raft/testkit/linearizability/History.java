@@ -33,7 +33,7 @@ public final class History<I, O> {
             throw new IllegalStateException(
                     process + " invokes " + input + " before the end of " + operations.get(pending.get(process)));
         }
-        long id = event(time);
+        long id = nextEvent(time);
         pending.put(process, id);
         operations.put(id, Operation.invoked(process, input, id, time));
         return id;
@@ -42,7 +42,7 @@ public final class History<I, O> {
     /** Records a response. */
     public void complete(long id, O output, long time) {
         Operation<I, O> operation = pending(id);
-        operations.put(id, operation.returned(output, event(time), time));
+        operations.put(id, operation.returned(output, nextEvent(time), time));
         pending.remove(operation.process());
     }
 
@@ -78,7 +78,7 @@ public final class History<I, O> {
         return operation;
     }
 
-    private long event(long time) {
+    private long nextEvent(long time) {
         if (time < now) {
             throw new IllegalArgumentException("time goes back from " + now + " to " + time);
         }

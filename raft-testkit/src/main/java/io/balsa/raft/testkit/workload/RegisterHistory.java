@@ -73,7 +73,7 @@ final class RegisterHistory {
     }
 
     /** Records the first application of this command on any server. */
-    void applied(Command command, RegisterModel.Output output, long nowNanos) {
+    void onApplied(Command command, RegisterModel.Output output, long nowNanos) {
         EqualCommands equal = byBytes.get(ByteBuffer.wrap(command.data()));
         if (equal == null) {
             return;
@@ -103,20 +103,20 @@ final class RegisterHistory {
         }
     }
 
-    long put(int client, String key, String value, long nowNanos) {
+    long beginPut(int client, String key, String value, long nowNanos) {
         return invoke(client, new RegisterModel.Put(key, value), nowNanos);
     }
 
-    long delete(int client, String key, long nowNanos) {
+    long beginDelete(int client, String key, long nowNanos) {
         return invoke(client, new RegisterModel.Delete(key), nowNanos);
     }
 
-    long cas(Call call, String key, String expected, String value) {
+    long beginCas(Call call, String key, String expected, String value) {
         return invoke(
                 call.client(), new RegisterModel.Cas(key, valueOf(expected), Optional.of(value)), call.nowNanos());
     }
 
-    long get(int client, String key, long nowNanos) {
+    long beginGet(int client, String key, long nowNanos) {
         return invoke(client, new RegisterModel.Get(key), nowNanos);
     }
 
@@ -125,7 +125,7 @@ final class RegisterHistory {
      *
      * @param swapped for a compare-and-set, whether it succeeded
      */
-    void done(long id, long index, Optional<Boolean> swapped, long nowNanos) {
+    void completeWrite(long id, long index, Optional<Boolean> swapped, long nowNanos) {
         RegisterModel.Output output =
                 swapped.isPresent() ? new RegisterModel.Swapped(swapped.get()) : new RegisterModel.Done();
         EqualCommands equal = byId.get(id);
@@ -137,7 +137,7 @@ final class RegisterHistory {
     }
 
     /** A read saw this value at this index. */
-    void read(long id, String value, long index, long nowNanos) {
+    void completeRead(long id, String value, long index, long nowNanos) {
         history.guess(id, readOrderAfter(index));
         complete(id, new RegisterModel.Value(valueOf(value)), nowNanos);
     }
@@ -149,7 +149,7 @@ final class RegisterHistory {
     }
 
     /** An operation was refused, or its outcome is unknown. */
-    void failed(long id, Outcome outcome, long nowNanos) {
+    void fail(long id, Outcome outcome, long nowNanos) {
         boolean read = reads.remove(id);
         boolean certain = outcome == Outcome.NOT_APPLIED;
         if (read || (certain && commands.remove(id))) {

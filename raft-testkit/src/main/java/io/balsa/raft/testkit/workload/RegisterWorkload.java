@@ -102,7 +102,7 @@ public final class RegisterWorkload implements Workload {
             return;
         }
         sessions.onApplied(command);
-        history.applied(command, outputOf(registers, command), clock.getAsLong());
+        history.onApplied(command, outputOf(registers, command), clock.getAsLong());
         written.computeIfAbsent(key, absent -> new ArrayList<>()).add(new Written(command.index(), registers.get(key)));
     }
 
@@ -202,19 +202,19 @@ public final class RegisterWorkload implements Workload {
     }
 
     private void put(Call call, String key, String value) {
-        long id = history.put(call.client(), key, value, call.nowNanos());
+        long id = history.beginPut(call.client(), key, value, call.nowNanos());
         command(call, key, value, Registers.put(key, value), id);
     }
 
     private void delete(Call call, String key) {
-        long id = history.delete(call.client(), key, call.nowNanos());
+        long id = history.beginDelete(call.client(), key, call.nowNanos());
         boolean unique = sessionPercent > 0; // a duplicate application is only detectable if the command is unique
         String operand = unique ? key + " c" + call.client() + "." + call.number() : key;
         command(call, key, Registers.ABSENT, Registers.delete(operand), id);
     }
 
     private void cas(Call call, String key, String expected, String value) {
-        long id = history.cas(call, key, expected, value);
+        long id = history.beginCas(call, key, expected, value);
         command(call, key, value, Registers.cas(key, expected, value), id);
     }
 
@@ -250,7 +250,7 @@ public final class RegisterWorkload implements Workload {
             @Override
             public void onFailed(PendingCommand pending, Throwable failure) {
                 ledger.onFailed(pending.command(), failure);
-                history.failed(pending.historyId(), Ledger.outcomeOf(failure), clock.getAsLong());
+                history.fail(pending.historyId(), Ledger.outcomeOf(failure), clock.getAsLong());
             }
 
             @Override
@@ -264,7 +264,7 @@ public final class RegisterWorkload implements Workload {
         ledger.onAcknowledged(pending.minIndex(), pending.command(), done);
         boolean cas = pending.isCas();
         boolean swapped = Registers.isDone(done.result());
-        history.done(pending.historyId(), done.index(), cas ? Optional.of(swapped) : Optional.empty(), nowNanos);
+        history.completeWrite(pending.historyId(), done.index(), cas ? Optional.of(swapped) : Optional.empty(), nowNanos);
         if (cas) {
             ledger.outcomes().count(swapped ? Kind.SWAPPED : Kind.NOT_SWAPPED);
         }
@@ -278,7 +278,7 @@ public final class RegisterWorkload implements Workload {
         long minIndex = ledger.minVisibleIndex();
         boolean isLeader = call.node().status().isLeader();
         long term = call.node().status().term();
-        long id = history.get(call.client(), key, call.nowNanos());
+        long id = history.beginGet(call.client(), key, call.nowNanos());
         // Without leases, a lease read is served like any linearizable read.
         ReadPolicy policy = call.draws().chance(leases ? 0.5 : 0.1) ? ReadPolicy.LEASE : ReadPolicy.LINEARIZABLE;
         var unused = query(call, policy, 0, key).handle(ledger.checking((Seen seen, @Nullable Throwable failure) -> {
@@ -286,9 +286,9 @@ public final class RegisterWorkload implements Workload {
                 Ledger.requireRaftException(failure);
                 ledger.outcomes().count(Kind.READ_REFUSED);
                 failedReads.put(call.client(), new FailedRead(key, term));
-                history.failed(id, Outcome.NOT_APPLIED, call.nowNanos());
+                history.fail(id, Outcome.NOT_APPLIED, call.nowNanos());
             } else {
-                history.read(id, seen.value, seen.index, call.nowNanos());
+                history.completeRead(id, seen.value, seen.index, call.nowNanos());
                 FailedRead failed = failedReads.remove(call.client());
                 if (failed != null && failed.term < term) {
                     ledger.outcomes().count(Kind.READ_RETRIED);

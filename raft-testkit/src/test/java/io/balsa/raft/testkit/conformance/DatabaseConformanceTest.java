@@ -80,7 +80,7 @@ final class DatabaseConformanceTest {
 
         assertThatThrownBy(() -> check.run(subject(bug), directory))
                 .hasMessageStartingWith(bug.check)
-                .hasCauseInstanceOf(BrokenPromiseError.Evidence.class);
+                .hasCauseInstanceOf(BrokenPromiseError.CheckFailure.class);
     }
 
     @Test

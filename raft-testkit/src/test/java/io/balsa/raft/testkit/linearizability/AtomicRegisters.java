@@ -30,9 +30,9 @@ final class AtomicRegisters {
      * The parameters of a history.
      *
      * @param values the number of distinct values; 0 makes every value unique
-     * @param lost the probability that an operation's outcome is unknown
+     * @param unknownShare the probability that an operation's outcome is unknown
      */
-    record Shape(int clients, int keys, int values, double lost) {}
+    record Shape(int clients, int keys, int values, double unknownShare) {}
 
     private static final class Client {
         private final String name;
@@ -77,7 +77,7 @@ final class AtomicRegisters {
             client.begin = now;
         } else if (client.response.isPresent()) {
             end(client, now);
-        } else if (draws.chance(shape.lost)) {
+        } else if (draws.chance(shape.unknownShare)) {
             if (draws.nextBoolean()) {
                 delayedRequests.add(client.request.get());
             }

@@ -31,10 +31,10 @@ final class Histories {
      * one begins and another ends in the same column, they overlap. The register is {@code x}, unless {@code @y} names
      * another.
      */
-    static History<Input, Output> draw(String drawing) {
+    static History<Input, Output> parse(String diagram) {
         List<Operation<Input, Output>> operations = new ArrayList<>();
         int line = 0;
-        for (String client : drawing.lines().toList()) {
+        for (String client : diagram.lines().toList()) {
             Matcher interval = INTERVAL.matcher(client);
             while (interval.find()) {
                 boolean known = interval.group("end").equals("|");

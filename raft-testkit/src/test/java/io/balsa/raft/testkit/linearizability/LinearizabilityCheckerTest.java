@@ -156,32 +156,32 @@ class LinearizabilityCheckerTest {
                         |-put 1-| |-get 1-| |-put 2 @y-| |-get none @y-| |-put 3 @z-|"""));
     }
 
-    private static Arguments history(String name, String drawing) {
-        return Arguments.of(name, drawing);
+    private static Arguments history(String name, String diagram) {
+        return Arguments.of(name, diagram);
     }
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("linearizable")
     @DisplayName("accepts")
-    void accepts(String name, String drawing) {
-        Verdict verdict = LinearizabilityChecker.check(Histories.draw(drawing), new RegisterModel(), LIMIT);
+    void accepts(String name, String diagram) {
+        Verdict verdict = LinearizabilityChecker.check(Histories.parse(diagram), new RegisterModel(), LIMIT);
 
-        assertThat(verdict).as(name + "\n" + drawing).isInstanceOf(Verdict.Linearizable.class);
+        assertThat(verdict).as(name + "\n" + diagram).isInstanceOf(Verdict.Linearizable.class);
     }
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("notLinearizable")
     @DisplayName("rejects")
-    void rejects(String name, String drawing) {
-        Verdict verdict = LinearizabilityChecker.check(Histories.draw(drawing), new RegisterModel(), LIMIT);
+    void rejects(String name, String diagram) {
+        Verdict verdict = LinearizabilityChecker.check(Histories.parse(diagram), new RegisterModel(), LIMIT);
 
-        assertThat(verdict).as(name + "\n" + drawing).isInstanceOf(Verdict.NotLinearizable.class);
+        assertThat(verdict).as(name + "\n" + diagram).isInstanceOf(Verdict.NotLinearizable.class);
     }
 
     @Test
     @DisplayName("explains a violation: the partition, the longest valid prefix, and the operations that cannot follow")
     void explains() {
-        var history = Histories.draw("""
+        var history = Histories.parse("""
                 |-put 1 @y-| |-get 1 @y-|   |-get 2 @x-|
                 |-put 1 @x-|              |---put 2 @x---| |-get 1 @x-|""");
 
@@ -200,7 +200,7 @@ class LinearizabilityCheckerTest {
     @Test
     @DisplayName("is inconclusive if it reaches the step limit")
     void givesUp() {
-        var history = Histories.draw("|-put 1-| |-put 2-| |-get 1-|");
+        var history = Histories.parse("|-put 1-| |-put 2-| |-get 1-|");
 
         Verdict verdict = LinearizabilityChecker.check(history, new RegisterModel(), 2);
 
@@ -211,7 +211,7 @@ class LinearizabilityCheckerTest {
     @Test
     @DisplayName("finds a violation in one register even after giving up on another")
     void findsAViolationInAnotherPartition() {
-        var history = Histories.draw("|-put 1 @a-| |-put 2 @a-| |-put 3 @a-| |-get 1 @b-|");
+        var history = Histories.parse("|-put 1 @a-| |-put 2 @a-| |-put 3 @a-| |-get 1 @b-|");
 
         Verdict verdict = LinearizabilityChecker.check(history, new RegisterModel(), 2);
 
@@ -221,7 +221,7 @@ class LinearizabilityCheckerTest {
     @Test
     @DisplayName("requires a positive step limit")
     void needsALimit() {
-        assertThatThrownBy(() -> LinearizabilityChecker.check(Histories.draw(""), new RegisterModel(), 0))
+        assertThatThrownBy(() -> LinearizabilityChecker.check(Histories.parse(""), new RegisterModel(), 0))
                 .isInstanceOf(IllegalArgumentException.class);
     }
 

@@ -89,8 +89,8 @@ class RandomHistoriesTest {
         "3, 1, 0, 0.01", "6, 1, 0, 0.01", "10, 1, 0, 0.01", "10, 4, 0, 0.05", "6, 1, 5, 0.01"
     })
     @DisplayName("accepts large linearizable histories in few steps, for any seed")
-    void acceptsLargeHistories(int clients, int keys, int values, double lost) {
-        Shape shape = new Shape(clients, keys, values, lost);
+    void acceptsLargeHistories(int clients, int keys, int values, double unknownShare) {
+        Shape shape = new Shape(clients, keys, values, unknownShare);
         for (long seed = FIRST_SEED; seed < FIRST_SEED + LARGE_HISTORIES; seed++) {
             List<Operation<Input, Output>> operations =
                     new AtomicRegisters(new Draws(seed), shape).run(LARGE_HISTORY_SIZE);
@@ -98,7 +98,7 @@ class RandomHistoriesTest {
             Verdict verdict = LinearizabilityChecker.check(Histories.record(operations), MODEL, LIMIT);
 
             assertThat(verdict).as("-Dseed=%d", seed).isInstanceOf(Verdict.Linearizable.class);
-            assertThat(verdict.steps()).as("-Dseed=%d", seed).isLessThan((lost == 0 ? 10L : 100L) * LARGE_HISTORY_SIZE);
+            assertThat(verdict.steps()).as("-Dseed=%d", seed).isLessThan((unknownShare == 0 ? 10L : 100L) * LARGE_HISTORY_SIZE);
         }
     }
 
@@ -106,8 +106,8 @@ class RandomHistoriesTest {
     @CsvSource({"3, 1, 0", "6, 1, 0", "10, 1, 0", "10, 4, 0", "3, 1, 0.01", "6, 1, 0.01", "10, 1, 0.005", "10, 4, 0.05"
     })
     @DisplayName("rejects large histories in which one read is stale")
-    void rejectsAStaleRead(int clients, int keys, double lost) {
-        Shape shape = new Shape(clients, keys, 0, lost);
+    void rejectsAStaleRead(int clients, int keys, double unknownShare) {
+        Shape shape = new Shape(clients, keys, 0, unknownShare);
         for (long seed = FIRST_SEED; seed < FIRST_SEED + LARGE_HISTORIES; seed++) {
             Draws draws = new Draws(seed);
             List<Operation<Input, Output>> operations = new AtomicRegisters(draws, shape).run(LARGE_HISTORY_SIZE);

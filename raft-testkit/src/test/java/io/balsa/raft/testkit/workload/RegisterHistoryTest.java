@@ -26,28 +26,28 @@ class RegisterHistoryTest {
     private long index;
 
     private long put(String value) {
-        long id = history.put(1, "k", value, 0);
+        long id = history.beginPut(1, "k", value, 0);
         history.setCommand(id, bytes(value));
         return id;
     }
 
     private long delete() {
-        long id = history.delete(1, "k", 0);
+        long id = history.beginDelete(1, "k", 0);
         history.setCommand(id, bytes("delete"));
         return id;
     }
 
     private void apply(String command) {
-        history.applied(new Command(++index, 1, ByteBuffer.wrap(bytes(command))), DONE, 0);
+        history.onApplied(new Command(++index, 1, ByteBuffer.wrap(bytes(command))), DONE, 0);
     }
 
     private void acknowledge(long id, long at) {
-        history.done(id, at, Optional.empty(), 0);
+        history.completeWrite(id, at, Optional.empty(), 0);
     }
 
     private void read(String value) {
-        long id = history.get(2, "k", 0);
-        history.read(id, value, index, 0);
+        long id = history.beginGet(2, "k", 0);
+        history.completeRead(id, value, index, 0);
     }
 
     private static byte[] bytes(String text) {
@@ -60,7 +60,7 @@ class RegisterHistoryTest {
         List<Long> puts = new ArrayList<>();
         for (int i = 0; i < MANY; i++) {
             puts.add(put("v" + i));
-            history.failed(delete(), Outcome.UNKNOWN, 0);
+            history.fail(delete(), Outcome.UNKNOWN, 0);
         }
         for (int i = MANY - 1; i >= 0; i--) {
             apply("v" + i);
@@ -96,7 +96,7 @@ class RegisterHistoryTest {
         apply("a");
         read("a");
         apply("delete");
-        history.failed(first, Outcome.UNKNOWN, 0);
+        history.fail(first, Outcome.UNKNOWN, 0);
         acknowledge(second, 1);
         read(Registers.ABSENT);
 
@@ -112,8 +112,8 @@ class RegisterHistoryTest {
         long second = put("b");
         apply("b");
         acknowledge(second, 2);
-        long get = history.get(2, "k", 0);
-        history.read(get, "a", 1, 0);
+        long get = history.beginGet(2, "k", 0);
+        history.completeRead(get, "a", 1, 0);
 
         assertThatThrownBy(() -> history.check(false))
                 .isInstanceOfSatisfying(
@@ -123,7 +123,7 @@ class RegisterHistoryTest {
     @Test
     @DisplayName("is not linearizable if a refused or unapplied command had a visible effect")
     void effectOfAnUnappliedCommand() {
-        history.failed(put("a"), Outcome.NOT_APPLIED, 0);
+        history.fail(put("a"), Outcome.NOT_APPLIED, 0);
         read("a");
 
         assertThatThrownBy(() -> history.check(false)).isInstanceOf(Violation.class);

@@ -215,8 +215,8 @@ final class RunningTransport {
             boolean paused = now - lastTickNanos
                     > silence / 2 + options.keepAliveInterval().toNanos();
             if (paused) {
-                links.forEachStream(OutboundLink::resetSilence);
-                streams.resetSilence();
+                links.forEachStream(OutboundLink::restartSilenceTimer);
+                streams.restartSilenceTimer();
             }
             links.tick();
             streams.endSilentSince(now - options.inboundSilenceTimeout().toNanos());

@@ -273,7 +273,7 @@ final class LogWriter implements Closeable {
         if (staging.position() > 0) {
             write();
         }
-        index.flushed();
+        index.onFlushed();
     }
 
     private void write() throws IOException {

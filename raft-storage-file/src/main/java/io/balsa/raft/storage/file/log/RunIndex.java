@@ -102,7 +102,7 @@ public final class RunIndex {
     }
 
     /** Records that all staged runs are now in the file. */
-    synchronized void flushed() {
+    synchronized void onFlushed() {
         staged.clear();
     }
 

@@ -43,7 +43,7 @@ public final class WalCollector {
 
     /** Does a bounded amount of collection, and returns whether more is needed at once. */
     public boolean step() {
-        store.writer.allowProbe();
+        store.writer.allowSpaceCheck();
         if (catalogCorrupt.getAndSet(false)) {
             store.catalog.rewrite();
         }

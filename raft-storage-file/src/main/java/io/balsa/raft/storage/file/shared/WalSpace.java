@@ -53,7 +53,7 @@ final class WalSpace {
      * Makes the next check look for free space again. Until this call a full disk is cached, because thousands of
      * groups may check.
      */
-    void allowProbe() {
+    void allowSpaceCheck() {
         if (full) {
             probed = false;
         }

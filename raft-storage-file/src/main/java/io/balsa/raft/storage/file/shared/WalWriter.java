@@ -276,8 +276,8 @@ final class WalWriter implements Closeable {
         return space.isFull();
     }
 
-    void allowProbe() {
-        space.allowProbe();
+    void allowSpaceCheck() {
+        space.allowSpaceCheck();
     }
 
     /** Releases some space for a snapshot, and returns whether there was any. */

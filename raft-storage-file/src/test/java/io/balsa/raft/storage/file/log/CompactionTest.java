@@ -5,7 +5,7 @@ import static io.balsa.raft.storage.file.fixture.Samples.open;
 import static io.balsa.raft.storage.file.fixture.Samples.run;
 import static io.balsa.raft.storage.file.fixture.Samples.runOfSize;
 import static io.balsa.raft.storage.file.fixture.Stores.receiveSnapshot;
-import static io.balsa.raft.storage.file.fixture.Stores.repairingStorage;
+import static io.balsa.raft.storage.file.fixture.Stores.storageWithRepair;
 import static io.balsa.raft.storage.file.fixture.Stores.takeSnapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -47,7 +47,7 @@ class CompactionTest {
     @DisplayName("keeps few files, and closes the deleted ones")
     void staysSmall() {
         FaultyDisk disk = new FaultyDisk();
-        FileStorage storage = repairingStorage(disk);
+        FileStorage storage = storageWithRepair(disk);
         open(storage);
         for (int i = 1; i <= 1000; i++) {
             storage.append(runOfSize(i, 1, 1000));
@@ -63,7 +63,7 @@ class CompactionTest {
 
         storage.close();
         assertThat(disk.openFiles()).isZero();
-        StoredState state = open(repairingStorage(disk));
+        StoredState state = open(storageWithRepair(disk));
         assertThat(state.last()).isEqualTo(new LogPosition(1000, 1));
         assertThat(state.base().index()).isBetween(980L, 990L);
     }
@@ -72,7 +72,7 @@ class CompactionTest {
     @DisplayName("keeps the active segment and every segment with a needed entry")
     void keepsNeededSegments() {
         FaultyDisk disk = new FaultyDisk();
-        FileStorage storage = repairingStorage(disk);
+        FileStorage storage = storageWithRepair(disk);
         open(storage);
         storage.append(run(1, 1, "a", "b", "c"));
         storage.append(runOfSize(4, 1, 3800));
@@ -96,7 +96,7 @@ class CompactionTest {
     @DisplayName("removes segments oldest first, each durably, and keeps two for reuse")
     void removesOldestFirst() {
         FaultyDisk disk = new FaultyDisk();
-        FileStorage storage = repairingStorage(disk);
+        FileStorage storage = storageWithRepair(disk);
         open(storage);
         for (int i = 1; i <= 5; i++) {
             storage.append(runOfSize(i, 1, 3800));
@@ -123,7 +123,7 @@ class CompactionTest {
     @DisplayName("moves its base forward if the base entry was replaced")
     void movesAReplacedBase() {
         FaultyDisk disk = new FaultyDisk();
-        FileStorage storage = repairingStorage(disk);
+        FileStorage storage = storageWithRepair(disk);
         open(storage);
         storage.append(run(1, 1, "a", "b", "c"));
         storage.append(runOfSize(4, 1, 3600));
@@ -134,7 +134,7 @@ class CompactionTest {
         storage.compact(5);
         storage.close();
 
-        storage = repairingStorage(disk);
+        storage = storageWithRepair(disk);
         StoredState state = open(storage);
 
         assertThat(state.base()).isEqualTo(new LogPosition(4, 2));
@@ -147,7 +147,7 @@ class CompactionTest {
     @DisplayName("reopens without corruption after a snapshot replaced a longer log")
     void reopensAfterAnInstall() {
         FaultyDisk disk = new FaultyDisk();
-        FileStorage storage = repairingStorage(disk);
+        FileStorage storage = storageWithRepair(disk);
         open(storage);
         for (int i = 1; i <= 9; i++) {
             storage.append(runOfSize(i, 1, 3800));
@@ -159,7 +159,7 @@ class CompactionTest {
         assertThat(segments(disk)).as("the old segments were deleted").hasSize(1);
         storage.append(run(6, 2, "new"));
         storage.close();
-        StoredState state = open(repairingStorage(disk));
+        StoredState state = open(storageWithRepair(disk));
         assertThat(state.base()).isEqualTo(new LogPosition(5, 2));
         assertThat(state.last()).isEqualTo(new LogPosition(6, 2));
     }
@@ -167,7 +167,7 @@ class CompactionTest {
     @Test
     @DisplayName("gives a concurrent reader the entries, or reports that they were compacted")
     void servesConcurrentReads() throws ExecutionException, InterruptedException {
-        FileStorage storage = repairingStorage(new NioDisk(directory.resolve("busy")));
+        FileStorage storage = storageWithRepair(new NioDisk(directory.resolve("busy")));
         open(storage);
         storage.append(run(1, 1, "1"));
         AtomicLong wanted = new AtomicLong(1);
@@ -210,7 +210,7 @@ class CompactionTest {
     @Test
     @DisplayName("names its first entry when a read asks for an earlier one")
     void refusesAReadBelowItsStart() {
-        FileStorage storage = repairingStorage(new FaultyDisk());
+        FileStorage storage = storageWithRepair(new FaultyDisk());
         open(storage);
         install(storage, new LogPosition(100, 3));
 

@@ -6,8 +6,8 @@ import static io.balsa.raft.storage.file.fixture.Samples.open;
 import static io.balsa.raft.storage.file.fixture.Samples.run;
 import static io.balsa.raft.storage.file.fixture.Samples.seededRandom;
 import static io.balsa.raft.storage.file.fixture.Stores.endsInPowerCut;
-import static io.balsa.raft.storage.file.fixture.Stores.refusingStorage;
-import static io.balsa.raft.storage.file.fixture.Stores.repairingStorage;
+import static io.balsa.raft.storage.file.fixture.Stores.storageWithoutRepair;
+import static io.balsa.raft.storage.file.fixture.Stores.storageWithRepair;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -91,7 +91,7 @@ class CrashEnumerationTest {
     @DisplayName("lets an interrupted transfer resume and yield the announced snapshot")
     void everyOperationOfATransfer(Crash mode) {
         enumerate(FaultyDisk::new, Workload::runSnapshotScript, mode, (workload, crashed) -> {
-            FileStorage storage = repairingStorage(crashed);
+            FileStorage storage = storageWithRepair(crashed);
             open(storage);
             try (SnapshotSink sink = storage.receiveSnapshot(Workload.INTERRUPTED)) {
                 LogPosition last = Workload.INTERRUPTED.last();
@@ -235,7 +235,7 @@ class CrashEnumerationTest {
         assertThat(contentsOf(again)).as("the recovered state is durable").isEqualTo(found);
 
         FaultyDisk next = again.crash(Crash.LOSE_ALL, new Random(0));
-        FileStorage storage = refusingStorage(next);
+        FileStorage storage = storageWithoutRepair(next);
         StoredState state = open(storage);
         storage.append(run(state.last().index() + 1, 9, "after the crash"));
         storage.sync();

@@ -4,8 +4,8 @@ import static io.balsa.raft.storage.file.fixture.Samples.contentsOf;
 import static io.balsa.raft.storage.file.fixture.Samples.entries;
 import static io.balsa.raft.storage.file.fixture.Samples.open;
 import static io.balsa.raft.storage.file.fixture.Samples.run;
-import static io.balsa.raft.storage.file.fixture.Stores.refusingStorage;
-import static io.balsa.raft.storage.file.fixture.Stores.repairingStorage;
+import static io.balsa.raft.storage.file.fixture.Stores.storageWithoutRepair;
+import static io.balsa.raft.storage.file.fixture.Stores.storageWithRepair;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.storage.LogEntry;
@@ -106,7 +106,7 @@ class ExhaustiveCorruptionTest {
 
     private static Sample notClosed(String name, Workload workload, FaultyDisk closed) {
         FaultyDisk disk = closed.copy();
-        FileStorage storage = refusingStorage(disk);
+        FileStorage storage = storageWithoutRepair(disk);
         LogPosition last = open(storage).last();
         storage.append(run(last.index() + 1, last.term(), "the", "last"));
         storage.append(run(last.index() + 3, last.term(), "batch"));
@@ -188,7 +188,7 @@ class ExhaustiveCorruptionTest {
      * state.
      */
     private static void withRepair(Sample sample, Counts counts, FaultyDisk disk, String what) {
-        FileStorage storage = repairingStorage(disk);
+        FileStorage storage = storageWithRepair(disk);
         StoredState found;
         try {
             found = open(storage);
@@ -220,7 +220,7 @@ class ExhaustiveCorruptionTest {
             counts.unknown += found.promised().index() == Long.MAX_VALUE ? 1 : 0;
         }
         FaultyDisk again = disk.crash(Crash.LOSE_ALL, new Random(0));
-        assertThat(open(repairingStorage(again)))
+        assertThat(open(storageWithRepair(again)))
                 .as("after a second recovery, " + what)
                 .isEqualTo(found);
     }

@@ -9,7 +9,7 @@ import static io.balsa.raft.storage.file.fixture.Samples.entries;
 import static io.balsa.raft.storage.file.fixture.Samples.open;
 import static io.balsa.raft.storage.file.fixture.Samples.run;
 import static io.balsa.raft.storage.file.fixture.Samples.voted;
-import static io.balsa.raft.storage.file.fixture.Stores.repairingStorage;
+import static io.balsa.raft.storage.file.fixture.Stores.storageWithRepair;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.storage.EntryKind;
@@ -47,7 +47,7 @@ class GoldenFormatTest {
 
     private static FaultyDisk sample() {
         FaultyDisk disk = new FaultyDisk();
-        FileStorage storage = repairingStorage(disk);
+        FileStorage storage = storageWithRepair(disk);
         open(storage);
         storage.writeHardState(voted(1, 1));
         storage.append(run(1, 1, "a", "bc", ""));

@@ -9,7 +9,7 @@ import static io.balsa.raft.storage.file.fixture.Stores.endsInPowerCut;
 import static io.balsa.raft.storage.file.fixture.Stores.flip;
 import static io.balsa.raft.storage.file.fixture.Stores.receiveSnapshot;
 import static io.balsa.raft.storage.file.fixture.Stores.recordBytes;
-import static io.balsa.raft.storage.file.fixture.Stores.refusingStorage;
+import static io.balsa.raft.storage.file.fixture.Stores.storageWithoutRepair;
 import static io.balsa.raft.storage.file.fixture.Stores.takeSnapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -42,7 +42,7 @@ class RecoveryTest {
     }
 
     private static Recovery recoveryOf(FaultyDisk disk) {
-        FileStorage storage = refusingStorage(disk);
+        FileStorage storage = storageWithoutRepair(disk);
         open(storage);
         Recovery recovery = storage.recovery().orElseThrow();
         storage.close();
@@ -52,7 +52,7 @@ class RecoveryTest {
     /** A store with a vote and two batches, of one and of two runs, that is still open. */
     private static FaultyDisk twoBatches() {
         FaultyDisk disk = new FaultyDisk();
-        FileStorage storage = refusingStorage(disk);
+        FileStorage storage = storageWithoutRepair(disk);
         open(storage);
         storage.writeHardState(voted(1, 1));
         storage.append(run(1, 1, "a", "b"));
@@ -66,7 +66,7 @@ class RecoveryTest {
     @Test
     @DisplayName("is available once the store is open, and after it is closed")
     void isAvailableOnceOpen() {
-        FileStorage storage = refusingStorage(new FaultyDisk());
+        FileStorage storage = storageWithoutRepair(new FaultyDisk());
         assertThat(storage.recovery()).isEmpty();
 
         open(storage);
@@ -80,7 +80,7 @@ class RecoveryTest {
     @DisplayName("shows no cleanup after a clean close")
     void nothingAfterAClose() {
         FaultyDisk disk = new FaultyDisk();
-        FileStorage storage = refusingStorage(disk);
+        FileStorage storage = storageWithoutRepair(disk);
         open(storage);
         storage.append(run(1, 1, "a"));
         storage.append(runOfSize(2, 1, 4000));
@@ -135,7 +135,7 @@ class RecoveryTest {
     @DisplayName("shows a corrupt hard-state slot")
     void slotLost() {
         FaultyDisk disk = new FaultyDisk();
-        FileStorage storage = refusingStorage(disk);
+        FileStorage storage = storageWithoutRepair(disk);
         open(storage);
         storage.writeHardState(voted(1, 1));
         storage.close();
@@ -149,7 +149,7 @@ class RecoveryTest {
     @DisplayName("shows the newest snapshot, and the corrupt and partial ones")
     void snapshots() {
         FaultyDisk disk = twoBatches().crash(Crash.LOSE_ALL, new Random(0));
-        FileStorage storage = refusingStorage(disk);
+        FileStorage storage = storageWithoutRepair(disk);
         open(storage);
         takeSnapshot(storage, new LogPosition(2, 1), 0);
         takeSnapshot(storage, new LogPosition(4, 1), 0);
@@ -174,7 +174,7 @@ class RecoveryTest {
     @DisplayName("shows a log that restarted after a snapshot, and the deletion of an older partial snapshot")
     void logRestarted() {
         FaultyDisk disk = twoBatches().crash(Crash.LOSE_ALL, new Random(0));
-        FileStorage storage = refusingStorage(disk);
+        FileStorage storage = storageWithoutRepair(disk);
         open(storage);
         LogPosition last = new LogPosition(9, 2);
         receiveSnapshot(storage, last, 10);

@@ -10,7 +10,7 @@ import static io.balsa.raft.storage.file.fixture.Samples.seededRandom;
 import static io.balsa.raft.storage.file.fixture.Samples.voted;
 import static io.balsa.raft.storage.file.fixture.Stores.flip;
 import static io.balsa.raft.storage.file.fixture.Stores.receiveSnapshot;
-import static io.balsa.raft.storage.file.fixture.Stores.repairingStorage;
+import static io.balsa.raft.storage.file.fixture.Stores.storageWithRepair;
 import static io.balsa.raft.storage.file.fixture.Stores.secondSegment;
 import static io.balsa.raft.storage.file.fixture.Stores.takeSnapshot;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -50,7 +50,7 @@ class RepairedStoreTest {
     /** A cleanly closed store with nine entries in two segments, and a vote in term 2. */
     private static FaultyDisk store() {
         FaultyDisk disk = new FaultyDisk();
-        FileStorage storage = repairingStorage(disk);
+        FileStorage storage = storageWithRepair(disk);
         open(storage);
         storage.writeHardState(voted(1, 1));
         storage.append(run(1, 1, "a", "b"));
@@ -81,7 +81,7 @@ class RepairedStoreTest {
     }
 
     private static List<LogEntry> allEntries() {
-        FileStorage storage = repairingStorage(store());
+        FileStorage storage = storageWithRepair(store());
         open(storage);
         return entries(storage, LAST.index());
     }
@@ -95,7 +95,7 @@ class RepairedStoreTest {
     void recordsItsFormerEnd() {
         FaultyDisk disk = store();
         flip(disk, FIRST_SEGMENT, positionAfter(size(1, "a", "b")) + 100);
-        FileStorage storage = repairingStorage(disk);
+        FileStorage storage = storageWithRepair(disk);
 
         StoredState found = open(storage);
 
@@ -131,13 +131,13 @@ class RepairedStoreTest {
         FaultyDisk disk = store();
         byte[] before = disk.bytes(FIRST_SEGMENT).clone();
         flip(disk, FIRST_SEGMENT, positionAfter(size(1, "a", "b")) + 100);
-        FileStorage storage = repairingStorage(disk);
+        FileStorage storage = storageWithRepair(disk);
         open(storage);
         storage.append(runOfSize(3, 1, 2000));
         storage.sync();
         storage.close();
 
-        FileStorage again = repairingStorage(disk);
+        FileStorage again = storageWithRepair(disk);
         StoredState between = open(again);
         assertThat(between.last()).isEqualTo(new LogPosition(3, 1));
         assertThat(between.promised()).isEqualTo(LAST);
@@ -150,7 +150,7 @@ class RepairedStoreTest {
         again.sync();
         again.close();
 
-        FileStorage whole = repairingStorage(disk);
+        FileStorage whole = storageWithRepair(disk);
         StoredState repaired = open(whole);
         assertThat(repaired.promised()).isEqualTo(LAST).isEqualTo(repaired.last());
         assertThat(entries(whole, 9)).isEqualTo(allEntries());
@@ -165,7 +165,7 @@ class RepairedStoreTest {
         String second = secondSegment(disk);
         disk.replace(second, Arrays.copyOf(disk.bytes(second), (int) positionAfter(1600)));
 
-        StoredState found = open(repairingStorage(disk));
+        StoredState found = open(storageWithRepair(disk));
 
         assertThat(found.promised()).isEqualTo(new LogPosition(Long.MAX_VALUE, 2));
     }
@@ -180,7 +180,7 @@ class RepairedStoreTest {
         missing.remove(second);
 
         for (FaultyDisk disk : List.of(corrupt, missing)) {
-            FileStorage storage = repairingStorage(disk);
+            FileStorage storage = storageWithRepair(disk);
             StoredState found = open(storage);
             assertThat(found.last().term()).isEqualTo(1);
             assertThat(entries(storage, found.last().index()))
@@ -188,10 +188,10 @@ class RepairedStoreTest {
             storage.append(runOfSize(found.last().index() + 1, 3, 10));
             storage.sync();
             storage.close();
-            assertThat(open(repairingStorage(disk)).last())
+            assertThat(open(storageWithRepair(disk)).last())
                     .isEqualTo(new LogPosition(found.last().index() + 1, 3));
         }
-        assertThat(open(repairingStorage(corruptCopy(second))).promised()).isEqualTo(LAST);
+        assertThat(open(storageWithRepair(corruptCopy(second))).promised()).isEqualTo(LAST);
     }
 
     private static FaultyDisk corruptCopy(String file) {
@@ -205,7 +205,7 @@ class RepairedStoreTest {
     void restartsItsLog() {
         FaultyDisk disk = store();
         flip(disk, FIRST_SEGMENT, 20);
-        FileStorage storage = repairingStorage(disk);
+        FileStorage storage = storageWithRepair(disk);
 
         StoredState found = open(storage);
 
@@ -215,13 +215,13 @@ class RepairedStoreTest {
         storage.append(run(1, 1, "a", "b"));
         storage.sync();
         storage.close();
-        assertThat(open(repairingStorage(disk)).last()).isEqualTo(new LogPosition(2, 1));
+        assertThat(open(storageWithRepair(disk)).last()).isEqualTo(new LogPosition(2, 1));
     }
 
     /** A store with five entries, whose log is compacted up to a snapshot at entry 4. */
     private static FaultyDisk compacted() {
         FaultyDisk disk = new FaultyDisk();
-        FileStorage storage = repairingStorage(disk);
+        FileStorage storage = storageWithRepair(disk);
         open(storage);
         storage.writeHardState(voted(1, 1));
         storage.append(runOfSize(1, 1, 2000));
@@ -243,7 +243,7 @@ class RepairedStoreTest {
     void corruptSnapshot() {
         FaultyDisk disk = compacted();
         flip(disk, FileNames.snapshot(new LogPosition(4, 1)), 530);
-        FileStorage storage = repairingStorage(disk);
+        FileStorage storage = storageWithRepair(disk);
 
         StoredState found = open(storage);
 
@@ -254,7 +254,7 @@ class RepairedStoreTest {
         storage.installSnapshot(receiveSnapshot(storage, covered, 40));
         storage.sync();
         storage.close();
-        StoredState repaired = open(repairingStorage(disk));
+        StoredState repaired = open(storageWithRepair(disk));
         assertThat(repaired.last()).isEqualTo(covered).isEqualTo(repaired.promised());
         assertThat(disk.list()).doesNotContain(FileNames.REPAIR_MARKER);
     }
@@ -265,8 +265,8 @@ class RepairedStoreTest {
         FaultyDisk disk = store();
         flip(disk, secondSegment(disk), positionAfter() + 100);
         flip(disk, FIRST_SEGMENT, positionAfter(size(1, "a", "b")) + 100);
-        LogPosition first = open(repairingStorage(disk.copy())).promised();
-        FileStorage storage = repairingStorage(disk);
+        LogPosition first = open(storageWithRepair(disk.copy())).promised();
+        FileStorage storage = storageWithRepair(disk);
         open(storage);
         storage.append(runOfSize(3, 1, 100));
         storage.append(runOfSize(4, 1, 100));
@@ -274,7 +274,7 @@ class RepairedStoreTest {
         storage.close();
         flip(disk, FIRST_SEGMENT, positionAfter(size(1, "a", "b")) + 70);
 
-        StoredState found = open(repairingStorage(disk));
+        StoredState found = open(storageWithRepair(disk));
 
         assertThat(found.last()).isEqualTo(new LogPosition(2, 1));
         assertThat(found.promised()).isEqualTo(first).isEqualTo(LAST);
@@ -285,16 +285,16 @@ class RepairedStoreTest {
     void corruptMarker() {
         FaultyDisk disk = store();
         flip(disk, FIRST_SEGMENT, positionAfter(size(1, "a", "b")) + 100);
-        open(repairingStorage(disk));
+        open(storageWithRepair(disk));
         FaultyDisk crashed = disk.crash(Crash.PROCESS_ONLY, new Random(0));
         flip(crashed, FileNames.REPAIR_MARKER, 100);
-        FileStorage storage = repairingStorage(crashed);
+        FileStorage storage = storageWithRepair(crashed);
         assertThat(open(storage).promised()).isEqualTo(new LogPosition(Long.MAX_VALUE, 2));
         storage.writeHardState(voted(5, 2));
         storage.sync();
         storage.close();
 
-        assertThat(open(repairingStorage(crashed)).promised()).isEqualTo(new LogPosition(Long.MAX_VALUE, 2));
+        assertThat(open(storageWithRepair(crashed)).promised()).isEqualTo(new LogPosition(Long.MAX_VALUE, 2));
     }
 
     @Test
@@ -302,16 +302,16 @@ class RepairedStoreTest {
     void finishedRepair() {
         FaultyDisk disk = store();
         flip(disk, secondSegment(disk), 20);
-        open(repairingStorage(disk));
+        open(storageWithRepair(disk));
         FaultyDisk crashed = disk.crash(Crash.PROCESS_ONLY, new Random(0));
         flip(crashed, FileNames.REPAIR_MARKER, 100);
-        FileStorage storage = repairingStorage(crashed);
+        FileStorage storage = storageWithRepair(crashed);
         assertThat(open(storage).promised().index()).isEqualTo(Long.MAX_VALUE);
 
         storage.finishRepair();
         FaultyDisk restarted = crashed.crash(Crash.LOSE_ALL, new Random(0));
 
-        StoredState found = open(repairingStorage(restarted));
+        StoredState found = open(storageWithRepair(restarted));
         assertThat(found.promised()).isEqualTo(found.last());
         assertThat(restarted.contents().keySet()).noneMatch(FileNames::isSetAside);
     }
@@ -321,7 +321,7 @@ class RepairedStoreTest {
     void soleVoter() {
         Membership alone = Membership.ofVoters(List.of(new Member(IDENTITY.node(), "http://10.0.0.1:7001")));
         FaultyDisk disk = new FaultyDisk();
-        FileStorage storage = repairingStorage(disk);
+        FileStorage storage = storageWithRepair(disk);
         storage.open(IDENTITY, alone);
         storage.append(run(1, 1, "a"));
         storage.sync();
@@ -331,7 +331,7 @@ class RepairedStoreTest {
         flip(disk, FIRST_SEGMENT, SegmentHeader.BYTES + 60);
         FaultyDisk before = disk.copy();
 
-        assertThatThrownBy(() -> repairingStorage(disk).open(IDENTITY, alone)).isInstanceOf(CorruptionException.class);
+        assertThatThrownBy(() -> storageWithRepair(disk).open(IDENTITY, alone)).isInstanceOf(CorruptionException.class);
         assertThat(disk.contents()).isEqualTo(before.contents());
     }
 
@@ -343,7 +343,7 @@ class RepairedStoreTest {
         flip(disk, FileNames.HARD_STATE, 100);
         flip(disk, FileNames.HARD_STATE, HardStateFile.SLOT_DISTANCE + 100L);
 
-        assertThatThrownBy(() -> open(repairingStorage(disk)))
+        assertThatThrownBy(() -> open(storageWithRepair(disk)))
                 .hasMessageContaining("both term and vote slots are corrupt");
     }
 
@@ -352,7 +352,7 @@ class RepairedStoreTest {
     void refusesAForcedMembership() {
         FaultyDisk disk = store();
         flip(disk, FIRST_SEGMENT, positionAfter(size(1, "a", "b")) + 100);
-        open(repairingStorage(disk));
+        open(storageWithRepair(disk));
         FaultyDisk crashed = disk.crash(Crash.PROCESS_ONLY, new Random(0));
         Membership alone = Membership.ofVoters(List.of(new Member(IDENTITY.node(), "http://10.0.0.1:7001")));
 
@@ -387,12 +387,12 @@ class RepairedStoreTest {
     }
 
     private static int cutPowerAtEachStep(FaultyDisk corrupt, Crash mode) {
-        StoredState expected = open(repairingStorage(corrupt.copy()));
+        StoredState expected = open(storageWithRepair(corrupt.copy()));
         for (int operation = 0; ; operation++) {
             FaultyDisk disk = corrupt.copy().cutPowerAt(operation);
             Optional<StoredState> done = openOn(disk);
             FaultyDisk crashed = disk.crash(mode, seededRandom(operation));
-            FileStorage storage = repairingStorage(crashed);
+            FileStorage storage = storageWithRepair(crashed);
             StoredState found = open(storage);
             String what = "cut at operation " + operation + " of " + disk.trace();
             assertThat(found.promised()).as(what).isEqualTo(expected.promised());
@@ -402,7 +402,7 @@ class RepairedStoreTest {
                     .as(what)
                     .isEqualTo(expectedEntries(found));
             FaultyDisk twice = crashed.crash(Crash.LOSE_ALL, new Random(0));
-            assertThat(open(repairingStorage(twice)))
+            assertThat(open(storageWithRepair(twice)))
                     .as("after a second recovery, " + what)
                     .isEqualTo(found);
             if (done.isPresent()) {
@@ -417,7 +417,7 @@ class RepairedStoreTest {
 
     private static Optional<StoredState> openOn(FaultyDisk disk) {
         try {
-            return Optional.of(open(repairingStorage(disk)));
+            return Optional.of(open(storageWithRepair(disk)));
         } catch (PowerCut e) {
             return Optional.empty();
         }

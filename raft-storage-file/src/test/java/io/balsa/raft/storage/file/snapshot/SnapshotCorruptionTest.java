@@ -8,7 +8,7 @@ import static io.balsa.raft.storage.file.fixture.Samples.run;
 import static io.balsa.raft.storage.file.fixture.Samples.runOfSize;
 import static io.balsa.raft.storage.file.fixture.Stores.corruptionOf;
 import static io.balsa.raft.storage.file.fixture.Stores.flip;
-import static io.balsa.raft.storage.file.fixture.Stores.refusingStorage;
+import static io.balsa.raft.storage.file.fixture.Stores.storageWithoutRepair;
 import static io.balsa.raft.storage.file.fixture.Stores.takeSnapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -49,7 +49,7 @@ class SnapshotCorruptionTest {
     /** Six entries in six segments, with snapshots at entries 2 and 4, compacted up to the given index. */
     private static FaultyDisk store(int compacted, int bytes) {
         FaultyDisk disk = new FaultyDisk();
-        FileStorage storage = refusingStorage(disk);
+        FileStorage storage = storageWithoutRepair(disk);
         open(storage);
         for (int index = 1; index <= 6; index++) {
             storage.append(runOfSize(index, 1, 3500));
@@ -139,7 +139,7 @@ class SnapshotCorruptionTest {
     void fallsBack(int position) {
         FaultyDisk disk = store(2, LARGE);
         flip(disk, NEWER_FILE, position);
-        FileStorage storage = refusingStorage(disk);
+        FileStorage storage = storageWithoutRepair(disk);
 
         StoredState state = open(storage);
 
@@ -164,7 +164,7 @@ class SnapshotCorruptionTest {
         FaultyDisk disk = store(0, SMALL);
         flip(disk, NEWER_FILE, 600);
         flip(disk, OLDER_FILE, 600);
-        FileStorage storage = refusingStorage(disk);
+        FileStorage storage = storageWithoutRepair(disk);
 
         StoredState state = open(storage);
 
@@ -191,7 +191,7 @@ class SnapshotCorruptionTest {
         assertThat(corruptionOf(disk.copy())).hasMessageContaining(NEWER_FILE).hasMessageContaining("block 0");
 
         disk.replace(NEWER_FILE, store(2, LARGE).bytes(NEWER_FILE));
-        FileStorage storage = refusingStorage(disk);
+        FileStorage storage = storageWithoutRepair(disk);
         open(storage);
         try (SnapshotSource source = storage.openSnapshot(OLDER).orElseThrow()) {
             assertThatThrownBy(() -> source.read(0, ByteBuffer.allocate(1000)))
@@ -206,7 +206,7 @@ class SnapshotCorruptionTest {
         FaultyDisk disk = store(4, LARGE);
         Contents expected = contentsOf(disk.copy());
         flip(disk, OLDER_FILE, HEADER_BYTES + SnapshotBlock.BYTES + 10);
-        FileStorage storage = refusingStorage(disk);
+        FileStorage storage = storageWithoutRepair(disk);
 
         assertThat(open(storage)).isEqualTo(expected.state());
         try (SnapshotSource source = storage.openSnapshot(OLDER).orElseThrow()) {
@@ -227,7 +227,7 @@ class SnapshotCorruptionTest {
     @DisplayName("resumes a transfer before the first corrupt block")
     void corruptPartialSnapshot(int position) {
         FaultyDisk disk = new FaultyDisk();
-        FileStorage storage = refusingStorage(disk);
+        FileStorage storage = storageWithoutRepair(disk);
         open(storage);
         SnapshotInfo announced = announced(NEWER, LARGE);
         try (SnapshotSink sink = storage.receiveSnapshot(announced)) {
@@ -237,7 +237,7 @@ class SnapshotCorruptionTest {
         if (position < disk.bytes(NEWER_FILE + FileNames.PART).length) {
             flip(disk, NEWER_FILE + FileNames.PART, position);
         }
-        storage = refusingStorage(disk);
+        storage = storageWithoutRepair(disk);
         open(storage);
 
         try (SnapshotSink sink = storage.receiveSnapshot(announced)) {

@@ -81,7 +81,7 @@ final class InboundStream {
         return lastActivityNanos;
     }
 
-    void resetSilence() {
+    void restartSilenceTimer() {
         lastActivityNanos = System.nanoTime();
     }
 

@@ -75,8 +75,8 @@ public final class InboundStreams {
                 .forEach(InboundStream::end);
     }
 
-    public void resetSilence() {
-        current.values().forEach(InboundStream::resetSilence);
+    public void restartSilenceTimer() {
+        current.values().forEach(InboundStream::restartSilenceTimer);
     }
 
     /** Ends all streams and refuses new ones. */

@@ -261,7 +261,7 @@ public final class OutboundLink {
     }
 
     /** Restarts the silence timeout after this process was paused, so that the pause is not blamed on the peer. */
-    public void resetSilence() {
+    public void restartSilenceTimer() {
         lastActivityNanos = System.nanoTime();
     }
 

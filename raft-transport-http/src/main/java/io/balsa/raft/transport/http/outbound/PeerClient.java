@@ -68,11 +68,11 @@ final class PeerClient {
             }
             threads.execute(() -> {
                 task.run();
-                finished(response);
+                onFinished(response);
             });
         } catch (RuntimeException | Error e) {
             response.completeExceptionally(e);
-            finished(response);
+            onFinished(response);
         }
         return response;
     }
@@ -95,7 +95,7 @@ final class PeerClient {
     }
 
     @SuppressWarnings("CollectionUndefinedEquality") // futures are compared by identity
-    private void finished(CompletableFuture<?> response) {
+    private void onFinished(CompletableFuture<?> response) {
         requests.remove(response);
         stopIfUnused();
     }

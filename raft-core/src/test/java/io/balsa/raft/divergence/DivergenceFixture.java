@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
 /** Fixtures for the tests of {@link DivergenceCheck}. */
-abstract class DivergenceChecks {
+abstract class DivergenceFixture {
 
     static final int INTERVAL = 8;
     static final long RIGHT = 111;
