@@ -128,10 +128,7 @@ final class Candidacy {
         return core.nowNanos() - leaderContactNanos < leasePromiseNanos() && !log.neverHadAnotherVoter(core.self());
     }
 
-    /**
-     * Whether this server may campaign. One with a full disk can still serve reads, so it may campaign as a last
-     * resort.
-     */
+    /** Whether this server may campaign. One with a full disk is a last resort: it can still serve reads. */
     boolean mayCampaign() {
         return isEligible() && !removed && !isBoundByLease() && (!core.disk().isFull() || mayLeadWhileFull());
     }

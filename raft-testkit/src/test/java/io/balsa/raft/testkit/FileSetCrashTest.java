@@ -116,7 +116,8 @@ class FileSetCrashTest {
     @Tag("long")
     @ParameterizedTest
     @EnumSource(SimulatedDisk.Crash.class)
-    void anInterruptedDiscardCanBeRepeatedAndKeepsTheVoteAndTheFormerLogEnd(SimulatedDisk.Crash mode) throws IOException {
+    void anInterruptedDiscardCanBeRepeatedAndKeepsTheVoteAndTheFormerLogEnd(SimulatedDisk.Crash mode)
+            throws IOException {
         Consumer<Storage> discard = storage -> storage.discardOnOpen(FileSetStore.IDENTITY.storeId());
         boolean hit = true;
         for (int run = 0; hit; run++) {

@@ -115,8 +115,8 @@ final class FailureChecks {
         StoredState found = fixture.crashAndOpen(0);
         List<LogEntry> entries = fixture.entriesOf(found);
         if (thrown.isEmpty()) {
-            Expect.equal(entries, history.log(), "the entries after a crash, because no call threw");
-            Expect.equal(found.hardState(), history.hardState(), "term and vote after a crash, because no call threw");
+            Expect.equal(entries, history.log(), "the entries after successful writes and a crash");
+            Expect.equal(found.hardState(), history.hardState(), "term and vote after successful writes and a crash");
         }
         Expect.that(
                 history.logsSinceSync().contains(entries)

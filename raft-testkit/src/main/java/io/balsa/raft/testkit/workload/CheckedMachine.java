@@ -79,8 +79,8 @@ final class CheckedMachine<M extends StateMachine> implements BatchStateMachine 
     }
 
     /**
-     * Passes a batch on whole only to a {@link BatchStateMachine}. Any other is checked command by command, so that a
-     * failure is attributed to the right command.
+     * Only a {@link BatchStateMachine} receives the whole batch. Any other state machine is checked command by command,
+     * so that a failure is attributed to the right command.
      */
     @Override
     public List<byte[]> applyAll(List<Command> commands) {

@@ -264,7 +264,8 @@ public final class RegisterWorkload implements Workload {
         ledger.onAcknowledged(pending.minIndex(), pending.command(), done);
         boolean cas = pending.isCas();
         boolean swapped = Registers.isDone(done.result());
-        history.completeWrite(pending.historyId(), done.index(), cas ? Optional.of(swapped) : Optional.empty(), nowNanos);
+        history.completeWrite(
+                pending.historyId(), done.index(), cas ? Optional.of(swapped) : Optional.empty(), nowNanos);
         if (cas) {
             ledger.outcomes().count(swapped ? Kind.SWAPPED : Kind.NOT_SWAPPED);
         }

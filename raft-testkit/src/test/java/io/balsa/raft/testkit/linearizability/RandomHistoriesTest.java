@@ -98,7 +98,9 @@ class RandomHistoriesTest {
             Verdict verdict = LinearizabilityChecker.check(Histories.record(operations), MODEL, LIMIT);
 
             assertThat(verdict).as("-Dseed=%d", seed).isInstanceOf(Verdict.Linearizable.class);
-            assertThat(verdict.steps()).as("-Dseed=%d", seed).isLessThan((unknownShare == 0 ? 10L : 100L) * LARGE_HISTORY_SIZE);
+            assertThat(verdict.steps())
+                    .as("-Dseed=%d", seed)
+                    .isLessThan((unknownShare == 0 ? 10L : 100L) * LARGE_HISTORY_SIZE);
         }
     }
 

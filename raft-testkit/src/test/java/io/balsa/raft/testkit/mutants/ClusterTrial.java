@@ -7,7 +7,7 @@ import java.util.function.LongFunction;
 
 /**
  * Runs one seed with the classes of this class's loader. This is the only place that starts a simulation for a mutant.
- * A negative seed selects the multi-group simulation, which runs with its absolute value.
+ * A negative seed {@code -n} runs seed {@code n} of the multi-group simulation.
  */
 public final class ClusterTrial implements LongFunction<String> {
 

@@ -6,8 +6,8 @@ import static io.balsa.raft.storage.file.fixture.Samples.open;
 import static io.balsa.raft.storage.file.fixture.Samples.run;
 import static io.balsa.raft.storage.file.fixture.Samples.seededRandom;
 import static io.balsa.raft.storage.file.fixture.Stores.endsInPowerCut;
-import static io.balsa.raft.storage.file.fixture.Stores.storageWithoutRepair;
 import static io.balsa.raft.storage.file.fixture.Stores.storageWithRepair;
+import static io.balsa.raft.storage.file.fixture.Stores.storageWithoutRepair;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

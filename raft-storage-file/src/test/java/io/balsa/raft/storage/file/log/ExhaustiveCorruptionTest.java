@@ -4,8 +4,8 @@ import static io.balsa.raft.storage.file.fixture.Samples.contentsOf;
 import static io.balsa.raft.storage.file.fixture.Samples.entries;
 import static io.balsa.raft.storage.file.fixture.Samples.open;
 import static io.balsa.raft.storage.file.fixture.Samples.run;
-import static io.balsa.raft.storage.file.fixture.Stores.storageWithoutRepair;
 import static io.balsa.raft.storage.file.fixture.Stores.storageWithRepair;
+import static io.balsa.raft.storage.file.fixture.Stores.storageWithoutRepair;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.storage.LogEntry;
