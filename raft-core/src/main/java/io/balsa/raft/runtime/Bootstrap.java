@@ -8,13 +8,9 @@ import io.balsa.raft.storage.StorageException;
 import io.balsa.raft.storage.StoredState;
 import java.util.Collection;
 import java.util.List;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Checks the configured initial membership against the stored one, until the log has its own (ADR 0014). */
 final class Bootstrap {
-
-    private static final Logger LOG = LoggerFactory.getLogger("io.balsa.raft");
 
     private Bootstrap() {}
 
@@ -58,13 +54,12 @@ final class Bootstrap {
     /** Only at bootstrap: a cluster that grows from three voters to five has to pass through four. */
     private static void warnOfEvenNumber(NodeParts parts, int voters) {
         if (voters % 2 == 0) {
-            LOG.warn(
-                    "node={} cluster={} bootstrapping with {} voters tolerates {} failure(s), the same as {}; use an odd number",
-                    parts.self().value(),
-                    parts.cluster(),
-                    voters,
-                    (voters - 1) / 2,
-                    voters - 1);
+            parts.log()
+                    .warn(
+                            "bootstrapping with {} voters tolerates {} failure(s), the same as {}; use an odd number",
+                            voters,
+                            (voters - 1) / 2,
+                            voters - 1);
         }
     }
 

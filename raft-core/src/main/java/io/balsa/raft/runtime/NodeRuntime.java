@@ -65,13 +65,9 @@ import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Implements {@link RaftNode}: validates requests, passes them to the agents and owns the lifecycle. */
 public final class NodeRuntime implements RaftNode {
-
-    private static final Logger LOG = LoggerFactory.getLogger("io.balsa.raft");
 
     private enum State {
         NEW,
@@ -154,13 +150,12 @@ public final class NodeRuntime implements RaftNode {
                 StoredState stored = opened.stored();
                 parts.transport()
                         .start(stored.identity(), seams.hosting().isPresent() ? node : clients.inFrontOf(node));
-                LOG.info(
-                        "node={} cluster={} term={} last={} starting with {}",
-                        parts.self().value(),
-                        parts.cluster(),
-                        stored.hardState().currentTerm(),
-                        stored.last(),
-                        seams.hosting().isPresent() ? "the settings of its host" : parts.config());
+                parts.log()
+                        .info(
+                                "term={} last={} starting with {}",
+                                stored.hardState().currentTerm(),
+                                stored.last(),
+                                seams.hosting().isPresent() ? "the settings of its host" : parts.config());
                 AddressReport.warnAtStart(parts, node.status());
                 running = node;
                 node.run(this::onFailure, this::onEnd);
@@ -196,13 +191,7 @@ public final class NodeRuntime implements RaftNode {
             // Not only when it was just recorded: the scheduler calls again if reporting ran out of memory.
             if (agent.equals(Objects.requireNonNull(failure.get()).agent)) {
                 eventProbe.onStopped();
-                LOG.error(
-                        "node={} cluster={} has stopped because its {} agent failed{}",
-                        parts.self().value(),
-                        parts.cluster(),
-                        agent.name(),
-                        failureLocation(),
-                        cause);
+                parts.log().error("has stopped because its {} agent failed{}", agent.name(), failureLocation(), cause);
                 events.failed(agent.name(), cause);
             }
         } finally {
@@ -268,12 +257,11 @@ public final class NodeRuntime implements RaftNode {
             return;
         }
         long nanos = parts.config().closeTimeout().toNanos() / 2;
-        long self = parts.self().value();
         try {
             NodeId successor = node.transfer(Optional.empty()).get(nanos, TimeUnit.NANOSECONDS);
-            LOG.info("node={} cluster={} transferred leadership to {}", self, parts.cluster(), successor);
+            parts.log().info("transferred leadership to {}", successor);
         } catch (ExecutionException | TimeoutException e) {
-            LOG.info("node={} cluster={} could not transfer leadership: {}", self, parts.cluster(), e.toString());
+            parts.log().info("could not transfer leadership: {}", e.toString());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -283,12 +271,11 @@ public final class NodeRuntime implements RaftNode {
     private List<AbstractAgent> stop(RunningNode node) {
         RunningNode.Ended ended = node.stopInOrder(parts.config().closeTimeout().toNanos());
         if (!ended.all()) {
-            LOG.warn(
-                    "node={} cluster={} could not stop all its threads within {}{}",
-                    parts.self().value(),
-                    parts.cluster(),
-                    parts.config().closeTimeout(),
-                    ended.storageUsers().isEmpty() ? "" : "; its storage stays open until they return");
+            parts.log()
+                    .warn(
+                            "could not stop all its threads within {}{}",
+                            parts.config().closeTimeout(),
+                            ended.storageUsers().isEmpty() ? "" : "; its storage stays open until they return");
         }
         return ended.storageUsers();
     }
@@ -302,12 +289,8 @@ public final class NodeRuntime implements RaftNode {
     }
 
     private void closeStorageLate() {
-        Thread.interrupted(); // left by close; it could abort the storage's final writes
-        try {
-            parts.storage().close();
-        } catch (RuntimeException e) {
-            LOG.warn("node={} could not close {}", parts.self().value(), parts.storage(), e);
-        }
+        Thread.interrupted(); // left by close
+        NodeParts.closeQuietly(parts.self(), parts.storage(), parts.storage());
     }
 
     @Override

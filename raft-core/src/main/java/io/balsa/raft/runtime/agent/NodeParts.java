@@ -95,6 +95,10 @@ public record NodeParts(
                 Options.DEFAULT);
     }
 
+    public NodeLog log() {
+        return new NodeLog(self, cluster);
+    }
+
     /** The member at the address that this node uses for it. */
     public Member withOverride(Member member) {
         String address = options.addressOverrides.get(member.id());
@@ -110,16 +114,16 @@ public record NodeParts(
     public void close(boolean storageIsFree, @Nullable Throwable reason) {
         // An interrupt could abort the storage's final writes.
         boolean interrupted = Thread.interrupted();
-        closeQuietly(transport, reason);
+        closeOrSuppress(transport, reason);
         if (storageIsFree) {
-            closeQuietly(storage, reason);
+            closeOrSuppress(storage, reason);
         }
         if (interrupted) {
             Thread.currentThread().interrupt();
         }
     }
 
-    private void closeQuietly(AutoCloseable part, @Nullable Throwable reason) {
+    private void closeOrSuppress(AutoCloseable part, @Nullable Throwable reason) {
         try {
             part.close();
         } catch (Throwable e) { // the other part must still be closed
@@ -127,6 +131,20 @@ public record NodeParts(
                 reason.addSuppressed(e);
             } else {
                 LOG.warn("node={} could not close {}", self.value(), part, e);
+            }
+        }
+    }
+
+    /** Closes a part, and only logs its failure. A pending interrupt is put off, because it could abort the final writes. */
+    public static void closeQuietly(NodeId self, Object name, AutoCloseable part) {
+        boolean interrupted = Thread.interrupted();
+        try {
+            part.close();
+        } catch (Exception e) {
+            LOG.warn("node={} could not close {}", self.value(), name, e);
+        } finally {
+            if (interrupted) {
+                Thread.currentThread().interrupt();
             }
         }
     }

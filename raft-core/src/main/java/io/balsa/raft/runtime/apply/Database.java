@@ -3,6 +3,7 @@ package io.balsa.raft.runtime.apply;
 import io.balsa.raft.DurableStateMachine;
 import io.balsa.raft.SupportedLevels;
 import io.balsa.raft.cluster.NodeIdentity;
+import io.balsa.raft.runtime.agent.NodeLog;
 import io.balsa.raft.runtime.agent.NodeParts;
 import io.balsa.raft.runtime.state.RecordJournal;
 import io.balsa.raft.runtime.state.ReplicatedState;
@@ -16,16 +17,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A {@link DurableStateMachine} from open to close: decides at startup whether its data is usable, and commits the library's
  * records. The starting thread uses it first, then the apply thread. Any thread may close it.
  */
 public final class Database {
-
-    private static final Logger LOG = LoggerFactory.getLogger("io.balsa.raft");
 
     /** What must happen before entries can be applied. */
     enum Phase {
@@ -147,25 +144,22 @@ public final class Database {
     }
 
     private void logStart() {
-        String prefix = "node=" + owner.node().value() + " cluster=" + owner.cluster();
+        NodeLog log = NodeLog.of(owner);
         LogPosition last = saved.map(SavedState::last).orElse(LogPosition.ZERO);
         if (phase == Phase.REBUILD) {
-            LOG.info(
-                    "{} rebuilding the database, which was at {}, from the {}",
-                    prefix,
+            log.info(
+                    "rebuilding the database, which was at {}, from the {}",
                     last,
                     snapshot.map(SnapshotInfo::toString).orElse("log"));
         } else if (phase == Phase.VERIFY) {
-            LOG.warn("{} apply and reads wait until the log is repaired up to the database's {}", prefix, last);
+            log.warn("apply and reads wait until the log is repaired up to the database's {}", last);
         } else {
-            LOG.info("{} the database resumes after {}", prefix, last);
+            log.info("the database resumes after {}", last);
         }
         if (savedAsQuarantined && phase != Phase.REBUILD) {
-            LOG.error("{} the database has diverged; restart the node once with rebuildState()", prefix);
+            log.error("the database has diverged; restart the node once with rebuildState()");
         } else if (savedAsQuarantined && snapshot.isPresent()) {
-            LOG.warn(
-                    "{} the local snapshot may contain the divergence; if it recurs, wipe the storage and the database",
-                    prefix);
+            log.warn("the local snapshot may contain the divergence; if it recurs, wipe the storage and the database");
         }
     }
 
@@ -247,18 +241,8 @@ public final class Database {
 
     /** Closes the state machine once. A failure is only logged: committed data is safe, and the node must finish stopping. */
     public void close() {
-        if (closed.getAndSet(true)) {
-            return;
-        }
-        boolean interrupted = Thread.interrupted(); // an interrupt could abort the database's final writes
-        try {
-            machine.close();
-        } catch (Exception e) {
-            LOG.warn("node={} could not close its database", parts.self().value(), e);
-        } finally {
-            if (interrupted) {
-                Thread.currentThread().interrupt();
-            }
+        if (!closed.getAndSet(true)) {
+            NodeParts.closeQuietly(parts.self(), "its database", machine::close);
         }
     }
 }

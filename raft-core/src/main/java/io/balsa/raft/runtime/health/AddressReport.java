@@ -8,13 +8,9 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.UnaryOperator;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Compares the stored addresses with those the node was built with, for the log and for health. Thread-safe. */
 public final class AddressReport {
-
-    private static final Logger LOG = LoggerFactory.getLogger("io.balsa.raft");
 
     private AddressReport() {}
 
@@ -27,8 +23,7 @@ public final class AddressReport {
                 warnings.add("there is an address override for " + id + ", which is not in the stored membership");
             }
         }
-        warnings.forEach(
-                warning -> LOG.warn("node={} cluster={} {}", parts.self().value(), parts.cluster(), warning));
+        warnings.forEach(warning -> parts.log().warn("{}", warning));
     }
 
     /** One line for each configured member whose address, after {@code overrides}, the transport cannot use. */

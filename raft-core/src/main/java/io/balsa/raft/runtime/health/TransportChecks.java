@@ -14,13 +14,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Checks addresses and sizes against what a transport can carry, before they reach the log. Thread-safe. */
 public final class TransportChecks {
-
-    private static final Logger LOG = LoggerFactory.getLogger("io.balsa.raft");
 
     /** An upper bound on the frame, message, run and session headers around a payload. */
     private static final int HEADER_BYTES = 1024;
@@ -91,14 +87,13 @@ public final class TransportChecks {
 
     private static void warnIfLowered(NodeParts parts, String name, int configured, int used) {
         if (used < configured) {
-            LOG.warn(
-                    "node={} cluster={} lowered {} from {} to {} to fit the transport; set it, or raise the"
-                            + " transport's frame and queue limits",
-                    parts.self().value(),
-                    parts.cluster(),
-                    name,
-                    configured,
-                    used);
+            parts.log()
+                    .warn(
+                            "lowered {} from {} to {} to fit the transport; set it, or raise the"
+                                    + " transport's frame and queue limits",
+                            name,
+                            configured,
+                            used);
         }
     }
 

@@ -17,8 +17,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Detects agents that make no progress and a transport that has died (ADR 0050).
@@ -27,8 +25,6 @@ import org.slf4j.LoggerFactory;
  * sleeps; it counts as stalled itself when it is overdue. The other methods are for any thread.
  */
 public final class Watchdog {
-
-    private static final Logger LOG = LoggerFactory.getLogger("io.balsa.raft");
 
     /** Admin requests are numbered from 1, so no future waits for this one. */
     private static final long OWN_REQUEST = 0;
@@ -209,15 +205,11 @@ public final class Watchdog {
             stalled = isStalled(nowNanos);
             if (stalled && !before) {
                 String sentence = sentence(nowNanos);
-                LOG.warn("node={} cluster={} {}", parts.self().value(), parts.cluster(), sentence);
+                parts.log().warn("{}", sentence);
                 parts.events()
                         .emit(new ProblemEvent.Warning(parts.events().origin(), agent.name(), sentence, Map.of()));
             } else if (before && !stalled) {
-                LOG.info(
-                        "node={} cluster={} the {} thread makes progress again",
-                        parts.self().value(),
-                        parts.cluster(),
-                        agent.name());
+                parts.log().info("the {} thread makes progress again", agent.name());
             }
         }
     }

@@ -21,8 +21,6 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Opens, restarts and deletes a host's replicas. It has a thread of its own, because these steps block, and because an interrupt
@@ -30,7 +28,6 @@ import org.slf4j.LoggerFactory;
  */
 final class GroupRegistry extends AbstractAgent {
 
-    private static final Logger LOG = LoggerFactory.getLogger("io.balsa.raft");
     private static final int MAX_REQUESTS = 1 << 16;
 
     private record Request(int group, Runnable action, CompletableFuture<?> future) {}
@@ -74,13 +71,7 @@ final class GroupRegistry extends AbstractAgent {
             action.run();
         } catch (Exception | LinkageError e) {
             storage.checkIntact();
-            LOG.error(
-                    "node={} cluster={} could not {} group {}",
-                    host.parts().self().value(),
-                    host.parts().cluster(),
-                    verb,
-                    id,
-                    e);
+            host.parts().log().error("could not {} group {}", verb, id, e);
         }
     }
 

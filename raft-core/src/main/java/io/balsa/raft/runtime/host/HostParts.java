@@ -4,6 +4,7 @@ import io.balsa.raft.RaftConfig;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.runtime.NodeRuntime;
+import io.balsa.raft.runtime.agent.NodeLog;
 import io.balsa.raft.runtime.agent.Seams;
 import io.balsa.raft.storage.HostStorage;
 import io.balsa.raft.storage.Storage;
@@ -25,6 +26,10 @@ public record HostParts(
         Replicas replicas,
         IntConsumer deleteData,
         Limits limits) {
+
+    NodeLog log() {
+        return new NodeLog(self, cluster);
+    }
 
     /** Builds a group's replica on the host's shared parts, without starting it. */
     @FunctionalInterface

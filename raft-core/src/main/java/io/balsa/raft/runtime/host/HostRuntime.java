@@ -18,6 +18,7 @@ import io.balsa.raft.runtime.agent.AbstractAgent;
 import io.balsa.raft.runtime.agent.Agent;
 import io.balsa.raft.runtime.agent.AgentGroup;
 import io.balsa.raft.runtime.agent.Clock;
+import io.balsa.raft.runtime.agent.NodeParts;
 import io.balsa.raft.runtime.agent.Seams;
 import io.balsa.raft.runtime.health.HealthCheck;
 import io.balsa.raft.transport.TransportException;
@@ -39,13 +40,9 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Implements {@link RaftHost}: owns the shared parts and their lifecycle. Each group is a {@code NodeRuntime}. */
 public final class HostRuntime implements RaftHost {
-
-    private static final Logger LOG = LoggerFactory.getLogger("io.balsa.raft");
 
     /** An echo takes up to two beats, so they must be much more frequent than the election timeout. */
     private static final int BEATS_PER_TIMEOUT = 10;
@@ -96,12 +93,7 @@ public final class HostRuntime implements RaftHost {
                 groups.openStored();
                 upkeep.start();
                 control.run(seams.scheduler(), this::onFailure, ended -> {});
-                LOG.info(
-                        "node={} cluster={} started {} groups with {}",
-                        parts.self().value(),
-                        parts.cluster(),
-                        groups.opened().size(),
-                        parts.config());
+                parts.log().info("started {} groups with {}", groups.opened().size(), parts.config());
                 Optional.ofNullable(failure.get()).ifPresent(this::stopAfter); // a worker failed meanwhile
             } catch (Throwable e) {
                 failure.compareAndSet(null, e);
@@ -130,12 +122,7 @@ public final class HostRuntime implements RaftHost {
     /** A failure of a shared part stops all groups. */
     private void onFailure(Agent agent, Throwable cause) {
         if (failure.compareAndSet(null, cause)) {
-            LOG.error(
-                    "node={} cluster={} the host has stopped because its {} agent failed",
-                    parts.self().value(),
-                    parts.cluster(),
-                    agent.name(),
-                    cause);
+            parts.log().error("the host has stopped because its {} agent failed", agent.name(), cause);
         }
         stopAfter(Objects.requireNonNull(failure.get()));
     }
@@ -182,11 +169,7 @@ public final class HostRuntime implements RaftHost {
         try {
             drain().get(parts.config().closeTimeout().toNanos() / 2, TimeUnit.NANOSECONDS);
         } catch (ExecutionException | TimeoutException e) {
-            LOG.info(
-                    "node={} cluster={} could not transfer all leaderships: {}",
-                    parts.self().value(),
-                    parts.cluster(),
-                    e.toString());
+            parts.log().info("could not transfer all leaderships: {}", e.toString());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -212,25 +195,16 @@ public final class HostRuntime implements RaftHost {
         }
         late.removeIf(agent -> agent.name().startsWith("apply"));
         if (!late.isEmpty()) {
-            LOG.warn(
-                    "node={} cluster={} leaves its storage open until these threads return: {}",
-                    parts.self().value(),
-                    parts.cluster(),
-                    late.stream().map(Agent::name).toList());
+            parts.log()
+                    .warn(
+                            "leaves its storage open until these threads return: {}",
+                            late.stream().map(Agent::name).toList());
         }
         AbstractAgent.afterAll(late, () -> closeQuietly(parts.storage()));
     }
 
     private void closeQuietly(AutoCloseable part) {
-        boolean interrupted = Thread.interrupted(); // it could abort the storage's final writes
-        try {
-            part.close();
-        } catch (Exception e) {
-            LOG.warn("node={} could not close {}", parts.self().value(), part, e);
-        }
-        if (interrupted) {
-            Thread.currentThread().interrupt();
-        }
+        NodeParts.closeQuietly(parts.self(), part, part);
     }
 
     @Override

@@ -5,13 +5,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Logs silent and returning hosts once, instead of once per group. Beat thread only. */
 final class SilentHostLog {
-
-    private static final Logger LOG = LoggerFactory.getLogger("io.balsa.raft");
 
     private final HostParts parts;
     private final Set<NodeId> reported = new TreeSet<>();
@@ -26,19 +22,14 @@ final class SilentHostLog {
             long silentNanos = liveness.silentNanos(peer);
             if (liveness.isLive(peer)) {
                 if (reported.remove(peer)) {
-                    LOG.info(
-                            "node={} cluster={} peer={} is responding again",
-                            parts.self().value(),
-                            parts.cluster(),
-                            peer.value());
+                    parts.log().info("peer={} is responding again", peer.value());
                 }
             } else if (silentNanos >= parts.config().silenceThreshold().toNanos() && reported.add(peer)) {
-                LOG.warn(
-                        "node={} cluster={} peer={} suspected: silent for {} ms",
-                        parts.self().value(),
-                        parts.cluster(),
-                        peer.value(),
-                        TimeUnit.NANOSECONDS.toMillis(silentNanos));
+                parts.log()
+                        .warn(
+                                "peer={} suspected: silent for {} ms",
+                                peer.value(),
+                                TimeUnit.NANOSECONDS.toMillis(silentNanos));
             }
         }
     }

@@ -1,18 +1,15 @@
 package io.balsa.raft.runtime.snapshot;
 
 import io.balsa.raft.cluster.NodeIdentity;
+import io.balsa.raft.runtime.agent.NodeLog;
 import io.balsa.raft.storage.SnapshotInfo;
 import io.balsa.raft.storage.SnapshotSink;
 import java.util.Optional;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Publishes this node's newest snapshot, and logs snapshot and corruption events. Thread-safe. */
 public final class SnapshotPublisher {
 
-    private static final Logger LOG = LoggerFactory.getLogger("io.balsa.raft");
-
-    private final NodeIdentity identity;
+    private final NodeLog log;
     private volatile Optional<SnapshotInfo> newest;
     private volatile boolean publishing;
     private volatile long corruptIndex; // written by the load agent only
@@ -25,12 +22,12 @@ public final class SnapshotPublisher {
     private record ReceiveFailure(long index, String sentence) {}
 
     public SnapshotPublisher(NodeIdentity identity, Optional<SnapshotInfo> stored) {
-        this.identity = identity;
+        this.log = NodeLog.of(identity);
         this.newest = stored;
     }
 
     public String cluster() {
-        return identity.cluster();
+        return log.cluster();
     }
 
     /** The newest that the storage is known to have. */
@@ -40,10 +37,7 @@ public final class SnapshotPublisher {
 
     /** The newest snapshot's index; 0 if there is none. */
     public long newestIndex() {
-        return indexOf(newest());
-    }
-
-    private static long indexOf(Optional<SnapshotInfo> snapshot) {
+        Optional<SnapshotInfo> snapshot = newest;
         return snapshot.isPresent() ? snapshot.get().index() : 0;
     }
 
@@ -74,19 +68,15 @@ public final class SnapshotPublisher {
     }
 
     void taken(SnapshotInfo snapshot) {
-        log(snapshot, "taken");
+        log.info("taken: {}", snapshot);
     }
 
     void received(SnapshotInfo snapshot) {
-        log(snapshot, "received");
+        log.info("received: {}", snapshot);
     }
 
     public void restored(SnapshotInfo snapshot) {
-        log(snapshot, "restored");
-    }
-
-    private void log(SnapshotInfo snapshot, String what) {
-        LOG.info("node={} cluster={} {}: {}", identity.node().value(), identity.cluster(), what, snapshot);
+        log.info("restored: {}", snapshot);
     }
 
     /** Records corruption that a snapshot up to this index would replace. */
@@ -94,16 +84,12 @@ public final class SnapshotPublisher {
         corruptIndex = Math.max(corruptIndex, lastIndex);
         latestFinding = Optional.of(finding);
         replacementWanted = true;
-        LOG.error(
-                "node={} cluster={} the store is corrupt: {}; taking a snapshot to replace the corrupt data",
-                identity.node().value(),
-                identity.cluster(),
-                finding);
+        log.error("the store is corrupt: {}; taking a snapshot to replace the corrupt data", finding);
     }
 
     public synchronized void onRepaired(String finding) {
         latestFinding = latestFinding.filter(latest -> !latest.equals(finding));
-        LOG.info("node={} cluster={} the store is repaired: {}", identity.node().value(), identity.cluster(), finding);
+        log.info("the store is repaired: {}", finding);
     }
 
     /** Records that a follower's snapshot could not be read. Returns whether it is the newest, which must be replaced. */
@@ -150,11 +136,6 @@ public final class SnapshotPublisher {
     }
 
     public void logFailure(String what, Exception reason) {
-        LOG.warn(
-                "node={} cluster={} could not {}: {}",
-                identity.node().value(),
-                identity.cluster(),
-                what,
-                reason.toString());
+        log.warn("could not {}: {}", what, reason.toString());
     }
 }
