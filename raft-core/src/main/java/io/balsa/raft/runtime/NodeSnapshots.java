@@ -20,7 +20,7 @@ record NodeSnapshots(NodeRuntime runtime) implements SnapshotAdmin {
 
     @Override
     public CompletableFuture<SnapshotInfo> covering(long index) {
-        return runtime.ask(node -> new CoveringSnapshot(node.snapshots(), runtime::awaitApplied, index).start());
+        return runtime.ask(node -> new SnapshotCall(node.snapshots()).covering(index, runtime::awaitApplied));
     }
 
     @Override
@@ -43,7 +43,7 @@ record NodeSnapshots(NodeRuntime runtime) implements SnapshotAdmin {
     @Override
     public CompletableFuture<SnapshotInfo> backup(long index, Path file) {
         Objects.requireNonNull(file, "file");
-        return runtime.ask(node -> new Backup(node.snapshots(), file).start(covering(index)));
+        return runtime.ask(node -> new SnapshotCall(node.snapshots()).backup(covering(index), file));
     }
 
     @Override

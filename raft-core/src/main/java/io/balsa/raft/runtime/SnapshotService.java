@@ -67,7 +67,7 @@ final class SnapshotService {
 
     /** Provides a snapshot of everything that is applied now. */
     CompletableFuture<SnapshotInfo> coverApplied() {
-        return new CoveringSnapshot(this, CompletableFuture::completedFuture, apply.appliedIndex()).start();
+        return new SnapshotCall(this).covering(apply.appliedIndex(), CompletableFuture::completedFuture);
     }
 
     CompletableFuture<Void> awaitIdle() {

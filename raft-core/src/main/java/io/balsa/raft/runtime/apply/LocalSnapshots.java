@@ -14,6 +14,7 @@ import io.balsa.raft.runtime.snapshot.SnapshotContent;
 import io.balsa.raft.runtime.snapshot.SnapshotPublisher;
 import io.balsa.raft.runtime.snapshot.StateSnapshots;
 import io.balsa.raft.runtime.state.ApplyScope;
+import io.balsa.raft.runtime.state.ReplicatedState;
 import io.balsa.raft.storage.SnapshotInfo;
 import java.nio.file.Path;
 import java.util.List;
@@ -25,7 +26,7 @@ import java.util.function.Consumer;
 public final class LocalSnapshots {
 
     private final StateMachine stateMachine;
-    private final SnapshotContent.Library library;
+    private final ReplicatedState library;
     private final SnapshotTrigger trigger;
     private final SnapshotAgent writer;
     private final SnapshotPublisher publisher;
@@ -38,7 +39,7 @@ public final class LocalSnapshots {
 
     public LocalSnapshots(
             StateMachine stateMachine,
-            SnapshotContent.Library library,
+            ReplicatedState library,
             SnapshotTrigger trigger,
             SnapshotAgent writer,
             SnapshotPublisher publisher,

@@ -21,7 +21,8 @@ final class PendingReads {
 
     private final Inbox<DueReads> arrived = new Inbox<>();
     private final Queue<DueReads> waiting = new PriorityBlockingQueue<>(1);
-    private final ExactReads exact = new ExactReads();
+    private final List<DueReads> exact =
+            new ArrayList<>(); // those that need exactly their index; bounded by the read slots
     private final AtomicInteger cancelled = new AtomicInteger(); // since the last purge
     private final CallbackRequests callbacks = new CallbackRequests(arrived);
     private final Completer completer;
@@ -81,9 +82,18 @@ final class PendingReads {
         return count > 0 && count >= waiting.size() / 2;
     }
 
-    /** The last index that may be applied before reads are served. */
+    /** The last index that may be applied before reads are served: a batch ends at an exact read, which is served in the same cycle. */
     long limit(long appliedIndex) {
-        return exact.limit(appliedIndex);
+        if (exact.isEmpty()) {
+            return Long.MAX_VALUE;
+        }
+        exact.removeIf(due -> due.index() < appliedIndex || isOver(due));
+        return exact.stream().mapToLong(DueReads::index).min().orElse(Long.MAX_VALUE);
+    }
+
+    private static boolean isOver(DueReads due) {
+        PendingRead<?> read = due.next();
+        return read == null || read.future().isDone();
     }
 
     /** Serves the reads that are due at this index, and returns their number. */

@@ -6,6 +6,7 @@ import io.balsa.raft.runtime.snapshot.SnapshotContent;
 import io.balsa.raft.runtime.snapshot.SnapshotPublisher;
 import io.balsa.raft.runtime.snapshot.SnapshotStreams;
 import io.balsa.raft.runtime.snapshot.StateSnapshots;
+import io.balsa.raft.runtime.state.ReplicatedState;
 import io.balsa.raft.storage.SnapshotInfo;
 import io.balsa.raft.storage.SnapshotSource;
 import io.balsa.raft.storage.Storage;
@@ -20,7 +21,7 @@ public final class Restorer {
 
     private final Storage storage;
     private final StateMachine stateMachine;
-    private final SnapshotContent.Library library;
+    private final ReplicatedState library;
     private final SnapshotPublisher publisher;
     private final Inbox<SnapshotInfo> installed = new Inbox<>();
     private volatile Optional<SnapshotInfo> wanted;
@@ -34,7 +35,7 @@ public final class Restorer {
     public Restorer(
             Storage storage,
             StateMachine stateMachine,
-            SnapshotContent.Library library,
+            ReplicatedState library,
             SnapshotPublisher publisher,
             Optional<SnapshotInfo> stored) {
         this.storage = storage;

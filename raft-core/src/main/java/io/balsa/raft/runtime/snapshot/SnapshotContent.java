@@ -1,11 +1,9 @@
 package io.balsa.raft.runtime.snapshot;
 
 import io.balsa.raft.FileCapture;
-import io.balsa.raft.Levels;
 import io.balsa.raft.SnapshotFiles;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.storage.FileManifest;
-import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.SnapshotFile;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -55,13 +53,7 @@ public final class SnapshotContent {
 
     /** A section of library state. */
     @SuppressWarnings("ArrayRecordComponent") // sections are never compared
-    public record Section(int id, byte[] bytes) {
-        public Section {
-            if (id < 1 || id > Short.MAX_VALUE) {
-                throw new IllegalArgumentException("invalid section id " + id);
-            }
-        }
-    }
+    public record Section(int id, byte[] bytes) {}
 
     /** A captured section. It may be large, so the snapshot thread writes it later. */
     public record Captured(int id, int length, Writing writing) {
@@ -81,19 +73,6 @@ public final class SnapshotContent {
     @FunctionalInterface
     public interface Writing {
         void writeTo(DataOutput out) throws IOException;
-    }
-
-    /** The library's part of the replicated state. Called on the apply thread. */
-    public interface Library {
-
-        /** The feature levels at the applied index. */
-        Levels levels();
-
-        /** Captures the current state; must be fast. */
-        List<Captured> capture();
-
-        /** Replaces the state. Throws {@link IOException} for an unknown or malformed section. */
-        void restore(List<Section> sections, LogPosition last) throws IOException;
     }
 
     // --- writing ---

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * The replicated state: the application's state machine, client sessions (section 6.3), result hashes and the
  * {@link GroupState}. A snapshot contains all of it. Owned by the apply thread.
  */
-public final class ReplicatedState implements SnapshotContent.Library {
+public final class ReplicatedState {
 
     private static final int SESSIONS = 1;
     private static final int HASHES = 2;
@@ -271,12 +271,12 @@ public final class ReplicatedState implements SnapshotContent.Library {
         checkSessions();
     }
 
-    @Override
+    /** The feature levels at the applied index. */
     public Levels levels() {
         return group.levels();
     }
 
-    @Override
+    /** Captures the library's sections of a snapshot; must be fast. */
     public List<SnapshotContent.Captured> capture() {
         SessionSection captured = sessions.capture();
         List<SnapshotContent.Captured> sections = new ArrayList<>();
@@ -293,7 +293,7 @@ public final class ReplicatedState implements SnapshotContent.Library {
         return List.copyOf(sections);
     }
 
-    @Override
+    /** Replaces the library's state. Throws {@link IOException} for an unknown or malformed section. */
     public void restore(List<SnapshotContent.Section> sections, LogPosition last) throws IOException {
         Sections parsed = parse(sections);
         if (!supported.includes(parsed.group.levels())) {
