@@ -592,7 +592,7 @@ public final class NodeRuntime implements RaftNode {
             return HealthCheck.stopped(
                     stopped.getMessage() + (stopped.getCause() == null ? "" : ": " + stopped.getCause()));
         }
-        return new HealthCheck(status(), parts, node.watchdog(), node.catchUpGoal())
+        return node.healthCheck(status())
                 .judge(
                         meter.queues(status(), node.pendingBytes(), node.waitingReads()),
                         members(),

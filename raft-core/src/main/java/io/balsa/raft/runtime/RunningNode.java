@@ -209,11 +209,11 @@ public final class RunningNode implements Transport.Receiver {
         peers = new Peers(parts.self(), parts.transport(), parts.founding(), state, parts::withOverride);
         status = new StatusPublisher(identity, core, peers, apply::appliedIndex);
         members = new MemberPublisher(seams.clock(), config.heartbeatInterval().toNanos(), core);
-        leaders = new LeaderWatch(status::read, apply, completer);
+        leaders = new LeaderWatch(status::read, apply);
         divergence = divergenceWatch(core, sender);
         watchdog = new Watchdog(parts, seams.clock(), apply, load, snapshots, log, restorer::isPending);
         gate.announce(new ReadinessCheck(core, apply::appliedIndex, watchdog, quarantine, seams, config)::sample);
-        features = new FeatureCoordinator(core, group, gate, peers, apply, completer, config, seams.clock());
+        features = new FeatureCoordinator(core, group, gate, peers, apply, config, seams.clock());
         Leadership leadership = new Leadership(seams.clock(), this::retryRead);
         loader = new FollowerLoader(load, leadership, quarantine, this::step, seams.hosting());
         removal = new RemovalWatch(core, sender, config);
@@ -283,25 +283,19 @@ public final class RunningNode implements Transport.Receiver {
                 parts.storage(), parts.config().snapshots().compress(), this::step, publisher, receiver, seams.probe());
     }
 
-    /** A refusal is harmless: the scrubber asks again. */
-    private void askForSnapshot() {
-        apply.snapshot(Optional.empty(), new CompletableFuture<>());
-    }
-
     /** Takes a snapshot if there are new entries, and compacts the log without keeping trailing entries. */
     CompletableFuture<SnapshotInfo> compact() {
         return snapshotService.coverApplied().whenComplete((snapshot, cause) -> step(new Input.SpaceNeeded()));
     }
 
     private LogAgent logAgent(Sender sender) {
-        LogAgent agent =
-                new LogAgent(parts.storage(), sender, this::written, seams.clock(), seams.probe(), unsyncedBytes);
-        if (seams.hosting().isEmpty()) { // a host chooses the groups to compact
-            agent.whileFull(() -> {
+        Runnable freeSpace = () -> {
+            if (seams.hosting().isEmpty()) { // a host chooses the groups to compact
                 var unused = compact(); // a failure is logged, and the agent asks again
-            });
-        }
-        return agent;
+            }
+        };
+        Consumer<Input> report = input -> consensus.report(input); // may run the consensus agent on the log thread
+        return new LogAgent(parts.storage(), sender, report, seams.clock(), seams.probe(), unsyncedBytes, freeSpace);
     }
 
     private LoadAgent loadAgent() {
@@ -309,7 +303,9 @@ public final class RunningNode implements Transport.Receiver {
                 ? Optional.empty()
                 : Optional.of(parts.config().silenceThreshold());
         CorruptEntries corrupt = new CorruptEntries(publisher, () -> apply.appliedIndex(), this::compact);
-        return new LoadAgent(publisher, parts.storage(), seams.clock(), this::askForSnapshot, corrupt, checks);
+        // A refusal is harmless: the scrubber asks again.
+        Runnable snapshot = () -> apply.snapshot(Optional.empty(), new CompletableFuture<>());
+        return new LoadAgent(publisher, parts.storage(), seams.clock(), snapshot, corrupt, checks);
     }
 
     void resumeScrubbing() {
@@ -356,8 +352,8 @@ public final class RunningNode implements Transport.Receiver {
 
     private NodeMessageRouter router(RaftCore core, Sender sender, Requests requests) {
         RaftConfig config = parts.config();
-        ForwardedIntake intake =
-                new ForwardedIntake(parts.self(), new CommandCheck(parts), pendingBytes, sender, this::requestUpkeep);
+        ForwardedIntake intake = new ForwardedIntake(
+                parts.self(), new CommandCheck(parts), pendingBytes, sender, () -> consensus.requestUpkeep());
         Optional<Forwarder> forwarder = Optional.empty();
         if (config.forwardProposals()) {
             forwarder = Optional.of(new Forwarder(
@@ -379,18 +375,9 @@ public final class RunningNode implements Transport.Receiver {
         }
     }
 
-    private void requestUpkeep() {
-        consensus.requestUpkeep();
-    }
-
     /** Queues an input for the core. */
     void step(Input input) {
         consensus.put(input);
-    }
-
-    /** Queues the log agent's result, and may run the consensus agent on the log thread. */
-    private void written(Input input) {
-        consensus.report(input);
     }
 
     private void loadForApply(long from, long to, int maxBytes) {
@@ -451,10 +438,6 @@ public final class RunningNode implements Transport.Receiver {
 
     Optional<Levels> levels() {
         return features.gate().levels();
-    }
-
-    Watchdog watchdog() {
-        return watchdog;
     }
 
     public long pendingBytes() {
@@ -550,6 +533,10 @@ public final class RunningNode implements Transport.Receiver {
         return future;
     }
 
+    HealthCheck healthCheck(RaftStatus now) {
+        return new HealthCheck(now, parts, watchdog, consensus.catchUp().goal());
+    }
+
     /** The problems of the store and the sessions, and peers that were recently refused for their history or levels. */
     List<RaftHealth.Problem> problems() {
         List<RaftHealth.Problem> problems = new ArrayList<>(features.gate().problems());
@@ -564,10 +551,6 @@ public final class RunningNode implements Transport.Receiver {
             problems.add(HealthCheck.OBSOLETE);
         }
         return problems;
-    }
-
-    long catchUpGoal() {
-        return consensus.catchUp().goal();
     }
 
     void batching(BatchConfig config) {

@@ -3,6 +3,7 @@ package io.balsa.raft.runtime.apply;
 import io.balsa.raft.Applied;
 import io.balsa.raft.Divergence;
 import io.balsa.raft.OutcomeUnknownException;
+import io.balsa.raft.RaftException;
 import io.balsa.raft.StateDivergedException;
 import io.balsa.raft.runtime.agent.AbstractAgent;
 import io.balsa.raft.runtime.agent.ByteBudget;
@@ -194,6 +195,15 @@ public final class ApplyAgent extends AbstractAgent {
     public void execute(Runnable execute) {
         completions.put(execute);
         afterRequest();
+    }
+
+    /** Completes a future from this agent's thread, like the next. */
+    public <T> void completeLater(CompletableFuture<T> future, T value) {
+        execute(() -> completer.complete(future, value));
+    }
+
+    public void failLater(CompletableFuture<?> future, RaftException failure) {
+        execute(() -> completer.fail(future, failure));
     }
 
     /** Either the stopping agent sees the queued request, or this thread sees that it has stopped. */

@@ -10,11 +10,9 @@ import io.balsa.raft.core.Input;
 import io.balsa.raft.core.Notice;
 import io.balsa.raft.runtime.agent.NoticeAdapter;
 import io.balsa.raft.runtime.apply.ApplyAgent;
-import io.balsa.raft.runtime.request.Completer;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.function.Consumer;
 
 /**
  * Tracks admin requests submitted to the core. Runs on the consensus thread; futures complete on the apply thread. The
@@ -24,14 +22,12 @@ final class AdminRequests extends NoticeAdapter {
 
     private final Peers peers;
     private final ApplyAgent apply;
-    private final Completer completer;
     private final SortedMap<Long, AdminRequest> waiting = new ConcurrentSkipListMap<>();
     private long lastRequest;
 
-    AdminRequests(Peers peers, ApplyAgent apply, Completer completer) {
+    AdminRequests(Peers peers, ApplyAgent apply) {
         this.peers = peers;
         this.apply = apply;
-        this.completer = completer;
     }
 
     /** Registers the request and returns the input for the core. */
@@ -42,25 +38,21 @@ final class AdminRequests extends NoticeAdapter {
 
     /** Refuses a request without passing it to the core. */
     void refuse(AdminRequest request, ChangeRefusal reason) {
-        apply.execute(() -> completer.fail(request.future(), new ChangeRefusedException(reason)));
+        apply.failLater(request.future(), new ChangeRefusedException(reason));
     }
 
     @Override
     public void onChangeDone(Notice.ChangeDone notice) {
-        answer(notice.request(), request -> {
-            if (request instanceof AdminRequest.Change change) {
-                completer.complete(change.future(), notice.membership());
-            }
-        });
+        if (waiting.remove(notice.request()) instanceof AdminRequest.Change change) {
+            apply.completeLater(change.future(), notice.membership());
+        }
     }
 
     @Override
     public void onTransferDone(Notice.TransferDone notice) {
-        answer(notice.request(), request -> {
-            if (request instanceof AdminRequest.Transfer transfer) {
-                completer.complete(transfer.future(), notice.leader());
-            }
-        });
+        if (waiting.remove(notice.request()) instanceof AdminRequest.Transfer transfer) {
+            apply.completeLater(transfer.future(), notice.leader());
+        }
     }
 
     @Override
@@ -80,13 +72,9 @@ final class AdminRequests extends NoticeAdapter {
     }
 
     private void fail(long request, RaftException failure) {
-        answer(request, asked -> completer.fail(asked.future(), failure));
-    }
-
-    private void answer(long request, Consumer<AdminRequest> answer) {
         AdminRequest asked = waiting.remove(request);
         if (asked != null) {
-            apply.execute(() -> answer.accept(asked));
+            apply.failLater(asked.future(), failure);
         }
     }
 
@@ -100,7 +88,7 @@ final class AdminRequests extends NoticeAdapter {
     /** Fails requests that never reached the core. */
     void failQueued(List<AdminRequest> unseen) {
         for (AdminRequest request : unseen) {
-            apply.execute(() -> completer.fail(request.future(), new NodeStoppedException("the node has stopped")));
+            apply.failLater(request.future(), new NodeStoppedException("the node has stopped"));
         }
     }
 }

@@ -397,7 +397,7 @@ public final class ConsensusAgent extends AbstractAgent {
     }
 
     private void failQueued() {
-        requests.failQueued(batching.abandon(), List.of());
+        requests.failQueued(batching.takeWaiting(), List.of());
         requests.failQueued(proposals.takeAll(), List.of());
         upkeep.failQueued();
     }

@@ -71,7 +71,6 @@ public final class FeatureCoordinator {
     private final HistoryGate gate;
     private final Peers peers;
     private final ApplyAgent apply;
-    private final Completer completer;
     private final long timeoutNanos;
     private final ConcurrentLinkedQueue<Request<?>> requests = new ConcurrentLinkedQueue<>();
     private @Nullable LevelSurvey automatic;
@@ -89,7 +88,6 @@ public final class FeatureCoordinator {
             HistoryGate gate,
             Peers peers,
             ApplyAgent apply,
-            Completer completer,
             RaftConfig config,
             Clock clock) {
         this.core = core;
@@ -97,7 +95,6 @@ public final class FeatureCoordinator {
         this.gate = gate;
         this.peers = peers;
         this.apply = apply;
-        this.completer = completer;
         timeoutNanos = config.electionTimeout().toNanos();
         nextAutomaticNanos = clock.nanoTime();
         lastNonce = nextAutomaticNanos ^ gate.stamp(core.self()).storeId(); // differs between stores and restarts
@@ -379,12 +376,12 @@ public final class FeatureCoordinator {
 
     private void fail(Request<?> request, RaftException failure) {
         requests.remove(request);
-        apply.execute(() -> completer.fail(request.future, failure));
+        apply.failLater(request.future, failure);
     }
 
     private <T> void complete(Request<T> request, T result) {
         requests.remove(request);
-        apply.execute(() -> completer.complete(request.future, result));
+        apply.completeLater(request.future, result);
     }
 
     /** An activation or its confirmation. It takes no share of the budget for commands, so load cannot starve it. */

@@ -4,10 +4,9 @@ import io.balsa.raft.NodeStoppedException;
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.runtime.apply.ApplyAgent;
-import io.balsa.raft.runtime.request.Completer;
 import io.balsa.raft.runtime.request.Waiters;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** Futures that wait for a known leader. Thread-safe. */
@@ -15,14 +14,12 @@ public final class LeaderWatch {
 
     private final Supplier<RaftStatus> status;
     private final ApplyAgent apply;
-    private final Completer completer;
     private final Waiters<Member> waiting = new Waiters<>();
     private volatile boolean stopped;
 
-    public LeaderWatch(Supplier<RaftStatus> status, ApplyAgent apply, Completer completer) {
+    public LeaderWatch(Supplier<RaftStatus> status, ApplyAgent apply) {
         this.status = status;
         this.apply = apply;
-        this.completer = completer;
     }
 
     /** Registers before checking, so that a concurrently published leader is not missed. */
@@ -35,20 +32,18 @@ public final class LeaderWatch {
     /** Called after the status is published, and at shutdown. */
     void poll() {
         if (stopped) {
-            answer(future -> completer.fail(future, new NodeStoppedException("the node has stopped")));
+            waiting.takeAll()
+                    .forEach(future -> apply.failLater(future, new NodeStoppedException("the node has stopped")));
         } else if (!waiting.isEmpty()) {
-            status.get().leader().ifPresent(leader -> answer(future -> completer.complete(future, leader)));
+            Optional<Member> leader = status.get().leader();
+            if (leader.isPresent()) {
+                waiting.takeAll().forEach(future -> apply.completeLater(future, leader.get()));
+            }
         }
     }
 
     void stop() {
         stopped = true;
         poll();
-    }
-
-    private void answer(Consumer<CompletableFuture<Member>> answer) {
-        for (CompletableFuture<Member> future : waiting.takeAll()) {
-            apply.execute(() -> answer.accept(future));
-        }
     }
 }

@@ -10,8 +10,6 @@ import io.balsa.raft.storage.LogEntry;
 import io.balsa.raft.storage.SnapshotInfo;
 import io.balsa.raft.storage.StoredState;
 import io.balsa.raft.transport.Transport;
-import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -121,18 +119,12 @@ public final class Peers {
         }
         named.putAll(membership.members());
         named.remove(self);
-        known.keySet().retainAll(union(named.keySet(), given.members().keySet()));
+        known.keySet().removeIf(id -> !named.containsKey(id) && !given.members().containsKey(id));
         List<Member> others = named.values().stream().map(overrides).toList();
         if (announced.isEmpty() || !others.equals(announced.get())) {
             announced = Optional.of(others);
             transport.members(others);
         }
-    }
-
-    private static Collection<NodeId> union(Collection<NodeId> some, Collection<NodeId> others) {
-        List<NodeId> all = new ArrayList<>(some);
-        all.addAll(others);
-        return all;
     }
 
     Optional<Member> member(NodeId id) {

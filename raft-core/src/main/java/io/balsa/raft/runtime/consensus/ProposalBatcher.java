@@ -113,7 +113,8 @@ final class ProposalBatcher {
         }
     }
 
-    private List<Proposal> takeWaiting() {
+    /** Removes the held proposals. At shutdown, any thread may call it. */
+    List<Proposal> takeWaiting() {
         List<Proposal> all = new ArrayList<>();
         waiting.takeAll().forEach(all::addAll);
         return all;
@@ -178,10 +179,5 @@ final class ProposalBatcher {
 
     long earlierDeadline(long deadlineNanos) {
         return commands > 0 && dueNanos() - deadlineNanos < 0 ? dueNanos() : deadlineNanos;
-    }
-
-    /** Removes the held proposals at shutdown. Called by any thread. */
-    List<Proposal> abandon() {
-        return takeWaiting();
     }
 }

@@ -60,7 +60,7 @@ public final class Requests extends NoticeAdapter {
         this.completer = completer;
         this.pendingBytes = pendingBytes;
         this.leadership = leadership;
-        this.admin = new AdminRequests(peers, apply, completer);
+        this.admin = new AdminRequests(peers, apply);
     }
 
     AdminRequests admin() {

@@ -2,7 +2,6 @@ package io.balsa.raft.runtime.health;
 
 import io.balsa.raft.Divergence;
 import io.balsa.raft.MemberStatus;
-import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftHealth;
 import io.balsa.raft.RaftHealth.Kind;
 import io.balsa.raft.RaftHealth.Problem;
@@ -26,7 +25,6 @@ public final class HealthCheck {
 
     private final RaftStatus status;
     private final NodeParts parts;
-    private final RaftConfig config;
     private final Watchdog watchdog;
     private final long catchUpGoal;
     private final List<Problem> problems = new ArrayList<>();
@@ -35,7 +33,6 @@ public final class HealthCheck {
         this.catchUpGoal = catchUpGoal;
         this.status = status;
         this.parts = parts;
-        this.config = parts.config();
         this.watchdog = watchdog;
     }
 
@@ -64,7 +61,7 @@ public final class HealthCheck {
             report(Kind.DISK_FULL, "the disk is full; commands are rejected until space is freed");
         }
         Duration oldestWrite = parts.options().counts() ? queues.oldestWrite() : watchdog.currentWrite();
-        if (oldestWrite.compareTo(config.maxSyncDelay()) >= 0) {
+        if (oldestWrite.compareTo(parts.config().maxSyncDelay()) >= 0) {
             report(Kind.DISK_STALLED, "the disk has been stalled for " + oldestWrite.toMillis() + " ms");
         }
         for (Divergence divergence : divergences) {
@@ -104,7 +101,7 @@ public final class HealthCheck {
             return;
         }
         member.lastContact()
-                .filter(contact -> contact.compareTo(config.silenceThreshold()) >= 0)
+                .filter(contact -> contact.compareTo(parts.config().silenceThreshold()) >= 0)
                 .ifPresent(contact ->
                         report(Kind.PEER_SILENT, member.id() + " has been silent for " + contact.toMillis() + " ms"));
         if (member.lag().orElse(0) > MANY_ENTRIES) {

@@ -15,6 +15,8 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -83,6 +85,18 @@ final class GroupRegistry extends AbstractAgent {
 
     Optional<HostedGroup> running(int id) {
         return Optional.ofNullable(groups.get(id)).filter(HostedGroup::isRunning);
+    }
+
+    /** The membership of each group that this host leads. */
+    SortedMap<Integer, Membership> led() {
+        SortedMap<Integer, Membership> led = new TreeMap<>();
+        for (HostedGroup group : groups.values()) {
+            RaftStatus status = group.node.status();
+            if (status.isLeader()) {
+                led.put(group.id, status.membership());
+            }
+        }
+        return led;
     }
 
     Map<Integer, Throwable> unopened() {

@@ -29,7 +29,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -273,9 +272,7 @@ public final class HostRuntime implements RaftHost {
 
     @Override
     public CompletableFuture<GroupResults> balanceLeaders() {
-        return groups.refusal()
-                .map(CompletableFuture::<GroupResults>failedFuture)
-                .orElseGet(balancer::balance);
+        return unlessStopped(balancer::balance);
     }
 
     @Override
@@ -300,24 +297,18 @@ public final class HostRuntime implements RaftHost {
         shared.network().directory.checkCorrectable(successor);
         HostReplacement replacement = new HostReplacement(old, successor);
         Map<Integer, Supplier<CompletableFuture<?>>> steps = new TreeMap<>();
-        statuses().forEach((id, status) -> {
-            if (status.isLeader() && status.membership().contains(old)) {
+        groups.led().forEach((id, membership) -> {
+            if (membership.contains(old)) {
                 steps.put(id, () -> replacement.in(group(id)));
             }
         });
-        return run(steps);
+        return unlessStopped(() -> BulkOperation.run(steps));
     }
 
-    private CompletableFuture<GroupResults> run(Map<Integer, Supplier<CompletableFuture<?>>> steps) {
+    private CompletableFuture<GroupResults> unlessStopped(Supplier<CompletableFuture<GroupResults>> operation) {
         return groups.refusal()
                 .map(CompletableFuture::<GroupResults>failedFuture)
-                .orElseGet(() -> BulkOperation.run(steps));
-    }
-
-    private SortedMap<Integer, RaftStatus> statuses() {
-        SortedMap<Integer, RaftStatus> statuses = new TreeMap<>();
-        groups.opened().forEach(group -> statuses.put(group.id, group.node.status()));
-        return statuses;
+                .orElseGet(operation);
     }
 
     // --- inspection ---

@@ -2,7 +2,6 @@ package io.balsa.raft.runtime.host;
 
 import io.balsa.raft.ChangeRefusedException;
 import io.balsa.raft.GroupResults;
-import io.balsa.raft.RaftStatus;
 import io.balsa.raft.cluster.ChangeRefusal;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
@@ -42,7 +41,7 @@ final class LeaderBalancer {
                 self,
                 shared.seams().clock(),
                 shared.parts().config().electionTimeout().toNanos(),
-                () -> LeaderPlan.load(self, led(), availableHosts()::contains),
+                () -> LeaderPlan.load(self, groups.led(), availableHosts()::contains),
                 liveness::surveyablePeers,
                 (to, record) -> {
                     bundler.sendRecord(to, Bundler.SURVEY, Bundler.GROUP, record.encode());
@@ -100,17 +99,6 @@ final class LeaderBalancer {
         groups.refusal().ifPresent(survey::abort);
     }
 
-    private SortedMap<Integer, Membership> led() {
-        SortedMap<Integer, Membership> led = new TreeMap<>();
-        for (HostedGroup group : groups.opened()) {
-            RaftStatus status = group.node.status();
-            if (status.isLeader()) {
-                led.put(group.id, status.membership());
-            }
-        }
-        return led;
-    }
-
     private Set<NodeId> availableHosts() {
         Set<NodeId> hosts = new TreeSet<>(shared.network().directory.peers());
         hosts.removeIf(id -> !liveness.acceptsLeadership(id));
@@ -144,7 +132,7 @@ final class LeaderBalancer {
             Map<NodeId, Load> loads = estimatedLoads();
             asked.forEach(loads::remove);
             loads.putAll(reported);
-            SortedMap<Integer, Membership> led = led();
+            SortedMap<Integer, Membership> led = groups.led();
             Set<NodeId> available = availableHosts();
             plan = new LeaderPlan(self, led, loads, available::contains);
             if (!available.contains(self)) {

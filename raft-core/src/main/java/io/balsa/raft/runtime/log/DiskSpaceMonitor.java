@@ -12,18 +12,15 @@ final class DiskSpaceMonitor {
 
     private final Storage storage;
     private final Clock clock;
-    private Runnable compact = () -> {};
+    private final Runnable compact;
     private boolean full;
     private long failedChecks;
     private long nextLookNanos;
 
-    DiskSpaceMonitor(Storage storage, Clock clock) {
+    DiskSpaceMonitor(Storage storage, Clock clock, Runnable compact) {
         this.storage = storage;
         this.clock = clock;
-    }
-
-    void whileFull(Runnable action) {
-        compact = action;
+        this.compact = compact;
     }
 
     /** Whether it is time to try again. */

@@ -85,20 +85,22 @@ public final class LogAgent extends AbstractAgent {
 
     private int taken;
 
+    /** @param freeSpace runs when the disk fills, then at growing intervals */
     public LogAgent(
-            Storage storage, Sender sender, Consumer<Input> consensus, Clock clock, Probe probe, ByteBudget unsynced) {
+            Storage storage,
+            Sender sender,
+            Consumer<Input> consensus,
+            Clock clock,
+            Probe probe,
+            ByteBudget unsynced,
+            Runnable freeSpace) {
         super("log");
         this.unsynced = unsynced;
         this.storage = storage;
         this.sender = sender;
         this.consensus = consensus;
         this.probe = probe;
-        diskSpace = new DiskSpaceMonitor(storage, clock);
-    }
-
-    /** Sets an action that frees space. It runs when the disk fills, then at growing intervals. Called before the agent starts. */
-    public void whileFull(Runnable compact) {
-        diskSpace.whileFull(compact);
+        diskSpace = new DiskSpaceMonitor(storage, clock, freeSpace);
     }
 
     /** Called by the consensus agent. The core bounds the unsynced bytes. */

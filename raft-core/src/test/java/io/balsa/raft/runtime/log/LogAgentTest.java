@@ -67,7 +67,8 @@ class LogAgentTest {
             },
             () -> nowNanos,
             Probe.NONE,
-            new ByteBudget(Long.MAX_VALUE));
+            new ByteBudget(Long.MAX_VALUE),
+            () -> {});
 
     @BeforeEach
     void open() {
