@@ -14,25 +14,18 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
-/** Implements {@link MembershipAdmin} by building a {@link MembershipChange} for each call. */
-final class NodeMembership implements MembershipAdmin {
+/**
+ * Implements {@link MembershipAdmin} by building a {@link MembershipChange} for each call.
+ *
+ * @param changes submits a change, and returns its future or a failed one
+ * @param check throws if added or altered members are unusable
+ */
+record NodeMembership(
+        Function<AdminRequest.Change, CompletableFuture<Membership>> changes, Consumer<List<Member>> check)
+        implements MembershipAdmin {
 
     /** The placeholder address of a non-member, whose change the core refuses. */
     private static final String NOWHERE = "unknown";
-
-    private final Function<AdminRequest.Change, CompletableFuture<Membership>> changes;
-    private final Consumer<List<Member>> check;
-
-    /**
-     * Creates the admin interface.
-     *
-     * @param changes submits a change, and returns its future or a failed one
-     * @param check throws if added or altered members are unusable
-     */
-    NodeMembership(Function<AdminRequest.Change, CompletableFuture<Membership>> changes, Consumer<List<Member>> check) {
-        this.changes = changes;
-        this.check = check;
-    }
 
     @Override
     public CompletableFuture<Membership> addLearner(long id, String address) {

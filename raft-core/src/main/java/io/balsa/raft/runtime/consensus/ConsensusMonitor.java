@@ -7,42 +7,17 @@ import io.balsa.raft.core.Ready;
 import io.balsa.raft.runtime.health.Watchdog;
 import io.balsa.raft.runtime.telemetry.RoleLog;
 import io.balsa.raft.runtime.telemetry.StallLog;
-import java.util.Optional;
 
 /** Reflects the core's state in the status, peer list and log, and drives stall detection. Consensus thread only. */
-public final class ConsensusMonitor {
-
-    private final RaftCore core;
-    private final Peers peers;
-    private final StatusPublisher status;
-    private final MemberPublisher members;
-    private final LeaderWatch leaders;
-    private final RoleLog roleLog;
-    private final StallLog stallLog;
-    private final Watchdog watchdog;
-
-    public ConsensusMonitor(
-            RaftCore core,
-            Peers peers,
-            StatusPublisher status,
-            MemberPublisher members,
-            LeaderWatch leaders,
-            RoleLog roleLog,
-            StallLog stallLog,
-            Watchdog watchdog) {
-        this.core = core;
-        this.peers = peers;
-        this.status = status;
-        this.members = members;
-        this.leaders = leaders;
-        this.roleLog = roleLog;
-        this.stallLog = stallLog;
-        this.watchdog = watchdog;
-    }
-
-    StatusPublisher status() {
-        return status;
-    }
+public record ConsensusMonitor(
+        RaftCore core,
+        Peers peers,
+        StatusPublisher status,
+        MemberPublisher members,
+        LeaderWatch leaders,
+        RoleLog roleLog,
+        StallLog stallLog,
+        Watchdog watchdog) {
 
     boolean isSteady() {
         return !stallLog.isStalled();
@@ -65,10 +40,6 @@ public final class ConsensusMonitor {
         }
     }
 
-    void notifyLeaderWaiters() {
-        leaders.poll();
-    }
-
     /** Returns whether periodic work is due: once per heartbeat interval, and when roles or members change. */
     boolean poll(long nowNanos) {
         stallLog.poll(core.syncWaitNanos(), nowNanos);
@@ -77,18 +48,5 @@ public final class ConsensusMonitor {
             peers.refresh(core, members.followers());
         }
         return due;
-    }
-
-    /** Returns a leadership transfer if this leader's agents are stalled. */
-    Optional<Input> checkAgents(long nowNanos) {
-        return watchdog.poll(core, nowNanos);
-    }
-
-    void expectCycleBy(long deadlineNanos) {
-        watchdog.expectCycleBy(deadlineNanos);
-    }
-
-    void stop() {
-        leaders.stop();
     }
 }

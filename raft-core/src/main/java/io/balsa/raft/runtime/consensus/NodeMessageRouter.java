@@ -20,36 +20,18 @@ import java.util.Optional;
 /**
  * Routes forwarding and divergence messages, which bypass the core. Drops those from non-members. Runs on the consensus
  * thread.
+ *
+ * @param forwarder empty if forwarding is off
+ * @param removal takes the replies to its inquiries, which bypass the core too
  */
-public final class NodeMessageRouter implements NodeMessage.Handler {
-
-    private final RaftCore core;
-    private final ForwardedIntake intake;
-    private final Optional<Forwarder> forwarder;
-    private final DivergenceWatch divergence;
-    private final RemovalWatch removal;
-    private final Sender sender;
-
-    /** @param forwarder empty if forwarding is off */
-    public NodeMessageRouter(
-            RaftCore core,
-            ForwardedIntake intake,
-            Optional<Forwarder> forwarder,
-            DivergenceWatch divergence,
-            RemovalWatch removal,
-            Sender sender) {
-        this.core = core;
-        this.intake = intake;
-        this.forwarder = forwarder;
-        this.divergence = divergence;
-        this.removal = removal;
-        this.sender = sender;
-    }
-
-    /** Takes the replies to its inquiries, which bypass the core too. */
-    RemovalWatch removal() {
-        return removal;
-    }
+public record NodeMessageRouter(
+        RaftCore core,
+        ForwardedIntake intake,
+        Optional<Forwarder> forwarder,
+        DivergenceWatch divergence,
+        RemovalWatch removal,
+        Sender sender)
+        implements NodeMessage.Handler {
 
     void receive(NodeMessage message) {
         // A leader may be a member that this server's log does not have yet.

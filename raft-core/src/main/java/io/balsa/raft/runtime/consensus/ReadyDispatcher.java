@@ -130,7 +130,7 @@ public final class ReadyDispatcher {
         ready.snapshots().chunk().ifPresent(snapshots::store);
         monitor.publish(ready); // before any future completes, so that its callback sees the new status
         requests.onNotices(ready.notices());
-        monitor.notifyLeaderWaiters();
+        monitor.leaders().poll();
         // The apply agent needs the futures and any installed snapshot before it sees the commit index.
         requests.settle(ready, core);
         ready.snapshots().install().ifPresent(apply::install);

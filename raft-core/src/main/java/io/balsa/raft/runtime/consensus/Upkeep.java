@@ -200,7 +200,7 @@ public final class Upkeep {
         host.poll(nowNanos);
         if (monitor.poll(nowNanos)) {
             dispatcher.loader().releaseSnapshots(core);
-            monitor.checkAgents(nowNanos).ifPresent(inputs::put);
+            monitor.watchdog().poll(core, nowNanos).ifPresent(inputs::put);
         }
         return work;
     }
@@ -267,7 +267,7 @@ public final class Upkeep {
     }
 
     void expectCycleBy(long deadlineNanos) {
-        monitor.expectCycleBy(deadlineNanos);
+        monitor.watchdog().expectCycleBy(deadlineNanos);
     }
 
     /** Fails the requests that were taken. Also called by the closing thread. */
@@ -278,7 +278,7 @@ public final class Upkeep {
         requests.failQueued(List.of(), takenReads);
         requests.admin().failAll();
         requests.admin().failQueued(takenAdminRequests);
-        monitor.stop();
+        monitor.leaders().stop();
     }
 
     /** Fails the requests that are queued. Called by any thread. */

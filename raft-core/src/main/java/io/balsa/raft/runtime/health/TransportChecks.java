@@ -16,19 +16,10 @@ import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
 /** Checks addresses and sizes against what a transport can carry, before they reach the log. Thread-safe. */
-public final class TransportChecks {
+public record TransportChecks(Transport transport, RaftConfig config) {
 
     /** An upper bound on the frame, message, run and session headers around a payload. */
     private static final int HEADER_BYTES = 1024;
-
-    private final Transport transport;
-    private final RaftConfig config;
-
-    /** Checks for a node with this transport and these settings. */
-    public TransportChecks(Transport transport, RaftConfig config) {
-        this.transport = transport;
-        this.config = config;
-    }
 
     /** Why the transport cannot use a member's address; empty if it can. */
     public Optional<String> addressProblem(Member member) {
