@@ -124,11 +124,6 @@ public final class HashWindow {
         return lastIndex > 0 && sinceCheckpoint == 0;
     }
 
-    /** The number of entries between checkpoints. */
-    public int interval() {
-        return interval;
-    }
-
     /** The last entry that was applied; 0 at first. */
     public long lastIndex() {
         return lastIndex;

@@ -14,6 +14,7 @@ import io.balsa.raft.Command;
 import io.balsa.raft.OutcomeUnknownException;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.StateMachine;
+import io.balsa.raft.event.EventEmitter;
 import io.balsa.raft.message.HashReport;
 import io.balsa.raft.runtime.agent.NodeParts;
 import java.lang.reflect.Proxy;
@@ -45,7 +46,9 @@ final class ApplyAllTest {
                     parts.storage(),
                     parts.transport(),
                     parts.config(),
-                    Runnable::run));
+                    Runnable::run,
+                    new EventEmitter(parts.self()),
+                    NodeParts.Options.DEFAULT));
     private long first;
 
     private final class Batching implements BatchStateMachine {

@@ -12,6 +12,7 @@ import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.NodeIdentity;
+import io.balsa.raft.event.EventEmitter;
 import io.balsa.raft.runtime.agent.NodeParts;
 import io.balsa.raft.storage.MemoryStorage;
 import java.util.ArrayList;
@@ -76,7 +77,9 @@ class BootstrapTest {
                 storage,
                 new TracedTransport(new ArrayList<>()),
                 RaftConfig.defaults(),
-                Runnable::run);
+                Runnable::run,
+                new EventEmitter(NodeId.of(1)),
+                NodeParts.Options.DEFAULT);
 
         Bootstrap.withConfiguredAddresses(storage.open(new NodeIdentity(CLUSTER, parts.self(), 7), founding), parts);
 

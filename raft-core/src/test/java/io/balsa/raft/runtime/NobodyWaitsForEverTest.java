@@ -12,6 +12,7 @@ import io.balsa.raft.RaftException;
 import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.core.Input;
 import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.event.EventEmitter;
 import io.balsa.raft.runtime.agent.NodeParts;
 import io.balsa.raft.runtime.agent.Probe;
 import io.balsa.raft.runtime.agent.Seams;
@@ -54,7 +55,9 @@ class NobodyWaitsForEverTest {
                         new TracedStorage(trace, new MemoryStorage()),
                         new TracedTransport(trace),
                         config,
-                        Runnable::run),
+                        Runnable::run,
+                        new EventEmitter(SteppedNode.ONE),
+                        NodeParts.Options.DEFAULT),
                 new Seams(() -> nowNanos, new SplittableRandom(5), agents, probe));
         node.start();
         agents.runAll();

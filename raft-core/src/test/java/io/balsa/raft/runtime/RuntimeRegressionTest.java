@@ -13,6 +13,7 @@ import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.NodeIdentity;
+import io.balsa.raft.event.EventEmitter;
 import io.balsa.raft.message.AppendEntries;
 import io.balsa.raft.message.Message;
 import io.balsa.raft.message.MessageCodec;
@@ -154,7 +155,17 @@ class RuntimeRegressionTest {
 
     private NodeRuntime node(int size, Storage storage, RaftConfig config, StateMachine stateMachine) {
         return new NodeRuntime(
-                new NodeParts("test", N1, founding(size), stateMachine, storage, transport, config, Runnable::run),
+                new NodeParts(
+                        "test",
+                        N1,
+                        founding(size),
+                        stateMachine,
+                        storage,
+                        transport,
+                        config,
+                        Runnable::run,
+                        new EventEmitter(N1),
+                        NodeParts.Options.DEFAULT),
                 new Seams(System::nanoTime, new SplittableRandom(1), agents));
     }
 
@@ -307,7 +318,17 @@ class RuntimeRegressionTest {
         RaftConfig config =
                 RaftConfig.builder().closeTimeout(Duration.ofMillis(100)).build();
         NodeRuntime node = new NodeRuntime(
-                new NodeParts("test", N1, founding(1), this::journal, storage, transport, config, Runnable::run),
+                new NodeParts(
+                        "test",
+                        N1,
+                        founding(1),
+                        this::journal,
+                        storage,
+                        transport,
+                        config,
+                        Runnable::run,
+                        new EventEmitter(N1),
+                        NodeParts.Options.DEFAULT),
                 new Seams(System::nanoTime, new SplittableRandom(1), new ThreadScheduler("t", IdleStrategy.PARK)));
         node.start();
         assertThat(storage.syncing.await(10, TimeUnit.SECONDS)).isTrue();

@@ -15,6 +15,7 @@ import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
+import io.balsa.raft.event.EventEmitter;
 import io.balsa.raft.runtime.agent.AgentScheduler;
 import io.balsa.raft.runtime.agent.NodeParts;
 import io.balsa.raft.runtime.agent.Seams;
@@ -50,7 +51,9 @@ class StartingTest {
                 storage,
                 transport,
                 RaftConfig.defaults(),
-                Runnable::run);
+                Runnable::run,
+                new EventEmitter(SteppedNode.ONE),
+                NodeParts.Options.DEFAULT);
         return new NodeRuntime(parts, new Seams(System::nanoTime, new SplittableRandom(1), scheduler));
     }
 

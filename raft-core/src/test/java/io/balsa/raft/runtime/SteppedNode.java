@@ -14,6 +14,7 @@ import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.RaftRole;
+import io.balsa.raft.event.EventEmitter;
 import io.balsa.raft.message.AppendEntries;
 import io.balsa.raft.message.AppendEntriesAccepted;
 import io.balsa.raft.message.Message;
@@ -144,7 +145,17 @@ public final class SteppedNode implements AutoCloseable {
             SupportedLevels levels) {
         storage = new TracedStorage(trace, store);
         node = new NodeRuntime(
-                new NodeParts("test", ONE, given, recorder, storage, transport, config, callbackExecutor),
+                new NodeParts(
+                        "test",
+                        ONE,
+                        given,
+                        recorder,
+                        storage,
+                        transport,
+                        config,
+                        callbackExecutor,
+                        new EventEmitter(ONE),
+                        NodeParts.Options.DEFAULT),
                 new Seams(() -> nowNanos, new SplittableRandom(5), agents),
                 levels);
     }

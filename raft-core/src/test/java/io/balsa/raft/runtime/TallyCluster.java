@@ -14,6 +14,7 @@ import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.event.EventEmitter;
 import io.balsa.raft.message.Message;
 import io.balsa.raft.runtime.agent.NodeParts;
 import java.io.DataInputStream;
@@ -119,7 +120,16 @@ final class TallyCluster implements AutoCloseable {
             Tally tally = new Tally();
             tallies.put(parts.self(), tally);
             return new NodeParts(
-                    name, parts.self(), voters, tally, parts.storage(), parts.transport(), config, Runnable::run);
+                    name,
+                    parts.self(),
+                    voters,
+                    tally,
+                    parts.storage(),
+                    parts.transport(),
+                    config,
+                    Runnable::run,
+                    new EventEmitter(parts.self()),
+                    NodeParts.Options.DEFAULT);
         });
         servers = LongStream.of(ids).mapToObj(Server::new).toList();
         lose(message -> false);

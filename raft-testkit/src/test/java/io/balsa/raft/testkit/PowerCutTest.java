@@ -9,6 +9,7 @@ import io.balsa.raft.StateMachine;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.event.EventEmitter;
 import io.balsa.raft.runtime.NodeRuntime;
 import io.balsa.raft.runtime.agent.NodeParts;
 import io.balsa.raft.runtime.agent.Seams;
@@ -153,7 +154,9 @@ class PowerCutTest {
                             .build(),
                     network.transport(),
                     RaftConfig.defaults(),
-                    Runnable::run);
+                    Runnable::run,
+                    new EventEmitter(NodeId.of(id)),
+                    NodeParts.Options.DEFAULT);
             return new NodeRuntime(parts, new Seams(() -> nowNanos, random.split(), agents));
         }
 

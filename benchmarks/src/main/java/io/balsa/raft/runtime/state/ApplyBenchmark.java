@@ -4,6 +4,7 @@ import io.balsa.raft.Command;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
+import io.balsa.raft.SupportedLevels;
 import io.balsa.raft.runtime.divergence.Quarantine;
 import io.balsa.raft.runtime.divergence.ResultHashes;
 import io.balsa.raft.storage.EntryKind;
@@ -45,7 +46,9 @@ public class ApplyBenchmark {
     private int payload = 1;
 
     private final ReplicatedState state = new ReplicatedState(
-            new Echo(), new ResultHashes(RaftConfig.defaults().divergenceInterval(), new Quarantine(1), hash -> {}));
+            new Echo(),
+            new ResultHashes(RaftConfig.defaults().divergenceInterval(), new Quarantine(1), hash -> {}),
+            SupportedLevels.DEFAULT);
     private List<byte[]> commands = List.of();
     private EntryRun run = EntryRun.of(1, 1, EntryKind.COMMAND, List.of(new byte[1]));
     private long lastApplied;

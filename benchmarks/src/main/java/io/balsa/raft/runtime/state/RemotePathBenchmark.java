@@ -5,6 +5,7 @@ import io.balsa.raft.Command;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
+import io.balsa.raft.SupportedLevels;
 import io.balsa.raft.remote.client.ClientCore;
 import io.balsa.raft.remote.client.ClientSettings;
 import io.balsa.raft.remote.client.Environment;
@@ -91,7 +92,8 @@ public class RemotePathBenchmark {
         private final Queue<Runnable> tasks = new ArrayDeque<>();
         private final List<ReplicatedState> states = Stream.generate(() -> new ReplicatedState(
                         new Idle(),
-                        new ResultHashes(RaftConfig.defaults().divergenceInterval(), new Quarantine(1), hash -> {})))
+                        new ResultHashes(RaftConfig.defaults().divergenceInterval(), new Quarantine(1), hash -> {}),
+                        SupportedLevels.DEFAULT))
                 .limit(3)
                 .toList();
         private long lastIndex;

@@ -72,29 +72,6 @@ public record NodeParts(
 
     private static final Logger LOG = LoggerFactory.getLogger("io.balsa.raft");
 
-    /** A node without event loggers. */
-    public NodeParts(
-            String cluster,
-            NodeId self,
-            Membership founding,
-            StateMachine stateMachine,
-            Storage storage,
-            Transport transport,
-            RaftConfig config,
-            Executor callbackExecutor) {
-        this(
-                cluster,
-                self,
-                founding,
-                stateMachine,
-                storage,
-                transport,
-                config,
-                callbackExecutor,
-                new EventEmitter(self),
-                Options.DEFAULT);
-    }
-
     public NodeLog log() {
         return new NodeLog(self, cluster);
     }

@@ -92,16 +92,6 @@ public final class ApplyAgent extends AbstractAgent {
             Loader loader,
             Completer completer,
             ByteBudget pendingBytes,
-            Probe probe) {
-        this(state, committed, loader, completer, pendingBytes, probe, StateHome.MEMORY);
-    }
-
-    public ApplyAgent(
-            State state,
-            CommittedEntries committed,
-            Loader loader,
-            Completer completer,
-            ByteBudget pendingBytes,
             Probe probe,
             StateHome home) {
         super("apply");

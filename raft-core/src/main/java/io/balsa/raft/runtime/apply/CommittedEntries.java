@@ -23,10 +23,6 @@ public final class CommittedEntries {
     private volatile long commitIndex;
     private volatile long loadableIndex;
 
-    public CommittedEntries(long maxBytes) {
-        this(new ByteBudget(maxBytes));
-    }
-
     public CommittedEntries(ByteBudget budget) {
         this.budget = budget;
     }

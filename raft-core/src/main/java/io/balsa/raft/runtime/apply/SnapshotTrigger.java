@@ -22,10 +22,6 @@ public final class SnapshotTrigger {
     private int failures;
     private long pauseUntilNanos;
 
-    public SnapshotTrigger(SnapshotConfig config, Clock clock) {
-        this(config, clock, () -> 0);
-    }
-
     /** @param copiedBytes the newest snapshot's size if the database takes full copies, otherwise 0 */
     public SnapshotTrigger(SnapshotConfig config, Clock clock, LongSupplier copiedBytes) {
         this.copiedBytes = copiedBytes;

@@ -51,10 +51,6 @@ public final class ReplicatedState {
     /** The library's sections of a snapshot, decoded. */
     public record Sections(SessionTable sessions, Optional<byte[]> hashes, GroupState group) {}
 
-    public ReplicatedState(StateMachine stateMachine, ResultHashes hashes) {
-        this(stateMachine, hashes, SupportedLevels.DEFAULT);
-    }
-
     public ReplicatedState(StateMachine stateMachine, ResultHashes hashes, SupportedLevels supported) {
         this(stateMachine, hashes, supported, SessionLimits.STANDARD);
     }

@@ -17,10 +17,6 @@ public final class RoleLog extends NoticeAdapter {
     private final boolean logsSilence;
     private Optional<RaftRole> lastRole = Optional.empty();
 
-    public RoleLog(NodeIdentity identity) {
-        this(identity, Optional.empty());
-    }
-
     /** A host logs a silent peer itself, once for all groups. */
     public RoleLog(NodeIdentity identity, Optional<Hosting> hosting) {
         this.logsSilence = hosting.isEmpty();

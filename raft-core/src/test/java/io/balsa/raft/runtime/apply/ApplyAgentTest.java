@@ -47,7 +47,8 @@ class ApplyAgentTest {
                 (from, to, maxBytes) -> loads.add(new Range(from, to)),
                 new Completer(executor, Probe.NONE),
                 budget,
-                Probe.NONE);
+                Probe.NONE,
+                StateHome.MEMORY);
     }
 
     private ApplyAgent agent(CommittedEntries committed) {
@@ -90,7 +91,7 @@ class ApplyAgentTest {
     @DisplayName("applies every entry once, in order, whether it comes from memory or from the storage")
     void onceAndInOrder() {
         SplittableRandom random = new SplittableRandom(11);
-        CommittedEntries committed = new CommittedEntries(200);
+        CommittedEntries committed = new CommittedEntries(new ByteBudget(200));
         ApplyAgent agent = agent(committed);
         long commit = 0;
         for (int round = 0; round < 2000; round++) {
@@ -123,7 +124,7 @@ class ApplyAgentTest {
     @Test
     @DisplayName("has one load under way at most, and waits for entries that the storage does not have yet")
     void oneLoadAtATime() {
-        CommittedEntries committed = new CommittedEntries(100);
+        CommittedEntries committed = new CommittedEntries(new ByteBudget(100));
         ApplyAgent agent = agent(committed);
         committed.commit(5, List.of());
         assertThat(agent.hasWork()).isFalse();
@@ -144,7 +145,7 @@ class ApplyAgentTest {
     @Test
     @DisplayName("answers each proposer of a batch that spans runs, and gives back its bytes")
     void answersAcrossRuns() {
-        CommittedEntries committed = new CommittedEntries(10_000);
+        CommittedEntries committed = new CommittedEntries(new ByteBudget(10_000));
         ApplyAgent agent = agent(committed);
         List<Proposal> proposals =
                 IntStream.rangeClosed(1, 7).mapToObj(i -> proposal()).toList();
@@ -172,7 +173,7 @@ class ApplyAgentTest {
     @Test
     @DisplayName("serves reads between two parts, as soon as their index is applied, and not before")
     void readsWaitForTheirIndex() {
-        CommittedEntries committed = new CommittedEntries(10_000);
+        CommittedEntries committed = new CommittedEntries(new ByteBudget(10_000));
         ApplyAgent agent = agent(committed);
         PendingRead<Integer> atThree = read(index -> recorder.applied.size());
         PendingRead<Integer> atOne = read(index -> recorder.applied.size());
@@ -195,7 +196,7 @@ class ApplyAgentTest {
     @Test
     @DisplayName("gives a query's exception, or error, to whoever asked, and goes on")
     void throwingQuery() {
-        ApplyAgent agent = agent(new CommittedEntries(100));
+        ApplyAgent agent = agent(new CommittedEntries(new ByteBudget(100)));
         IllegalStateException exception = new IllegalStateException("mine");
         AssertionError error = new AssertionError("mine too");
         PendingRead<String> throwing = read(index -> {
@@ -224,7 +225,7 @@ class ApplyAgentTest {
             throw new IllegalArgumentException("no such command");
         });
         for (StateMachine stateMachine : faulty) {
-            CommittedEntries committed = new CommittedEntries(10_000);
+            CommittedEntries committed = new CommittedEntries(new ByteBudget(10_000));
             ApplyAgent agent = agent(stateMachine, committed, Runnable::run);
             Proposal hit = proposal();
             Proposal behind = proposal();
@@ -253,7 +254,7 @@ class ApplyAgentTest {
     @Test
     @DisplayName("answers at once whoever comes after its end")
     void afterTheEnd() {
-        ApplyAgent agent = agent(new CommittedEntries(100));
+        ApplyAgent agent = agent(new CommittedEntries(new ByteBudget(100)));
         agent.onStop();
         Proposal proposal = proposal();
         PendingRead<String> read = read(index -> "never");
@@ -273,7 +274,7 @@ class ApplyAgentTest {
     @ValueSource(booleans = {true, false})
     @DisplayName("answers by itself if the user's executor takes nothing any more, or is broken")
     void brokenExecutor(boolean rejects) {
-        CommittedEntries committed = new CommittedEntries(10_000);
+        CommittedEntries committed = new CommittedEntries(new ByteBudget(10_000));
         ApplyAgent agent = agent(recorder, committed, task -> fail(rejects));
         Proposal proposal = proposal();
         PendingRead<String> read = read(index -> "read");

@@ -100,7 +100,7 @@ class BudgetsTest {
             "for the state machine is bounded in bytes; what does not fit is to be loaded, and all that follows it")
     void committed() {
         EntryRun first = run(1, 1);
-        CommittedEntries committed = new CommittedEntries(2L * first.sizeBytes());
+        CommittedEntries committed = new CommittedEntries(new ByteBudget(2L * first.sizeBytes()));
         committed.commit(4, List.of(first, run(2, 2), run(3, 3), run(4, 4)));
 
         assertThat(committed.commitIndex()).isEqualTo(4);
@@ -115,7 +115,7 @@ class BudgetsTest {
     @Test
     @DisplayName("for the state machine ends where the commit index does, though the run goes on")
     void committedPart() {
-        CommittedEntries committed = new CommittedEntries(10_000);
+        CommittedEntries committed = new CommittedEntries(new ByteBudget(10_000));
         EntryRun run = run(1, 9);
         committed.commit(4, List.of(run));
 
@@ -128,7 +128,7 @@ class BudgetsTest {
     @Test
     @DisplayName("for the state machine may be loaded as far as it is both committed and on the disk")
     void loadable() {
-        CommittedEntries committed = new CommittedEntries(10_000);
+        CommittedEntries committed = new CommittedEntries(new ByteBudget(10_000));
         committed.loadableUpTo(7);
         assertThat(committed.loadableIndex()).isZero();
         committed.commit(5, List.of());
@@ -141,7 +141,7 @@ class BudgetsTest {
     @DisplayName("for the state machine takes no room for ever: all of it comes back once it is applied")
     void committedRoomComesBack() {
         SplittableRandom random = new SplittableRandom(4);
-        CommittedEntries committed = new CommittedEntries(1000);
+        CommittedEntries committed = new CommittedEntries(new ByteBudget(1000));
         long commit = 0;
         long applied = 0;
         for (int i = 0; i < 5000; i++) {

@@ -60,7 +60,7 @@ class HandOverTest {
     @DisplayName("a part that reaches further than the commit index first seen loses nobody's answer")
     void answersWhatIsCommittedMeanwhile() {
         SteppedNode.Recorder recorder = new SteppedNode.Recorder();
-        CommittedEntries committed = new CommittedEntries(1000);
+        CommittedEntries committed = new CommittedEntries(new ByteBudget(1000));
         ByteBudget budget = new ByteBudget(1000);
         ApplyAgent agent = new ApplyAgent(
                 StateWithoutSnapshots.of(recorder),
@@ -68,7 +68,8 @@ class HandOverTest {
                 (from, to, maxBytes) -> {},
                 new Completer(Runnable::run, Probe.NONE),
                 budget,
-                Probe.NONE);
+                Probe.NONE,
+                StateHome.MEMORY);
         EntryRun run = EntryRun.of(1, 1, EntryKind.COMMAND, List.of(bytes("a"), bytes("b"), bytes("c")));
         Proposal late = new Proposal(bytes("c"));
         committed.loadableUpTo(2);

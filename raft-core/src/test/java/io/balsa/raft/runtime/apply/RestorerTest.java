@@ -5,6 +5,7 @@ import static io.balsa.raft.runtime.SteppedNode.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.raft.SupportedLevels;
 import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.runtime.SteppedNode;
 import io.balsa.raft.runtime.TracedStorage;
@@ -49,7 +50,8 @@ class RestorerTest {
         return new Restorer(
                 storage,
                 stateMachine,
-                new ReplicatedState(stateMachine, new ResultHashes(0, quarantine, checkpoint -> {})),
+                new ReplicatedState(
+                        stateMachine, new ResultHashes(0, quarantine, checkpoint -> {}), SupportedLevels.DEFAULT),
                 board,
                 Optional.of(first));
     }
@@ -167,7 +169,10 @@ class RestorerTest {
         Restorer restorer = new Restorer(
                 storage,
                 stateMachine,
-                new ReplicatedState(stateMachine, new ResultHashes(0, new Quarantine(1), checkpoint -> {})),
+                new ReplicatedState(
+                        stateMachine,
+                        new ResultHashes(0, new Quarantine(1), checkpoint -> {}),
+                        SupportedLevels.DEFAULT),
                 unaware,
                 Optional.of(first));
         publish(20);

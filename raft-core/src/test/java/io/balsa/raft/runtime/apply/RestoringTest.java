@@ -7,6 +7,7 @@ import static io.balsa.raft.runtime.SteppedNode.voters;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.SnapshotConfig;
+import io.balsa.raft.SupportedLevels;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.runtime.SteppedNode;
@@ -45,7 +46,7 @@ class RestoringTest {
 
     private final MemoryStorage storage = new MemoryStorage(); // keeps two snapshots
     private final SteppedNode.Recorder recorder = new SteppedNode.Recorder();
-    private final CommittedEntries committed = new CommittedEntries(10_000);
+    private final CommittedEntries committed = new CommittedEntries(new ByteBudget(10_000));
     private final CompletableFuture<List<String>> read = new CompletableFuture<>();
 
     private SnapshotInfo newest;
@@ -83,10 +84,11 @@ class RestoringTest {
     private ApplyAgent agent(SnapshotInfo wanted, SnapshotPublisher board) {
         Completer completer = new Completer(Runnable::run, Probe.NONE);
         Quarantine quarantine = new Quarantine(1);
-        ReplicatedState library = new ReplicatedState(recorder, new ResultHashes(0, quarantine, checkpoint -> {}));
+        ReplicatedState library = new ReplicatedState(
+                recorder, new ResultHashes(0, quarantine, checkpoint -> {}), SupportedLevels.DEFAULT);
         SnapshotReceiver receiver = new SnapshotReceiver(storage, input -> {}, board, () -> 0, Probe.NONE);
         SnapshotAgent writer = new SnapshotAgent(storage, false, input -> {}, board, receiver, Probe.NONE);
-        SnapshotTrigger trigger = new SnapshotTrigger(SnapshotConfig.defaults(), () -> 0);
+        SnapshotTrigger trigger = new SnapshotTrigger(SnapshotConfig.defaults(), () -> 0, () -> 0);
         ApplyAgent.State state = new ApplyAgent.State(
                 library,
                 new AppliedPosition(MEMBERS, true),
@@ -94,7 +96,13 @@ class RestoringTest {
                 new LocalSnapshots(recorder, library, trigger, writer, board, completer),
                 quarantine);
         return new ApplyAgent(
-                state, committed, (from, to, maxBytes) -> {}, completer, new ByteBudget(1 << 20), Probe.NONE);
+                state,
+                committed,
+                (from, to, maxBytes) -> {},
+                completer,
+                new ByteBudget(1 << 20),
+                Probe.NONE,
+                StateHome.MEMORY);
     }
 
     @Test

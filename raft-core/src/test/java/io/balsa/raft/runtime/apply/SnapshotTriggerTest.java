@@ -17,7 +17,7 @@ class SnapshotTriggerTest {
 
     private final AppliedPosition position = new AppliedPosition(voters(1), true);
     private final SnapshotTrigger trigger =
-            new SnapshotTrigger(SnapshotConfig.builder().everyEntries(10).build(), () -> this.nowNanos);
+            new SnapshotTrigger(SnapshotConfig.builder().everyEntries(10).build(), () -> this.nowNanos, () -> 0);
     private long nowNanos = 1_000_000_000L;
 
     private void apply(int count) {

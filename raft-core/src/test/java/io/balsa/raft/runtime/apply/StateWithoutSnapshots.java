@@ -2,6 +2,7 @@ package io.balsa.raft.runtime.apply;
 
 import io.balsa.raft.SnapshotConfig;
 import io.balsa.raft.StateMachine;
+import io.balsa.raft.SupportedLevels;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeIdentity;
@@ -29,7 +30,8 @@ public final class StateWithoutSnapshots {
         SnapshotReceiver receiver = new SnapshotReceiver(storage, input -> {}, board, () -> 0, Probe.NONE);
         SnapshotAgent writer = new SnapshotAgent(storage, false, input -> {}, board, receiver, Probe.NONE);
         Quarantine quarantine = new Quarantine(1);
-        ReplicatedState library = new ReplicatedState(stateMachine, new ResultHashes(0, quarantine, checkpoint -> {}));
+        ReplicatedState library = new ReplicatedState(
+                stateMachine, new ResultHashes(0, quarantine, checkpoint -> {}), SupportedLevels.DEFAULT);
         return new ApplyAgent.State(
                 library,
                 new AppliedPosition(Membership.ofVoters(List.of(Member.of(1, "local:1"))), true),
@@ -37,7 +39,7 @@ public final class StateWithoutSnapshots {
                 new LocalSnapshots(
                         stateMachine,
                         library,
-                        new SnapshotTrigger(SnapshotConfig.defaults(), () -> 0),
+                        new SnapshotTrigger(SnapshotConfig.defaults(), () -> 0, () -> 0),
                         writer,
                         board,
                         new Completer(Runnable::run, Probe.NONE)),

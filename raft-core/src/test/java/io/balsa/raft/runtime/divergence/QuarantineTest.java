@@ -14,6 +14,7 @@ import io.balsa.raft.runtime.agent.ByteBudget;
 import io.balsa.raft.runtime.agent.Probe;
 import io.balsa.raft.runtime.apply.ApplyAgent;
 import io.balsa.raft.runtime.apply.CommittedEntries;
+import io.balsa.raft.runtime.apply.StateHome;
 import io.balsa.raft.runtime.apply.StateWithoutSnapshots;
 import io.balsa.raft.runtime.request.Completer;
 import io.balsa.raft.runtime.request.PendingBatch;
@@ -36,9 +37,15 @@ class QuarantineTest {
     private final ApplyAgent.State state = StateWithoutSnapshots.of(recorder);
     private final Quarantine quarantine = state.quarantine();
     private final ByteBudget budget = new ByteBudget(1 << 20);
-    private final CommittedEntries committed = new CommittedEntries(1 << 20);
+    private final CommittedEntries committed = new CommittedEntries(new ByteBudget(1 << 20));
     private final ApplyAgent agent = new ApplyAgent(
-            state, committed, (from, to, maxBytes) -> {}, new Completer(Runnable::run, Probe.NONE), budget, Probe.NONE);
+            state,
+            committed,
+            (from, to, maxBytes) -> {},
+            new Completer(Runnable::run, Probe.NONE),
+            budget,
+            Probe.NONE,
+            StateHome.MEMORY);
 
     private void work() {
         while (agent.hasWork()) {

@@ -90,8 +90,10 @@ final class GroupFormatTest {
     void anUnknownEncodingStopsTheNode() {
         for (EntryKind kind : List.of(EntryKind.NO_OP, EntryKind.SESSION)) {
             for (String hex : List.of("02", STATE_HEX + "00", "03" + STATE_HEX.substring(2))) {
-                ReplicatedState state =
-                        new ReplicatedState(command -> new byte[0], new ResultHashes(0, new Quarantine(1), told -> {}));
+                ReplicatedState state = new ReplicatedState(
+                        command -> new byte[0],
+                        new ResultHashes(0, new Quarantine(1), told -> {}),
+                        SupportedLevels.DEFAULT);
                 EntryRun run = EntryRun.of(1, 1, kind, List.of(bytes(hex).array()));
 
                 assertThatThrownBy(() -> state.apply(run, 1))

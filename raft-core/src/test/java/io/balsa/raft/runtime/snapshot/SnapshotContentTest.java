@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.SnapshotWriter;
+import io.balsa.raft.SupportedLevels;
 import io.balsa.raft.runtime.divergence.Quarantine;
 import io.balsa.raft.runtime.divergence.ResultHashes;
 import io.balsa.raft.runtime.state.ReplicatedState;
@@ -96,8 +97,10 @@ class SnapshotContentTest {
     @Test
     @DisplayName("is refused if it has a section that this version would forget")
     void unknownSection() {
-        ReplicatedState state =
-                new ReplicatedState(command -> new byte[0], new ResultHashes(0, new Quarantine(1), checkpoint -> {}));
+        ReplicatedState state = new ReplicatedState(
+                command -> new byte[0],
+                new ResultHashes(0, new Quarantine(1), checkpoint -> {}),
+                SupportedLevels.DEFAULT);
 
         assertThatThrownBy(() ->
                         state.restore(List.of(new SnapshotContent.Section(7, new byte[1])), new LogPosition(1, 1)))

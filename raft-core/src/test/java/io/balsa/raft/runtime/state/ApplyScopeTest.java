@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import io.balsa.raft.BatchStateMachine;
 import io.balsa.raft.Command;
 import io.balsa.raft.StateMachine;
+import io.balsa.raft.SupportedLevels;
 import io.balsa.raft.runtime.divergence.Quarantine;
 import io.balsa.raft.runtime.divergence.ResultHashes;
 import io.balsa.raft.storage.EntryKind;
@@ -61,6 +62,7 @@ class ApplyScopeTest {
     }
 
     private static ReplicatedState stateOf(StateMachine machine) {
-        return new ReplicatedState(machine, new ResultHashes(0, new Quarantine(1), checkpoint -> {}));
+        return new ReplicatedState(
+                machine, new ResultHashes(0, new Quarantine(1), checkpoint -> {}), SupportedLevels.DEFAULT);
     }
 }

@@ -3,6 +3,7 @@ package io.balsa.raft.runtime.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
+import io.balsa.raft.SupportedLevels;
 import io.balsa.raft.runtime.divergence.Quarantine;
 import io.balsa.raft.runtime.divergence.ResultHashes;
 import io.balsa.raft.runtime.snapshot.SnapshotContent;
@@ -23,8 +24,10 @@ class CapturedSessionsTest {
     private static final int RESULTS_EACH = LIMITS.maxUnacknowledgedInAll() / LIMITS.maxSessions();
     private static final int RESULT_BYTES = LIMITS.maxResultBytesInAll() / LIMITS.maxUnacknowledgedInAll();
 
-    private final ReplicatedState state =
-            new ReplicatedState(command -> new byte[RESULT_BYTES], new ResultHashes(0, new Quarantine(1), told -> {}));
+    private final ReplicatedState state = new ReplicatedState(
+            command -> new byte[RESULT_BYTES],
+            new ResultHashes(0, new Quarantine(1), told -> {}),
+            SupportedLevels.DEFAULT);
     private long index;
 
     private void apply(SessionRequest request) {
