@@ -18,20 +18,12 @@ final class DueReads implements Comparable<DueReads> {
     private final boolean exact;
     private final AtomicInteger servedCount = new AtomicInteger();
 
-    DueReads(long index, List<PendingRead<?>> reads, Optional<Leadership.Lease> lease) {
-        this(index, reads, lease, false);
-    }
-
-    private DueReads(long index, List<PendingRead<?>> reads, Optional<Leadership.Lease> lease, boolean exact) {
+    /** @param exact whether the reads want the state at this index, and no later one */
+    DueReads(long index, List<PendingRead<?>> reads, Optional<Leadership.Lease> lease, boolean exact) {
         this.exact = exact;
         this.index = index;
         this.reads = reads;
         this.lease = lease;
-    }
-
-    /** A read that wants the state at its minimum index, and no later one. */
-    static DueReads exact(PendingRead<?> read) {
-        return new DueReads(read.minIndex(), List.of(read), Optional.empty(), true);
     }
 
     boolean isExact() {

@@ -44,16 +44,16 @@ final class PendingReads {
             if (read.minIndex() <= index) {
                 together.add(read);
             } else {
-                arrived.put(new DueReads(read.minIndex(), List.of(read), lease));
+                arrived.put(new DueReads(read.minIndex(), List.of(read), lease, false));
             }
         }
         if (!together.isEmpty()) {
-            arrived.put(new DueReads(index, together, lease));
+            arrived.put(new DueReads(index, together, lease, false));
         }
     }
 
     void putExact(PendingRead<?> read) {
-        arrived.put(DueReads.exact(read));
+        arrived.put(new DueReads(read.minIndex(), List.of(read), Optional.empty(), true));
     }
 
     void onCancelled() {

@@ -9,21 +9,13 @@ import io.balsa.raft.runtime.request.Proposal;
 /** A proposal forwarded by a follower, which receives the result. */
 final class ForwardedCommand extends Proposal {
 
-    /** Receives the outcome, on the apply thread. */
-    interface Replier {
-
-        void applied(ForwardedProposal request, Applied applied);
-
-        void failed(ForwardedProposal request, RaftException failure);
-    }
-
     private final ForwardedProposal request;
-    private final Replier replier;
+    private final ForwardedIntake intake;
 
-    ForwardedCommand(ForwardedProposal request, Replier replier) {
+    ForwardedCommand(ForwardedProposal request, ForwardedIntake intake) {
         super(request.kind(), request.command());
         this.request = request;
-        this.replier = replier;
+        this.intake = intake;
     }
 
     ForwardedProposal request() {
@@ -33,11 +25,11 @@ final class ForwardedCommand extends Proposal {
     /** Bypasses the callback executor: no user future is involved. */
     @Override
     public void complete(Applied applied, Completer completer) {
-        replier.applied(request, applied);
+        intake.applied(request, applied);
     }
 
     @Override
     public void fail(RaftException failure, Completer completer) {
-        replier.failed(request, failure);
+        intake.failed(request, failure);
     }
 }

@@ -28,7 +28,7 @@ import java.util.Optional;
  * it, and {@link SeenForwards} filters duplicates. A refusal means that it was not and never will be appended. Runs on
  * the consensus thread unless noted.
  */
-public final class ForwardedIntake implements ForwardedCommand.Replier {
+public final class ForwardedIntake {
 
     /** An upper bound on a reply's headers. */
     private static final int OVERHEAD_BYTES = 1 << 10;
@@ -126,8 +126,7 @@ public final class ForwardedIntake implements ForwardedCommand.Replier {
     // --- replies ---
 
     /** Called on the apply agent's thread. */
-    @Override
-    public void applied(ForwardedProposal request, Applied applied) {
+    void applied(ForwardedProposal request, Applied applied) {
         byte[] result = applied.result();
         if (result.length > Frame.MAX_BYTES - OVERHEAD_BYTES) {
             fail(request, Reason.UNKNOWN, Optional.empty()); // too large for a frame
@@ -138,8 +137,7 @@ public final class ForwardedIntake implements ForwardedCommand.Replier {
     }
 
     /** Called on the apply agent's thread. */
-    @Override
-    public void failed(ForwardedProposal request, RaftException failure) {
+    void failed(ForwardedProposal request, RaftException failure) {
         if (failure instanceof NotLeaderException notLeader) {
             fail(request, Reason.NOT_LEADER, notLeader.leader().map(Member::id));
         } else if (failure instanceof ProposalRefusedException refused) {

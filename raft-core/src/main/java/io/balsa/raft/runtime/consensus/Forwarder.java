@@ -96,14 +96,9 @@ public final class Forwarder {
                                     "the node stopped before it applied the command, which its leader has applied"));
                 }
             });
-            apply.readAt(
-                    applied.index(),
-                    new PendingRead<>(index -> applied, here, () -> release(proposal), applied.index(), false));
+            Runnable release = () -> pendingBytes.release(proposal.sizeBytes());
+            apply.readAt(applied.index(), new PendingRead<>(index -> applied, here, release, applied.index(), false));
         });
-    }
-
-    private void release(Proposal proposal) {
-        pendingBytes.release(proposal.sizeBytes());
     }
 
     void onFailure(ForwardedFailure reply) {
