@@ -56,11 +56,9 @@ public final class DivergenceCheck {
     private final NavigableMap<NodeId, DivergedServer> divergedServers = new TreeMap<>();
     private final NavigableMap<NodeId, Long> equalUpTo = new TreeMap<>();
     private final NavigableMap<NodeId, Long> replacedAt = new TreeMap<>(); // older reports are of a replaced state
-    private final SortedSet<NodeId> unknown = new TreeSet<>();
     private @Nullable NodeId referenceServer;
     private @Nullable HashSpan reference;
     private long discardedUpTo;
-    private long agreedUpTo;
 
     /** Creates a check without reports. */
     public DivergenceCheck(Membership membership, int interval) {
@@ -73,7 +71,6 @@ public final class DivergenceCheck {
         membership = Objects.requireNonNull(next, "next");
         SortedSet<NodeId> removed = new TreeSet<>(equalUpTo.keySet());
         removed.addAll(divergedServers.keySet());
-        removed.addAll(unknown);
         recentReports.values().forEach(reports -> removed.addAll(reports.hashes.keySet()));
         removed.addAll(replacedAt.keySet());
         removed.removeIf(next::contains);
@@ -93,10 +90,8 @@ public final class DivergenceCheck {
             return Optional.empty();
         }
         if (hash.isEmpty()) {
-            unknown.add(server);
             return Optional.empty();
         }
-        unknown.remove(server);
         if (checkpoint <= Math.max(discardedUpTo, replacedAt.getOrDefault(server, 0L))) {
             return Optional.empty();
         }
@@ -129,7 +124,6 @@ public final class DivergenceCheck {
         });
         boolean newlyDecided = !reports.isDecided;
         reports.isDecided = true;
-        agreedUpTo = Math.max(agreedUpTo, checkpoint);
         if (!newlyDiverged.isEmpty()) {
             return Optional.of(new Verdict.Diverged(checkpoint, newlyDiverged, majority));
         }
@@ -238,7 +232,6 @@ public final class DivergenceCheck {
         replacedAt.remove(server);
         divergedServers.remove(server);
         equalUpTo.remove(server);
-        unknown.remove(server);
         recentReports.values().forEach(reports -> reports.hashes.remove(server));
         if (server.equals(referenceServer)) {
             referenceServer = null;
@@ -249,15 +242,5 @@ public final class DivergenceCheck {
     /** The servers that diverged, and have neither agreed again nor been forgotten since. */
     public SortedSet<NodeId> diverged() {
         return Collections.unmodifiableSortedSet(new TreeSet<>(divergedServers.keySet()));
-    }
-
-    /** The servers whose last report had no hash. */
-    public SortedSet<NodeId> unknown() {
-        return Collections.unmodifiableSortedSet(new TreeSet<>(unknown));
-    }
-
-    /** The last checkpoint at which a quorum had the same hash; 0 if there was none. */
-    public long agreedUpTo() {
-        return agreedUpTo;
     }
 }

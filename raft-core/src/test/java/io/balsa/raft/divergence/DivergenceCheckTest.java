@@ -21,7 +21,6 @@ class DivergenceCheckTest extends DivergenceFixture {
         @DisplayName("gives no verdict after one report")
         void waitsForAQuorum() {
             assertThat(report(1, 8, RIGHT)).isEmpty();
-            assertThat(check.agreedUpTo()).isZero();
         }
 
         @Test
@@ -31,7 +30,6 @@ class DivergenceCheckTest extends DivergenceFixture {
 
             assertThat(report(2, 8, RIGHT)).hasValue(new Verdict.Agreed(8));
             assertThat(report(3, 8, RIGHT)).isEmpty();
-            assertThat(check.agreedUpTo()).isEqualTo(8);
         }
 
         @Test
@@ -42,7 +40,6 @@ class DivergenceCheckTest extends DivergenceFixture {
 
             assertThat(report(3, 8, RIGHT)).hasValue(new Verdict.Diverged(8, ids(2), ids(1, 3)));
             assertThat(check.diverged()).isEqualTo(ids(2));
-            assertThat(check.agreedUpTo()).isEqualTo(8);
         }
 
         @Test
@@ -131,7 +128,6 @@ class DivergenceCheckTest extends DivergenceFixture {
 
             assertThat(report(4, 8, WRONG))
                     .hasValue(undecidable(8, Map.of(1L, RIGHT, 2L, RIGHT, 3L, WRONG, 4L, WRONG)));
-            assertThat(check.agreedUpTo()).isZero();
         }
 
         @Test
@@ -185,12 +181,9 @@ class DivergenceCheckTest extends DivergenceFixture {
         void unknownHashes() {
             assertThat(check.onReport(NodeId.of(1), 8, OptionalLong.empty())).isEmpty();
             report(2, 8, RIGHT);
-            assertThat(check.unknown()).isEqualTo(ids(1));
 
             assertThat(report(3, 8, RIGHT)).hasValue(new Verdict.Agreed(8));
             assertThat(check.diverged()).isEmpty();
-            report(1, 16, RIGHT);
-            assertThat(check.unknown()).isEmpty();
         }
 
         @Test
@@ -202,7 +195,6 @@ class DivergenceCheckTest extends DivergenceFixture {
             assertThat(report(2, 9, RIGHT)).isEmpty();
             assertThat(report(2, 0, RIGHT)).isEmpty();
             assertThat(report(2, -8, RIGHT)).isEmpty();
-            assertThat(check.agreedUpTo()).isZero();
         }
 
         @Test
