@@ -444,11 +444,6 @@ public final class RunningNode implements Transport.Receiver {
         return pendingBytes.used();
     }
 
-    /** Whether the consensus agent has queued work. */
-    public boolean hasInputs() {
-        return consensus.hasWork();
-    }
-
     int waitingReads() {
         return readSlots.waiting();
     }

@@ -140,6 +140,10 @@ public final class SteppedAgents implements AgentScheduler {
         return stepped(name).agent.nanosToDeadline();
     }
 
+    public boolean hasWork(String name) {
+        return stepped(name).agent.hasWork();
+    }
+
     public boolean hasStopped(String name) {
         return stepped(name).stopped;
     }

@@ -296,7 +296,7 @@ class LogAgentTest {
             node.transport.receive(append(9, TWO, LogPosition.ZERO, 0));
         }
 
-        assertThat(node.running().hasInputs()).isFalse();
+        assertThat(node.agents.hasWork("consensus")).isFalse();
         node.close();
     }
 }
