@@ -1,0 +1,156 @@
+package io.balsa.raft.runtime;
+
+import static io.balsa.raft.runtime.SteppedNode.ONE;
+import static io.balsa.raft.runtime.SteppedNode.THREE;
+import static io.balsa.raft.runtime.SteppedNode.TWO;
+import static io.balsa.raft.runtime.SteppedNode.append;
+import static io.balsa.raft.runtime.SteppedNode.at;
+import static io.balsa.raft.runtime.SteppedNode.voters;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.raft.Applied;
+import io.balsa.raft.Levels;
+import io.balsa.raft.SupportedLevels;
+import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.core.Readiness;
+import io.balsa.raft.message.AppendEntries;
+import io.balsa.raft.message.AppendEntriesAccepted;
+import io.balsa.raft.message.InstallSnapshot;
+import io.balsa.raft.message.Message;
+import io.balsa.raft.message.MessageCodec;
+import io.balsa.raft.message.RequestVoteReply;
+import io.balsa.raft.message.SnapshotBytes;
+import io.balsa.raft.runtime.agent.Sender;
+import io.balsa.raft.runtime.history.Stamp;
+import io.balsa.raft.runtime.snapshot.SnapshotContent;
+import io.balsa.raft.runtime.state.GroupState;
+import io.balsa.raft.runtime.state.History;
+import io.balsa.raft.storage.EntryKind;
+import io.balsa.raft.storage.EntryRun;
+import io.balsa.raft.storage.LogPosition;
+import io.balsa.raft.storage.SnapshotInfo;
+import io.balsa.raft.transport.Frame;
+import io.balsa.raft.transport.Lane;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.zip.CRC32C;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Checks the events that a steady node must not treat as routine (ADR 107). No time passes after an event, because the
+ * next heartbeat would make up for a missed cycle.
+ */
+final class LeavingRoutineTest {
+
+    private static final History HISTORY = new History(7, false, List.of());
+    private static final Levels LEVELS = new Levels(2, 1);
+
+    private final SteppedNode node = new SteppedNode(3);
+
+    /** Routine cycles need a committed history at library level 2. */
+    @BeforeEach
+    void followSteadily() {
+        node.start();
+        receive(stateEntry(at(0, 0), EntryKind.NO_OP, LEVELS));
+        receive(append(1, TWO, at(1, 1), 2, "first"));
+        assertThat(node.recorder.applied).containsExactly("2:first");
+    }
+
+    @AfterEach
+    void close() {
+        node.close();
+    }
+
+    @Test
+    void anActivationTakesEffect() {
+        Levels next = new Levels(3, 1);
+
+        receive(stateEntry(at(2, 1), EntryKind.SESSION, next));
+
+        assertThat(node.node.levels()).contains(next);
+    }
+
+    @Test
+    void aStoredSnapshotIsInstalledAtOnce() throws IOException {
+        receive(snapshotOf("restored"));
+
+        assertThat(node.recorder.applied).containsExactly("restored");
+    }
+
+    @Test
+    void theEntriesThatASnapshotReplacedAreNotLoaded() throws IOException {
+        node.trace.clear();
+
+        receive(snapshotOf("restored"));
+
+        assertThat(node.recorder.applied).containsExactly("restored");
+        assertThat(node.trace).noneMatch(operation -> operation.startsWith("read "));
+    }
+
+    @Test
+    void anAcknowledgementOfALaggingFollowerWakesTheLeader() {
+        elect();
+        receive(accepted(TWO, 3));
+        CompletableFuture<Applied> command = node.propose("x");
+        node.agents.runAll();
+        receive(accepted(TWO, 4));
+        assertThat(command).isCompleted();
+        node.transport.takeSent();
+        node.agents.makeEager("consensus");
+
+        deliver(accepted(THREE, 3));
+
+        assertThat(node.transport.takeSent())
+                .anyMatch(message -> message instanceof AppendEntries entries
+                        && entries.to().equals(THREE)
+                        && entries.lastIndex() == 4);
+    }
+
+    /** Makes the node the leader of term 2, with its no-op at index 3. */
+    private void elect() {
+        node.advance(Duration.ofSeconds(3));
+        receive(new RequestVoteReply(2, TWO, ONE, true));
+        assertThat(node.status().isLeader()).isTrue();
+    }
+
+    private static AppendEntriesAccepted accepted(NodeId follower, long matchIndex) {
+        return new AppendEntriesAccepted(2, follower, ONE, matchIndex);
+    }
+
+    /** Appends and commits an entry that sets the levels. */
+    private static AppendEntries stateEntry(LogPosition previous, EntryKind kind, Levels levels) {
+        byte[] state = new GroupState(levels, HISTORY, true, Collections.emptySortedMap()).encode();
+        EntryRun run = EntryRun.of(previous.index() + 1, 1, kind, List.of(state));
+        return new AppendEntries(1, TWO, ONE, previous, List.of(run), run.lastIndex());
+    }
+
+    private static InstallSnapshot snapshotOf(String state) throws IOException {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        SnapshotContent.write(out, false, List.of(), to -> to.write(SteppedNode.bytes(state)));
+        byte[] content = out.toByteArray();
+        CRC32C crc = new CRC32C();
+        crc.update(content);
+        SnapshotInfo info = new SnapshotInfo(at(100, 1), 0, voters(1, 2, 3), content.length, (int) crc.getValue());
+        return new InstallSnapshot(1, TWO, ONE, info, 0, SnapshotBytes.of(ByteBuffer.wrap(content)));
+    }
+
+    private void receive(Message message) {
+        deliver(message);
+        node.agents.runAll();
+    }
+
+    /** Queues a stamped message. Only eager agents run. */
+    private void deliver(Message message) {
+        Stamp stamp = new Stamp(HISTORY, true, LEVELS, SupportedLevels.DEFAULT, 5, 0, Readiness.READY);
+        Frame frame = new Frame(
+                Sender.GROUP, Lane.URGENT, MessageCodec.encode(stamp.encode().array(), message));
+        node.transport.receive(message.from(), Sender.GROUP, frame.joined());
+    }
+}
