@@ -157,7 +157,7 @@ final class Candidacy {
                 || committedMembership().membership().isVoter(core.self());
     }
 
-    private MembershipHistory.Row committedMembership() {
+    private MembershipHistory.IndexedMembership committedMembership() {
         return log.membershipAsOf(Math.max(log.commitIndex(), log.membershipIndex() - 1));
     }
 

@@ -18,27 +18,27 @@ import java.util.List;
 final class MembershipHistory {
 
     /** A membership and its log index. */
-    record Row(long index, Membership membership) {}
+    record IndexedMembership(long index, Membership membership) {}
 
-    private final List<Row> rows = new ArrayList<>(); // the first is committed, and is never dropped
-    private final List<NodeId> formerMembers = new ArrayList<>(); // members seen only in dropped rows, oldest first
+    private final List<IndexedMembership> memberships = new ArrayList<>(); // the first is committed, and is never dropped
+    private final List<NodeId> formerMembers = new ArrayList<>(); // members seen only in dropped memberships, oldest first
 
-    private Membership latest; // the last row, copied because every step asks for it
+    private Membership latest; // the last one, copied because every step asks for it
     private long latestIndex;
 
     MembershipHistory(StoredState stored) {
-        rows.add(stored.snapshot().map(MembershipHistory::rowOf).orElse(new Row(0, stored.initialMembership())));
+        memberships.add(stored.snapshot().map(MembershipHistory::membershipOf).orElse(new IndexedMembership(0, stored.initialMembership())));
         for (LogEntry entry : stored.memberships()) {
-            if (entry.index() > rows.get(0).index) {
-                rows.add(new Row(entry.index(), Membership.decode(entry.data())));
+            if (entry.index() > memberships.get(0).index) {
+                memberships.add(new IndexedMembership(entry.index(), Membership.decode(entry.data())));
             }
         }
-        rememberFormer(stored.initialMembership(), rows.get(0).membership);
+        rememberFormer(stored.initialMembership(), memberships.get(0).membership);
         copyLatest();
     }
 
-    private static Row rowOf(SnapshotInfo snapshot) {
-        return new Row(snapshot.membershipIndex(), snapshot.membership());
+    private static IndexedMembership membershipOf(SnapshotInfo snapshot) {
+        return new IndexedMembership(snapshot.membershipIndex(), snapshot.membership());
     }
 
     Membership latest() {
@@ -50,23 +50,23 @@ final class MembershipHistory {
     }
 
     private void copyLatest() {
-        latest = rows.get(rows.size() - 1).membership;
-        latestIndex = rows.get(rows.size() - 1).index;
+        latest = memberships.get(memberships.size() - 1).membership;
+        latestIndex = memberships.get(memberships.size() - 1).index;
     }
 
     /** The latest membership at or below this index. */
-    Row asOf(long index) {
-        int row = rows.size() - 1;
-        while (row > 0 && rows.get(row).index > index) {
-            row--;
+    IndexedMembership asOf(long index) {
+        int slot = memberships.size() - 1;
+        while (slot > 0 && memberships.get(slot).index > index) {
+            slot--;
         }
-        return rows.get(row);
+        return memberships.get(slot);
     }
 
     /** Whether this server is the only voter in every retained membership. */
     boolean neverHadAnotherVoter(NodeId id) {
-        return rows.stream()
-                .map(Row::membership)
+        return memberships.stream()
+                .map(IndexedMembership::membership)
                 .allMatch(membership -> !membership.isJoint()
                         && membership.isVoter(id)
                         && membership.voters().size() == 1);
@@ -75,36 +75,36 @@ final class MembershipHistory {
     void append(EntryRun run) {
         if (run.kind() == EntryKind.MEMBERSHIP) {
             for (long index = run.firstIndex(); index <= run.lastIndex(); index++) {
-                rows.add(new Row(index, Membership.decode(run.copyOfPayload(index))));
+                memberships.add(new IndexedMembership(index, Membership.decode(run.copyOfPayload(index))));
                 copyLatest();
             }
         }
     }
 
     void truncateFrom(long index) {
-        while (rows.size() > 1 && latestIndex() >= index) {
-            rows.remove(rows.size() - 1);
+        while (memberships.size() > 1 && latestIndex() >= index) {
+            memberships.remove(memberships.size() - 1);
             copyLatest();
         }
     }
 
     /** Drops all but the latest of the memberships at or below this committed index. */
     void compactTo(long index) {
-        while (rows.size() > 1 && rows.get(1).index <= index) {
-            rememberFormer(rows.remove(0).membership, rows.get(0).membership);
+        while (memberships.size() > 1 && memberships.get(1).index <= index) {
+            rememberFormer(memberships.remove(0).membership, memberships.get(0).membership);
         }
     }
 
     /** Replaces the history, including uncommitted memberships, with the membership of an installed snapshot. */
     void resetTo(SnapshotInfo snapshot) {
-        rows.forEach(row -> rememberFormer(row.membership, snapshot.membership()));
-        rows.clear();
-        rows.add(rowOf(snapshot));
+        memberships.forEach(logged -> rememberFormer(logged.membership, snapshot.membership()));
+        memberships.clear();
+        memberships.add(membershipOf(snapshot));
         copyLatest();
     }
 
     boolean wasMember(NodeId id) {
-        return formerMembers.contains(id) || rows.stream().anyMatch(row -> row.membership.contains(id));
+        return formerMembers.contains(id) || memberships.stream().anyMatch(logged -> logged.membership.contains(id));
     }
 
     private void rememberFormer(Membership dropped, Membership kept) {

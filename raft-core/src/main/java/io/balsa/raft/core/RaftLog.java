@@ -136,7 +136,7 @@ final class RaftLog {
     }
 
     /** The latest membership at or below this index. Memberships from before the last compaction are not retained. */
-    MembershipHistory.Row membershipAsOf(long index) {
+    MembershipHistory.IndexedMembership membershipAsOf(long index) {
         return memberships.asOf(index);
     }
 

@@ -221,7 +221,7 @@ abstract sealed class Role implements Message.Handler permits Follower, Campaign
 
     /** The index of the committed membership if it omits {@code sender}; otherwise 0. */
     private long removedAt(NodeId sender) {
-        MembershipHistory.Row committed = log.membershipAsOf(log.commitIndex());
+        MembershipHistory.IndexedMembership committed = log.membershipAsOf(log.commitIndex());
         return committed.membership().contains(sender) ? 0 : committed.index();
     }
 

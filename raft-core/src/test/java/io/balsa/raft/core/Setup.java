@@ -232,7 +232,7 @@ public final class Setup {
     }
 
     /** A newly elected leader of the next term. Its no-op is durable, but not yet acknowledged. */
-    public TestServer elected(long id) {
+    public TestServer newlyElected(long id) {
         TestServer server = candidate(id);
         server.takeSent(RequestVote.class).forEach(request -> grant(server, request));
         if (server.core().role() != RaftRole.LEADER) {
@@ -244,7 +244,7 @@ public final class Setup {
 
     /** A leader whose followers have acknowledged its whole log, with no pending output. */
     public TestServer leader(long id) {
-        TestServer server = elected(id);
+        TestServer server = newlyElected(id);
         acknowledgeAll(server);
         server.takeSent();
         server.takeNotices();

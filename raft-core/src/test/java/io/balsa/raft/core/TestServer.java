@@ -213,10 +213,10 @@ public final class TestServer {
 
     /** Takes a snapshot at this index. */
     public void takeSnapshot(long index, long sizeBytes) {
-        MembershipHistory.Row row = core.log().membershipAsOf(index);
+        MembershipHistory.IndexedMembership inEffect = core.log().membershipAsOf(index);
         int checksum = (int) (self.value() * 1_000 + sizeBytes); // differs between servers
         SnapshotInfo snapshot = new SnapshotInfo(
-                new LogPosition(index, core.termAt(index)), row.index(), row.membership(), sizeBytes, checksum);
+                new LogPosition(index, core.termAt(index)), inEffect.index(), inEffect.membership(), sizeBytes, checksum);
         addSnapshot(snapshot, written.chainAt(index));
         handle(new Input.SnapshotTaken(snapshot, settings.options().trailingEntries(), 0));
     }

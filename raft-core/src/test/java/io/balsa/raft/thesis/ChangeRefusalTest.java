@@ -63,7 +63,7 @@ class ChangeRefusalTest {
     @DisplayName("by a leader that has committed nothing in its term")
     void notReady() {
         assertRefused(
-                Setup.cluster(3).elected(1),
+                Setup.cluster(3).newlyElected(1),
                 server -> change(server, begin().addLearner(member(4))),
                 ChangeRefusal.NOT_READY);
     }
@@ -93,7 +93,7 @@ class ChangeRefusalTest {
     @DisplayName("while an earlier leader's joint membership is in effect")
     void changeInProgressOfAnEarlierLeader() {
         TestServer leader = Setup.of(Setup.membership(Set.of(1L, 2L, 3L), Set.of(3L, 4L, 5L), Set.of()))
-                .elected(1);
+                .newlyElected(1);
 
         assertRefused(leader, server -> change(server, begin().demote(id(3))), ChangeRefusal.CHANGE_IN_PROGRESS);
     }
@@ -214,7 +214,7 @@ class ChangeRefusalTest {
     void lags() {
         TestServer leader = Setup.of(Setup.membership(Set.of(1L), Set.of(), Set.of(4L)))
                 .log(1, 1)
-                .elected(1);
+                .newlyElected(1);
 
         assertRefused(leader, server -> change(server, begin().promote(id(4))), ChangeRefusal.LAGS);
     }

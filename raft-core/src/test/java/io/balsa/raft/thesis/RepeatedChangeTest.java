@@ -265,7 +265,7 @@ class RepeatedChangeTest {
         void laggingLearner() {
             leader = Setup.of(Setup.membership(Set.of(1L, 2L, 3L), Set.of(), Set.of(4L)))
                     .log(1, 1)
-                    .elected(1);
+                    .newlyElected(1);
 
             changeRepeatably(REPLACE);
             settle(2, 3);
@@ -304,7 +304,7 @@ class RepeatedChangeTest {
         @DisplayName("waits for the joint membership of an earlier leader to end")
         void waitsForTheJointPhase() {
             leader = Setup.of(Setup.membership(Set.of(1L, 2L, 4L), Set.of(1L, 2L, 3L), Set.of()))
-                    .elected(1);
+                    .newlyElected(1);
 
             changeRepeatably(REPLACE);
             settle(2, 4);

@@ -118,7 +118,7 @@ class Section10_2_PipelineTest {
         TestServer leader = Setup.cluster(3)
                 .inflight(new SendWindow(100, 2, 1 << 20))
                 .log(1, 1, 1, 1, 1)
-                .elected(1);
+                .newlyElected(1);
         leader.takeSent();
 
         reject(leader, 5, at(1, 1));
@@ -245,7 +245,7 @@ class Section10_2_PipelineTest {
     @Test
     @DisplayName("repeats a lost probe for the end of the follower's log")
     void recoversALostProbe() {
-        TestServer leader = Setup.cluster(3).log(1).elected(1);
+        TestServer leader = Setup.cluster(3).log(1).newlyElected(1);
         leader.takeSent();
 
         heartbeat(leader);
@@ -267,7 +267,7 @@ class Section10_2_PipelineTest {
     @Test
     @DisplayName("goes back a term at a time when a follower's hint allows it")
     void skipsATermAtATime() {
-        TestServer leader = Setup.cluster(3).log(1, 1, 1, 4, 4, 5, 5, 6, 6, 6).elected(1);
+        TestServer leader = Setup.cluster(3).log(1, 1, 1, 4, 4, 5, 5, 6, 6, 6).newlyElected(1);
         leader.takeSent();
 
         reject(leader, 10, at(10, 3));
@@ -279,7 +279,7 @@ class Section10_2_PipelineTest {
     @Test
     @DisplayName("ignores a stale rejection")
     void ignoresAnOldRefusal() {
-        TestServer leader = Setup.cluster(3).log(1, 1, 1).elected(1);
+        TestServer leader = Setup.cluster(3).log(1, 1, 1).newlyElected(1);
         reject(leader, 3, at(2, 1));
         leader.takeSent();
 
@@ -316,7 +316,7 @@ class Section10_2_PipelineTest {
     @Test
     @DisplayName("loads entries that are no longer in memory, and then sends them")
     void loadsOldEntries() {
-        TestServer leader = Setup.cluster(3).log(1, 1, 1).elected(1);
+        TestServer leader = Setup.cluster(3).log(1, 1, 1).newlyElected(1);
         leader.takeSent();
 
         reject(leader, 3, at(1, 1));
@@ -330,7 +330,7 @@ class Section10_2_PipelineTest {
     @Test
     @DisplayName("loads the same entries only once, even across heartbeats")
     void loadsOnce() {
-        TestServer leader = Setup.cluster(3).log(1, 1, 1).elected(1);
+        TestServer leader = Setup.cluster(3).log(1, 1, 1).newlyElected(1);
         leader.takeSent();
         reject(leader, 3, at(1, 1));
 
@@ -343,7 +343,7 @@ class Section10_2_PipelineTest {
     @Test
     @DisplayName("ignores loaded entries that arrive after it has stepped down")
     void loadedTooLate() {
-        TestServer leader = Setup.cluster(3).log(1, 1, 1).elected(1);
+        TestServer leader = Setup.cluster(3).log(1, 1, 1).newlyElected(1);
         reject(leader, 3, at(1, 1));
         leader.receive(new Heartbeat(9, TWO, ONE, 0, 1));
         leader.takeSent();
@@ -357,7 +357,7 @@ class Section10_2_PipelineTest {
     @Test
     @DisplayName("retries a failed load at the next heartbeat, and not immediately")
     void delaysTheRetryOfAFailedRead() {
-        TestServer leader = Setup.cluster(3).log(1, 1, 1).elected(1);
+        TestServer leader = Setup.cluster(3).log(1, 1, 1).newlyElected(1);
         reject(leader, 3, at(1, 1));
         int loads = leader.loads().size();
 
@@ -372,7 +372,7 @@ class Section10_2_PipelineTest {
     @Test
     @DisplayName("drops loaded entries that the follower no longer needs, and loads those it needs")
     void dropsUnneededLoadedEntries() {
-        TestServer leader = Setup.cluster(3).log(1, 1, 1).elected(1);
+        TestServer leader = Setup.cluster(3).log(1, 1, 1).newlyElected(1);
         reject(leader, 3, at(1, 1));
         leader.takeSent();
         acknowledge(leader, 2, 2);
@@ -388,7 +388,7 @@ class Section10_2_PipelineTest {
     @Test
     @DisplayName("sends only heartbeats to a follower that needs compacted entries")
     void needsASnapshot() {
-        TestServer leader = Setup.cluster(3).base(5, 1).log(1).elected(1);
+        TestServer leader = Setup.cluster(3).base(5, 1).log(1).newlyElected(1);
         leader.takeSent();
 
         reject(leader, 6, at(3, 1));
@@ -402,7 +402,7 @@ class Section10_2_PipelineTest {
     @Test
     @DisplayName("resumes replication when a follower turns out to have the last compacted entry")
     void needsNoSnapshotAnyMore() {
-        TestServer leader = Setup.cluster(3).base(5, 1).log(1).elected(1);
+        TestServer leader = Setup.cluster(3).base(5, 1).log(1).newlyElected(1);
         reject(leader, 6, at(3, 1));
         reject(leader, 5, at(3, 1));
         leader.takeSent();

@@ -127,7 +127,7 @@ class Section3_3_BasicsTest {
     @Test
     @DisplayName("drops a reply of an earlier term")
     void dropsAStaleReply() {
-        TestServer leader = Setup.cluster(3).log(1, 1).elected(1);
+        TestServer leader = Setup.cluster(3).log(1, 1).newlyElected(1);
 
         leader.receive(new AppendEntriesAccepted(1, TWO, ONE, 3));
 

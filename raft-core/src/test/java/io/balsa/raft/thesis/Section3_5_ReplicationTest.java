@@ -137,7 +137,7 @@ class Section3_5_ReplicationTest {
     @DisplayName("a joint membership commits with majorities of both configurations")
     void jointCommitNeedsBothMajorities() {
         TestServer leader = Setup.of(Setup.membership(Set.of(1L, 2L, 3L), Set.of(3L, 4L, 5L), Set.of()))
-                .elected(1);
+                .newlyElected(1);
 
         acknowledge(leader, 2, 1);
         acknowledge(leader, 3, 1);

@@ -56,7 +56,7 @@ class Section3_6_SafetyTest {
     @Test
     @DisplayName("a leader begins its term with an entry of its own, a no-op")
     void beginsWithANoOp() {
-        TestServer leader = Setup.cluster(3).log(1, 1).elected(1);
+        TestServer leader = Setup.cluster(3).log(1, 1).newlyElected(1);
 
         assertThat(leader.durable().entry(3).kind()).isEqualTo(EntryKind.NO_OP);
         assertThat(leader.durable().entry(3).term()).isEqualTo(2);
@@ -65,7 +65,7 @@ class Section3_6_SafetyTest {
     @Test
     @DisplayName("entries of earlier terms are not committed by counting (figure 3.7 (c))")
     void doesNotCommitAnEarlierTerm() {
-        TestServer leader = Setup.cluster(5).log(1, 2).currentTerm(3).elected(1);
+        TestServer leader = Setup.cluster(5).log(1, 2).currentTerm(3).newlyElected(1);
 
         acknowledge(leader, 2, 2);
         acknowledge(leader, 3, 2);
@@ -77,7 +77,7 @@ class Section3_6_SafetyTest {
     @Test
     @DisplayName("an entry of the current term commits all before it (figure 3.7 (e))")
     void commitsEarlierTermsIndirectly() {
-        TestServer leader = Setup.cluster(5).log(1, 2).currentTerm(3).elected(1);
+        TestServer leader = Setup.cluster(5).log(1, 2).currentTerm(3).newlyElected(1);
 
         acknowledge(leader, 2, 3);
         acknowledge(leader, 3, 3);

@@ -35,7 +35,7 @@ class Section5_SnapshotsTest {
 
     /** The leader of term 2, with four committed entries. Server 3 has not replied. */
     private static TestServer leader(Setup setup) {
-        TestServer leader = setup.log(1, 1, 1).elected(1);
+        TestServer leader = setup.log(1, 1, 1).newlyElected(1);
         acknowledge(leader, 2, 4);
         return leader;
     }

@@ -119,7 +119,7 @@ class Section6_4_1_LeaseTest {
     @Test
     @DisplayName("a leader that has committed nothing in its term has no lease")
     void needsAnEntryOfItsTerm() {
-        TestServer leader = Setup.cluster(3).leases(LEASE).elected(1);
+        TestServer leader = Setup.cluster(3).leases(LEASE).newlyElected(1);
         replyToHeartbeat(leader, 2, 1, 0);
 
         assertThat(readsAtOnce(leader)).isFalse();

@@ -166,7 +166,7 @@ class Section6_4_ReadsTest {
     @Test
     @DisplayName("waits until the leader has committed an entry of its own term")
     void waitsForTheNoOp() {
-        TestServer leader = Setup.cluster(3).log(1, 1).elected(1);
+        TestServer leader = Setup.cluster(3).log(1, 1).newlyElected(1);
         read(leader, 8);
         confirm(leader, TWO, 99);
         List<Notice> before = results(leader);
@@ -192,7 +192,7 @@ class Section6_4_ReadsTest {
     @Test
     @DisplayName("fails when its leader steps down before its round has begun")
     void failsBeforeItsRound() {
-        TestServer leader = Setup.cluster(3).log(1).elected(1);
+        TestServer leader = Setup.cluster(3).log(1).newlyElected(1);
         read(leader, 8);
 
         leader.advanceTime(2 * Setup.ELECTION_TIMEOUT);

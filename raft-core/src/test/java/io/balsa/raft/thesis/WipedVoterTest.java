@@ -137,7 +137,7 @@ class WipedVoterTest {
     @Test
     @DisplayName("is demoted in a cluster of two before it can make the leader step down")
     void isDemotedInAClusterOfTwo() {
-        TestServer leader = Setup.cluster(2).stores().log(1, 1).elected(1);
+        TestServer leader = Setup.cluster(2).stores().log(1, 1).newlyElected(1);
         replyToHeartbeat(leader, 2, 1, storeOf(2));
         leader.sync();
         acknowledgeWithStore(leader, 2, leader.core().lastIndex(), storeOf(2));
@@ -299,7 +299,7 @@ class WipedVoterTest {
     @Test
     @DisplayName("is restored even if the leader hears from its new store before its lost one")
     void isRestoredIfTheNewStoreRepliesFirst() {
-        TestServer leader = Setup.cluster(3).stores().log(1, 1).elected(1);
+        TestServer leader = Setup.cluster(3).stores().log(1, 1).newlyElected(1);
         acknowledgeWithStore(leader, 2, leader.core().lastIndex(), storeOf(2));
         replyToHeartbeat(leader, 3, 1, NEW_STORE);
 

@@ -19,7 +19,7 @@ import java.util.function.Function;
  * @param call sends the request
  * @param target the intended membership, if this is a membership change that may succeed
  * @param exact whether the result must equal the target, because no concurrent change is possible
- * @param tag an address that only this request uses, if any
+ * @param uniqueAddress an address that only this request uses, if any
  * @param refusals the allowed refusals besides the transient ones; empty allows any
  * @param isLegal whether it may succeed
  * @param removed the members that it removes
@@ -31,7 +31,7 @@ record AdminRequest(
         Function<RaftNode, CompletableFuture<?>> call,
         Optional<Membership> target,
         boolean exact,
-        Optional<String> tag,
+        Optional<String> uniqueAddress,
         Set<ChangeRefusal> refusals,
         boolean isLegal,
         SortedSet<NodeId> removed,
@@ -70,7 +70,7 @@ record AdminRequest(
     }
 
     /** Returns a copy with a tag. If the request is refused, that address must not appear in any log. */
-    AdminRequest tagged(String address) {
+    AdminRequest withUniqueAddress(String address) {
         return new AdminRequest(
                 description,
                 call,

@@ -134,7 +134,7 @@ final class AdminRequests {
                                 .change(conditional ? intended.change().onlyIfAt(index) : intended.change()),
                 target,
                 conditional,
-                tag(intended),
+                uniqueAddress(intended),
                 EnumSet.noneOf(ChangeRefusal.class),
                 true,
                 removed,
@@ -143,7 +143,7 @@ final class AdminRequests {
     }
 
     /** The unused address that identifies this change, if any. */
-    private static Optional<String> tag(TargetMembership intended) {
+    private static Optional<String> uniqueAddress(TargetMembership intended) {
         for (MembershipChange.Step step : intended.change().steps()) {
             if (step instanceof MembershipChange.Add add) {
                 return Optional.of(add.member().address());

@@ -195,8 +195,8 @@ final class AdminResultChecks {
     /** Checks that no refused change was appended. */
     void finish() {
         for (AdminRequest request : refused) {
-            if (request.tag()
-                    .filter(tag -> !retriedAddresses.contains(tag))
+            if (request.uniqueAddress()
+                    .filter(uniqueAddress -> !retriedAddresses.contains(uniqueAddress))
                     .map(tracker::hasAppended)
                     .orElse(false)) {
                 throw new Violation(

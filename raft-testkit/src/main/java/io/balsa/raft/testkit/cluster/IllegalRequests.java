@@ -153,7 +153,7 @@ final class IllegalRequests {
                         "move " + voter + " if the membership index is " + index,
                         EnumSet.noneOf(ChangeRefusal.class),
                         node -> node.membership().change(change))
-                .tagged(address);
+                .withUniqueAddress(address);
     }
 
     private static AdminRequest transferToNonVoter(Membership current, Draws draws) {

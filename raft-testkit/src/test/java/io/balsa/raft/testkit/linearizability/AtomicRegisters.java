@@ -19,7 +19,7 @@ final class AtomicRegisters {
 
     private final Draws draws;
     private final Shape shape;
-    private final Store store = new Store();
+    private final RegisterMap store = new RegisterMap();
     private final List<Client> clients = new ArrayList<>();
     private final List<Input> delayedRequests = new ArrayList<>();
     private final List<Operation<Input, Output>> history = new ArrayList<>();

@@ -46,7 +46,7 @@ final class BruteForce {
 
     /** Whether an order agrees with real time, and running it sequentially yields the recorded responses. */
     static boolean isWitness(List<Operation<Input, Output>> order) {
-        Store store = new Store();
+        RegisterMap store = new RegisterMap();
         for (int i = 0; i < order.size(); i++) {
             Operation<Input, Output> operation = order.get(i);
             for (Operation<Input, Output> later : order.subList(i + 1, order.size())) {

@@ -54,7 +54,7 @@ class RandomHistoriesTest {
         eachSmallHistory(3, (seed, operations) -> {
             Verdict partitioned = LinearizabilityChecker.check(Histories.record(operations), MODEL, LIMIT);
             Verdict unpartitioned =
-                    LinearizabilityChecker.check(Histories.record(operations), new Store.Whole(), LIMIT);
+                    LinearizabilityChecker.check(Histories.record(operations), new RegisterMap.UnpartitionedModel(), LIMIT);
 
             assertThat(unpartitioned.getClass())
                     .as("-Dseed=%d %s", seed, operations)

@@ -26,7 +26,7 @@ public final class SnapshotExamination {
         this.owner = owner;
     }
 
-    public List<StoreReport.Snapshot> readSnapshots(List<String> files, boolean whole) throws IOException {
+    public List<StoreReport.Snapshot> readSnapshots(List<String> files, boolean verifiesContents) throws IOException {
         List<StoreReport.Snapshot> snapshots = new ArrayList<>();
         List<String> names = files.stream()
                 .filter(FileNames::isSnapshot)
@@ -36,7 +36,7 @@ public final class SnapshotExamination {
                 .toList();
         for (String name : names) {
             try {
-                snapshots.add(readSnapshot(name, whole));
+                snapshots.add(readSnapshot(name, verifiesContents));
             } catch (IOException e) {
                 disk.rethrowUnlessDeleted(name, e);
             }
@@ -44,10 +44,10 @@ public final class SnapshotExamination {
         return snapshots;
     }
 
-    private StoreReport.Snapshot readSnapshot(String name, boolean whole) throws IOException {
+    private StoreReport.Snapshot readSnapshot(String name, boolean verifiesContents) throws IOException {
         Optional<SnapshotInfo> info = Optional.empty();
         try (StoredSnapshot snapshot = StoredSnapshot.open(disk, name, owner)) {
-            if (whole) {
+            if (verifiesContents) {
                 snapshot.verify();
             }
             info = Optional.of(snapshot.info());

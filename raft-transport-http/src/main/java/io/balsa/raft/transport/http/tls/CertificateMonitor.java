@@ -45,7 +45,7 @@ public final class CertificateMonitor {
             LOG.info(
                     "{}: loaded a new certificate: {}",
                     self,
-                    tls.own().map(CertificateMonitor::describe).orElse(""));
+                    tls.ownCertificate().map(CertificateMonitor::describe).orElse(""));
         }
         warnOfProblems();
         return renewed;

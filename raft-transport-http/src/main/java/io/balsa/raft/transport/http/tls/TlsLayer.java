@@ -151,7 +151,7 @@ public final class TlsLayer {
     }
 
     /** This node's certificate; empty if the application supplied its own context. */
-    Optional<X509Certificate> own() {
+    Optional<X509Certificate> ownCertificate() {
         return Optional.ofNullable(credentials).map(current -> current.chain().get(0));
     }
 

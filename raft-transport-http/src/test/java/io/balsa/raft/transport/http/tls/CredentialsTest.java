@@ -131,7 +131,7 @@ class CredentialsTest {
                     file, "\uFEFF" + Files.readString(file).replace("\n", "\r\n  "), Charset.forName(charset));
         }
 
-        assertThat(load(authority.tls(issued)).own()).contains(issued.certificate());
+        assertThat(load(authority.tls(issued)).ownCertificate()).contains(issued.certificate());
     }
 
     @Test
@@ -140,7 +140,7 @@ class CredentialsTest {
         Files.write(issued.certificateFile(), issued.certificate().getEncoded());
         Files.write(issued.keyFile(), issued.keys().getPrivate().getEncoded());
 
-        assertThat(load(authority.tls(issued)).own()).contains(issued.certificate());
+        assertThat(load(authority.tls(issued)).ownCertificate()).contains(issued.certificate());
     }
 
     @Test
@@ -153,7 +153,7 @@ class CredentialsTest {
         int wrapperBytes = 26;
         TestAuthority.writePem(rsa.keyFile(), "RSA PRIVATE KEY", Arrays.copyOfRange(pkcs8, wrapperBytes, pkcs8.length));
 
-        assertThat(load(authority.tls(rsa)).own()).contains(rsa.certificate());
+        assertThat(load(authority.tls(rsa)).ownCertificate()).contains(rsa.certificate());
     }
 
     @Test
@@ -165,7 +165,7 @@ class CredentialsTest {
         byte[] key = der(0x30, der(0x02, new byte[] {1}), der(0x04, scalar), der(0xa0, p256));
         TestAuthority.writePem(issued.keyFile(), "EC PRIVATE KEY", key);
 
-        assertThat(load(authority.tls(issued)).own()).contains(issued.certificate());
+        assertThat(load(authority.tls(issued)).ownCertificate()).contains(issued.certificate());
         for (int length = 0; length < key.length; length++) {
             assertThat(PrivateKeys.decode(Arrays.copyOf(key, length))).isEmpty();
         }

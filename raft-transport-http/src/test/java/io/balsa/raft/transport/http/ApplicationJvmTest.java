@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @DisplayName("In the application's JVM, a transport")
 @Timeout(60)
-class HostJvmTest {
+class ApplicationJvmTest {
 
     /** Runs in a child JVM with a larger common pool, because futures do not use that pool on two cores. */
     static final class BusyCommonPool {

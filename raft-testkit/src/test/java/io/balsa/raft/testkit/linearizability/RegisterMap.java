@@ -14,13 +14,13 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /** All registers in one map, written independently of {@link RegisterModel} so that the two can be compared. */
-final class Store {
+final class RegisterMap {
 
     private final Map<String, String> registers = new TreeMap<>();
 
-    Store() {}
+    RegisterMap() {}
 
-    private Store(Map<String, String> registers) {
+    private RegisterMap(Map<String, String> registers) {
         this.registers.putAll(registers);
     }
 
@@ -50,7 +50,7 @@ final class Store {
     }
 
     /** A model of all registers together, without partitions. */
-    static final class Whole implements Model<Map<String, String>, Input, Output> {
+    static final class UnpartitionedModel implements Model<Map<String, String>, Input, Output> {
 
         @Override
         public Map<String, String> initial() {
@@ -59,13 +59,13 @@ final class Store {
 
         @Override
         public Optional<Map<String, String>> step(Map<String, String> state, Input input, Output output) {
-            Store store = new Store(state);
+            RegisterMap store = new RegisterMap(state);
             return store.apply(input).equals(output) ? Optional.of(store.registers) : Optional.empty();
         }
 
         @Override
         public Map<String, String> effect(Map<String, String> state, Input input) {
-            Store store = new Store(state);
+            RegisterMap store = new RegisterMap(state);
             store.apply(input);
             return store.registers;
         }
