@@ -127,29 +127,29 @@ public record Membership(
         return !outgoingVoters.isEmpty();
     }
 
-    /** Whether this server's vote counts, in either half of a joint membership. */
+    /** Whether the given server's vote counts, in either half of a joint membership. */
     public boolean isVoter(NodeId id) {
         return voters.contains(id) || outgoingVoters.contains(id);
     }
 
-    /** Whether this server gets the log but has no vote. */
+    /** Whether the given server gets the log but has no vote. */
     public boolean isLearner(NodeId id) {
         return learners.contains(id) && !outgoingVoters.contains(id);
     }
 
-    /** This server's store id; 0 if unknown or not a member. */
+    /** The given server's store id; 0 if unknown or not a member. */
     public long storeOf(NodeId id) {
         Member member = members.get(id);
         return member == null ? 0 : member.storeId();
     }
 
-    /** This server's election priority; 0 if not a member. */
+    /** The given server's election priority; 0 if not a member. */
     public int priorityOf(NodeId id) {
         Member member = members.get(id);
         return member == null ? 0 : member.priority();
     }
 
-    /** The number of distinct voter priorities above this server's, capped at {@code most}. */
+    /** The number of distinct voter priorities above the given server's, capped at {@code most}. */
     public int prioritiesAbove(NodeId id, int most) {
         Member self = members.get(id);
         int highest = self == null ? Member.MAX_PRIORITY : self.priority();
@@ -162,7 +162,7 @@ public record Membership(
         return Math.min(most, above.cardinality());
     }
 
-    /** Whether this server is a member at all. */
+    /** Whether the given server is a member at all. */
     public boolean contains(NodeId id) {
         return members.containsKey(id);
     }

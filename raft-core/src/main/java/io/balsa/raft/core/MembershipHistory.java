@@ -20,14 +20,18 @@ final class MembershipHistory {
     /** A membership and its log index. */
     record IndexedMembership(long index, Membership membership) {}
 
-    private final List<IndexedMembership> memberships = new ArrayList<>(); // the first is committed, and is never dropped
-    private final List<NodeId> formerMembers = new ArrayList<>(); // members seen only in dropped memberships, oldest first
+    private final List<IndexedMembership> memberships =
+            new ArrayList<>(); // the first is committed, and is never dropped
+    private final List<NodeId> formerMembers =
+            new ArrayList<>(); // members seen only in dropped memberships, oldest first
 
     private Membership latest; // the last one, copied because every step asks for it
     private long latestIndex;
 
     MembershipHistory(StoredState stored) {
-        memberships.add(stored.snapshot().map(MembershipHistory::membershipOf).orElse(new IndexedMembership(0, stored.initialMembership())));
+        memberships.add(stored.snapshot()
+                .map(MembershipHistory::membershipOf)
+                .orElse(new IndexedMembership(0, stored.initialMembership())));
         for (LogEntry entry : stored.memberships()) {
             if (entry.index() > memberships.get(0).index) {
                 memberships.add(new IndexedMembership(entry.index(), Membership.decode(entry.data())));
@@ -63,7 +67,7 @@ final class MembershipHistory {
         return memberships.get(slot);
     }
 
-    /** Whether this server is the only voter in every retained membership. */
+    /** Whether {@code id} is the only voter in every retained membership. */
     boolean neverHadAnotherVoter(NodeId id) {
         return memberships.stream()
                 .map(IndexedMembership::membership)

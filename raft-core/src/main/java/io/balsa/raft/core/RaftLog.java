@@ -141,7 +141,7 @@ final class RaftLog {
     }
 
     /**
-     * Whether this server is known to be, or to have been, a member. After a restart, members from before the snapshot
+     * Whether {@code id} is known to be, or to have been, a member. After a restart, members from before the snapshot
      * are unknown, except for the initial ones.
      */
     boolean wasMember(NodeId id) {
@@ -149,7 +149,7 @@ final class RaftLog {
     }
 
     /**
-     * Whether this server is the only voter in every retained membership, so that no other can have been the leader.
+     * Whether {@code id} is the only voter in every retained membership, so that no other can have been the leader.
      */
     boolean neverHadAnotherVoter(NodeId id) {
         return memberships.neverHadAnotherVoter(id);

@@ -11,7 +11,7 @@ public enum Readiness {
     DRAINING,
     /** Its state machine is restoring a snapshot, stalled, or far behind the log. */
     BEHIND,
-    /** It is quarantined because its state diverged, its log is under repair, or its disk is full or stalled. */
+    /** Its log is under repair, its disk is full or stalled, or it is quarantined because its state diverged. */
     UNABLE;
 
     /** Whether the follower would serve requests as the leader. */

@@ -216,7 +216,11 @@ public final class TestServer {
         MembershipHistory.IndexedMembership inEffect = core.log().membershipAsOf(index);
         int checksum = (int) (self.value() * 1_000 + sizeBytes); // differs between servers
         SnapshotInfo snapshot = new SnapshotInfo(
-                new LogPosition(index, core.termAt(index)), inEffect.index(), inEffect.membership(), sizeBytes, checksum);
+                new LogPosition(index, core.termAt(index)),
+                inEffect.index(),
+                inEffect.membership(),
+                sizeBytes,
+                checksum);
         addSnapshot(snapshot, written.chainAt(index));
         handle(new Input.SnapshotTaken(snapshot, settings.options().trailingEntries(), 0));
     }

@@ -172,8 +172,8 @@ public final class SimulatedDisk implements Disk {
 
     /**
      * A subdirectory, which must be {@linkplain Disk#createDirectory created} before use. It shares this disk's faults,
-     * crashes and capacity, but its entries are synced separately. Links, faults and rot name its files by relative paths
-     * such as {@code db/1.sst}.
+     * crashes and capacity, but its entries are synced separately. Links, injected faults and {@link Rot} refer to its
+     * files by relative paths, such as {@code db/1.sst}.
      */
     @Override
     public Disk directory(String path) {

@@ -83,7 +83,10 @@ final class FollowUps {
         return servers.get((int) id.value() - 1);
     }
 
-    /** While the added server is still a learner, removes it, changes its address, or removes an existing voter. */
+    /**
+     * While the added server is still a learner, removes it, changes its address, or removes an existing voter. The
+     * last case overtakes the waiting change, and counts as {@code CHANGES_PASSED}.
+     */
     private void changeDuringCatchUp(AdminAction adminAction, NodeId added, Draws draws) {
         Optional<SimulatedServer> leader = nemesis.leader();
         Optional<Membership> current =
@@ -140,7 +143,7 @@ final class FollowUps {
         });
     }
 
-    /** The committed member records of those members whose disk has since been wiped. */
+    /** Those of the members whose disk was wiped, each as the committed membership records it. */
     private List<Member> wiped(List<Member> members) {
         return members.stream()
                 .flatMap(member -> tracker.committed().member(member.id()).stream())

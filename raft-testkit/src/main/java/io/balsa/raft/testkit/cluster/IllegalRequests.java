@@ -34,7 +34,7 @@ final class IllegalRequests {
 
     /**
      * Requests the removal of all members except the leader and a voter that lost its store, which would leave no
-     * usable quorum. Empty if that voter is already demoted, or if there is a new leader, which may not know of the
+     * usable quorum. Empty if that voter is already demoted, or if there is a new leader, which might not know of the
      * loss.
      */
     static Optional<AdminRequest> removeIntactVoters(RaftStatus leader, long term, Notice.StoreLost lost) {

@@ -244,7 +244,7 @@ final class Operator {
         }
     }
 
-    /** Stops some removed servers. The others may not know that they were removed, and keep campaigning. */
+    /** Stops some removed servers. The others might not know that they were removed, and keep campaigning. */
     private void stopRemovedServers(AdminRequest request) {
         for (SimulatedServer server : servers) {
             boolean removed = request.removes(server.id())

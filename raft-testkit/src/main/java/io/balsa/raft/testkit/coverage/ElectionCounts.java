@@ -76,7 +76,7 @@ final class ElectionCounts {
         term(term).hadLeader = true;
         boolean inFlight = lostInFlight;
         for (WatchedServer other : all) {
-            // The previous leader may not have learned of the election yet.
+            // The previous leader might not have learned of the election yet.
             inFlight |=
                     other.role == RaftRole.LEADER && other.term == highestLeaderTerm && other.hasProposalsInFlight();
         }

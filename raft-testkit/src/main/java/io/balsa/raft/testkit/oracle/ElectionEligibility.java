@@ -12,9 +12,9 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * Tracks whether one incarnation of a server may campaign and vote. It may not campaign while it is bound by a leader's
- * lease, has a slow or full disk, has lost its store or entries, or knows of its removal. {@link ElectionRules} does
- * not limit the election timer of such a server.
+ * Tracks whether one incarnation of a server may campaign and vote. It must not campaign while it is bound by a
+ * leader's lease, has a slow or full disk, has lost its store or entries, or knows of its removal. {@link
+ * ElectionRules} does not limit the election timer of such a server.
  */
 final class ElectionEligibility {
 

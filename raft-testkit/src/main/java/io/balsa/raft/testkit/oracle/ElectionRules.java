@@ -50,7 +50,7 @@ final class ElectionRules {
     private long leaderContactNanos; // the last contact with a leader
     private boolean leaderGone; // the leader was reported gone since that contact
     private long latestDeadlineNanos; // the latest time at which a follower's election timer may expire
-    private long maxWaitNanos; // the longest election timer, as of before the last step
+    private long maxWaitNanos; // the longest election timer allowed when the last step began
     private @Nullable Message uncheckedMessage; // the last message stepped, not yet checked
     private boolean timePassed; // whether the last input was TimePassed
     private RaftRole roleBefore = RaftRole.FOLLOWER;
@@ -110,7 +110,7 @@ final class ElectionRules {
      * A follower's timer runs for at most twice the election timeout, plus one timeout for each higher election
      * priority among the voters.
      */
-    @SuppressWarnings("ReferenceEquality") // an equal membership is only evaluated again
+    @SuppressWarnings("ReferenceEquality") // a cache miss only costs a recomputation
     private long maxWaitNanos(RaftCore core) {
         if (rankedMembership != core.membership()) {
             rankedMembership = core.membership();
@@ -187,7 +187,7 @@ final class ElectionRules {
         } else if (timePassed
                 && (!eligibility.mustCampaign(core) || core.awaitsElectionTurn())
                 && latest - latestDeadlineNanos > 0) {
-            latestDeadlineNanos = latest; // it may not campaign yet, so an expired timer is restarted
+            latestDeadlineNanos = latest; // it must not campaign yet, so an expired timer is restarted
         }
         if (core.role() == RaftRole.FOLLOWER
                 && timeIsKnown

@@ -94,7 +94,7 @@ public final class SimulatedDatabase {
         return requested;
     }
 
-    /** Passes the library's records, if there are any, and the index of the last command in the data to the check. */
+    /** Calls the check with the library's records and the last applied command's index, unless there are no records. */
     public void inspect(ObjLongConsumer<Map<Long, byte[]>> check) {
         Map<Long, byte[]> records = records();
         if (!records.isEmpty()) {

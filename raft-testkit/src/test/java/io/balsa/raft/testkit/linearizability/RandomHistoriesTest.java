@@ -53,8 +53,8 @@ class RandomHistoriesTest {
     void agreesWithoutPartitions() {
         eachSmallHistory(3, (seed, operations) -> {
             Verdict partitioned = LinearizabilityChecker.check(Histories.record(operations), MODEL, LIMIT);
-            Verdict unpartitioned =
-                    LinearizabilityChecker.check(Histories.record(operations), new RegisterMap.UnpartitionedModel(), LIMIT);
+            Verdict unpartitioned = LinearizabilityChecker.check(
+                    Histories.record(operations), new RegisterMap.UnpartitionedModel(), LIMIT);
 
             assertThat(unpartitioned.getClass())
                     .as("-Dseed=%d %s", seed, operations)

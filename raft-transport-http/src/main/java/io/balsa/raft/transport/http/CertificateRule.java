@@ -11,6 +11,6 @@ import java.security.cert.X509Certificate;
 @FunctionalInterface
 public interface CertificateRule {
 
-    /** Whether the holder of this certificate may authenticate as this node of this cluster. */
+    /** Whether the holder of this certificate may authenticate as {@code node} of {@code cluster}. */
     boolean allows(X509Certificate certificate, String cluster, NodeId node);
 }

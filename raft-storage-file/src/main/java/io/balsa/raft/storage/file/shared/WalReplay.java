@@ -34,7 +34,7 @@ final class WalReplay {
     private final WalScan scan;
     private final Map<Integer, NavigableMap<Long, WalRun>> runs = new HashMap<>();
     private final NavigableMap<Integer, Pending> pending =
-            new TreeMap<>(); // keyed by sequence number, relative to "applied"
+            new TreeMap<>(); // keyed by sequence number minus appliedCount
     private final List<WalSegments.Sealed> sealed = new ArrayList<>();
     private final List<Long> tornHeaders = new ArrayList<>();
     private final SortedMap<Integer, CorruptionException> corruption = new TreeMap<>(); // the first in each segment

@@ -7,7 +7,8 @@
  * runs to the end of the log. A segment is <em>sealed</em> once it is no longer written to. The <em>catalog</em> holds
  * each group's term, vote and <em>base</em>, the position before its first entry. After corruption it also holds the
  * <em>promised</em> position, where the group's log ended before the loss. A <em>summary</em> record repeats the labels
- * of the runs since the previous summary.
+ * of the runs since the previous summary. A <em>mark</em> is a point between two records. A group's <em>epoch</em>
+ * increases when its whole log is dropped, and records of other epochs are ignored.
  */
 @org.jspecify.annotations.NullMarked
 package io.balsa.raft.storage.file.shared;

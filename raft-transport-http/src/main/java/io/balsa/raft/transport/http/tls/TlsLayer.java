@@ -213,7 +213,7 @@ public final class TlsLayer {
     }
 
     /**
-     * Why a client may not act as this node; empty if it may. Verifies its chain again, because the trusted CAs may
+     * Why a client may not act as {@code node}; empty if it may. Verifies its chain again, because the trusted CAs may
      * have changed or the certificate expired since the handshake.
      */
     public Optional<String> clientRefusalReason(SSLSession session, String cluster, NodeId node) {
@@ -229,13 +229,13 @@ public final class TlsLayer {
         return refusalReason(session, cluster, node);
     }
 
-    /** Why a peer with a trusted certificate may not act as this node; empty if it may. */
+    /** Why a peer with a trusted certificate may not act as {@code node}; empty if it may. */
     public Optional<String> refusalReason(SSLSession session, String cluster, NodeId node) {
         X509Certificate[] chain = chainOf(session);
         return chain.length == 0 ? Optional.of("no certificate was presented") : refusalReason(chain[0], cluster, node);
     }
 
-    /** Checks every outbound TLS handshake, because a stream may not reuse the connection of its hello. */
+    /** Checks every outbound TLS handshake, because a stream might not reuse the connection of its hello. */
     private Optional<String> serverRefusalReason(X509Certificate certificate, SSLEngine engine) {
         NodeIdentity identity = self;
         NodeId expected = expectedPeers.get(keyOf(engine.getPeerHost(), engine.getPeerPort()));
