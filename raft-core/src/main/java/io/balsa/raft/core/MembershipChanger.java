@@ -218,7 +218,7 @@ final class MembershipChanger {
         }
         boolean ready = !leader.isTransferring() && change.awaited.stream().allMatch(leader::hasCaughtUp);
         if (ready && target.equals(log.membership())) {
-            Notice.ChangeDone result = change.foundInEffect == null ? done(change.input) : change.foundInEffect;
+            Notice.ChangeDone result = change.foundInEffect == null ? doneNotice(change.input) : change.foundInEffect;
             change.foundInEffect = result;
             if (isConfirmed(change)) {
                 core.emit(result);
@@ -255,7 +255,7 @@ final class MembershipChanger {
         if (log.membership().isJoint()) {
             leader.append(ChangedMembership.afterJoint(log.membership()));
         } else if (committing != null) {
-            finish(committing);
+            completeWithRepetitions(committing);
             committing = null;
         }
     }
@@ -264,7 +264,7 @@ final class MembershipChanger {
      * Completes the change and all waiting repetitions of it. A leader that has removed itself could not complete them
      * later.
      */
-    private void finish(PendingChange committed) {
+    private void completeWithRepetitions(PendingChange committed) {
         complete(committed.input);
         for (PendingChange other : List.copyOf(waiting)) {
             if (committed.isRepeatedBy(other.input.change())) {
@@ -289,10 +289,10 @@ final class MembershipChanger {
     }
 
     private void complete(Input.ChangeRequested input) {
-        core.emit(done(input));
+        core.emit(doneNotice(input));
     }
 
-    private Notice.ChangeDone done(Input.ChangeRequested input) {
+    private Notice.ChangeDone doneNotice(Input.ChangeRequested input) {
         return new Notice.ChangeDone(input.request(), log.membership(), log.membershipIndex());
     }
 

@@ -107,7 +107,7 @@ class MembershipTest {
 
     @Test
     @DisplayName("rejects a member that is both voter and learner")
-    void refusesAVoterThatLearns() {
+    void refusesAMemberThatIsVoterAndLearner() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> new Membership(members(1, 2), ids(1, 2), ids(), ids(2)))
                 .withMessageContaining("cannot be both voter and learner");

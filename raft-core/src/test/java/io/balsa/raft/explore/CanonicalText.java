@@ -50,30 +50,30 @@ final class CanonicalText {
      * @param maxAge the age beyond which all timestamps are equivalent
      * @param ignoresSilence whether the time of the last contact with a peer is irrelevant
      */
-    record Frame(long now, long oldestNumber, long maxAge, boolean ignoresSilence) {}
+    record Origin(long now, long oldestNumber, long maxAge, boolean ignoresSilence) {}
 
     private final Renaming renaming;
-    private final Frame frame;
+    private final Origin origin;
     private final StringBuilder text = new StringBuilder();
     private final Map<Object, Integer> seen;
     private boolean keysAreReadyNumbers; // within the log's queue of writes
 
-    private CanonicalText(Renaming renaming, Frame frame, Map<Object, Integer> seen) {
+    private CanonicalText(Renaming renaming, Origin origin, Map<Object, Integer> seen) {
         this.renaming = renaming;
-        this.frame = frame;
+        this.origin = origin;
         this.seen = seen;
     }
 
     /** Returns the canonical text of a server's core or of its pending work. */
-    static String of(Object value, Renaming renaming, Frame frame) {
-        CanonicalText text = new CanonicalText(renaming, frame, new IdentityHashMap<>());
+    static String of(Object value, Renaming renaming, Origin origin) {
+        CanonicalText text = new CanonicalText(renaming, origin, new IdentityHashMap<>());
         text.write(value);
         return text.text.toString();
     }
 
     /** Returns the canonical text of a message. */
     static String of(Object message, Renaming renaming) {
-        return of(message, renaming, new Frame(0, 0, 0, false));
+        return of(message, renaming, new Origin(0, 0, 0, false));
     }
 
     private void write(@Nullable Object value) {
@@ -122,7 +122,7 @@ final class CanonicalText {
     private void writeMap(Map<?, ?> map) {
         List<String> entries = new ArrayList<>();
         map.forEach((key, value) -> {
-            CanonicalText entry = new CanonicalText(renaming, frame, seen);
+            CanonicalText entry = new CanonicalText(renaming, origin, seen);
             entry.writeElement(key);
             entry.write(value);
             entries.add(entry.text.toString());
@@ -151,18 +151,18 @@ final class CanonicalText {
 
     private void writeField(Object owner, Field field) {
         String name = field.getName();
-        if (frame.ignoresSilence && name.equals("lastHeardNanos")) {
+        if (origin.ignoresSilence && name.equals("lastHeardNanos")) {
             return;
         }
         try {
             if (field.getType() == long.class && name.endsWith("Nanos")) {
-                text.append(Math.max(-frame.maxAge, field.getLong(owner) - frame.now));
+                text.append(Math.max(-origin.maxAge, field.getLong(owner) - origin.now));
             } else if (name.equals("writes") && owner.getClass().getSimpleName().equals("RaftLog")) {
                 keysAreReadyNumbers = true;
                 write(field.get(owner));
                 keysAreReadyNumbers = false;
             } else if (READY_NUMBERS.contains(name) || (keysAreReadyNumbers && name.equals("key"))) {
-                text.append(Math.max(-1, field.getLong(owner) - frame.oldestNumber));
+                text.append(Math.max(-1, field.getLong(owner) - origin.oldestNumber));
             } else {
                 write(field.get(owner));
             }

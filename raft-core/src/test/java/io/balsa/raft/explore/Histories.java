@@ -12,10 +12,10 @@ final class Histories {
      * The cluster's history up to one state.
      *
      * @param leaders the leader of each term, from term 1 on; 0 if the term had none
-     * @param committed the log up to the highest index that was ever committed
+     * @param committedLogId the {@link LogTree} id of the log up to the highest index that was ever committed
      * @param committedIn for each committed entry, the term of the leader that committed it
      */
-    record History(List<Integer> leaders, int committed, List<Long> committedIn) {
+    record History(List<Integer> leaders, int committedLogId, List<Long> committedIn) {
 
         int leaderOf(long term) {
             return leaders.size() < term ? 0 : leaders.get((int) term - 1);
@@ -27,7 +27,7 @@ final class Histories {
                 next.add(0);
             }
             next.set((int) term - 1, server);
-            return new History(next, committed, committedIn);
+            return new History(next, committedLogId, committedIn);
         }
 
         History withCommitted(int log, int length, long term) {
@@ -90,6 +90,6 @@ final class Histories {
         List<Long> leaders = history.leaders.stream()
                 .map(leader -> leader == 0 ? 0 : renaming.of(leader))
                 .toList();
-        return "led by " + leaders + ", committed " + logs.text(history.committed) + " in " + history.committedIn;
+        return "led by " + leaders + ", committed " + logs.text(history.committedLogId) + " in " + history.committedIn;
     }
 }

@@ -46,14 +46,14 @@ final class Properties {
             checkLogMatching(server);
         }
         Histories.History known = histories.get(next);
-        if (after.commit() > logs.length(known.committed())) {
+        if (after.commit() > logs.length(known.committedLogId())) {
             next = checkCommit(server, next);
             known = histories.get(next);
         }
         int ownCommitted = logs.upTo(after.written(), after.commit());
-        if (!logs.isPrefix(ownCommitted, known.committed())) {
+        if (!logs.isPrefix(ownCommitted, known.committedLogId())) {
             throw new Violation("S6: n" + (server + 1) + " has committed " + logs.text(ownCommitted)
-                    + ", but the cluster has committed " + logs.text(known.committed()));
+                    + ", but the cluster has committed " + logs.text(known.committedLogId()));
         }
         if (after.durable() != before.durable()) {
             checkCommittedIsDurable(known);
@@ -79,7 +79,7 @@ final class Properties {
         while (earlier < known.committedIn().size() && known.committedIn().get(earlier) < after.term()) {
             earlier++;
         }
-        int mustHave = logs.upTo(known.committed(), earlier);
+        int mustHave = logs.upTo(known.committedLogId(), earlier);
         if (!logs.isPrefix(mustHave, after.written())) {
             throw new Violation("S4: n" + (server + 1) + " leads term " + after.term() + " with "
                     + logs.text(after.written()) + " but " + logs.text(mustHave) + " was committed before");
@@ -118,10 +118,10 @@ final class Properties {
     private void checkCommittedIsDurable(Histories.History historyId) {
         int count = 0;
         for (View view : views) {
-            count += logs.isPrefix(historyId.committed(), view.durable()) ? 1 : 0;
+            count += logs.isPrefix(historyId.committedLogId(), view.durable()) ? 1 : 0;
         }
         if (2 * count <= views.length) {
-            throw new Violation("S7: " + logs.text(historyId.committed()) + " is committed, and is on the disks of "
+            throw new Violation("S7: " + logs.text(historyId.committedLogId()) + " is committed, and is on the disks of "
                     + count + " servers");
         }
     }

@@ -302,12 +302,12 @@ final class Server {
     /** Describes all state that determines the server's future behaviour and the checks on it. */
     String canonicalText(Renaming renaming) {
         Ready oldest = unsynced.peek();
-        CanonicalText.Frame frame = new CanonicalText.Frame(
+        CanonicalText.Origin origin = new CanonicalText.Origin(
                 now,
                 oldest == null ? lastNumber + 1 : oldest.number(),
                 scope.settings().electionTimeoutNanos(),
                 !scope.usesPreVote());
-        StringBuilder text = new StringBuilder(CanonicalText.of(core, renaming, frame));
+        StringBuilder text = new StringBuilder(CanonicalText.of(core, renaming, origin));
         text.append(CanonicalText.of(durable.hardState(), renaming)).append(logs.text(logs.of(durable)));
         text.append(CanonicalText.of(written.hardState(), renaming)).append(logs.text(logs.of(written)));
         for (Ready ready : unsynced) {

@@ -32,10 +32,10 @@ class CongestedHostTest {
     private static final int UNLIMITED = 1 << 29;
 
     private final Semaphore readable = new Semaphore(UNLIMITED);
-    private final HttpTransport leaders = transport();
-    private final HttpTransport followers = transport();
-    private final RaftHost leader = start(1, leaders);
-    private final RaftHost follower = start(2, new Throttled(followers, readable));
+    private final HttpTransport leaderTransport = transport();
+    private final HttpTransport followerTransport = transport();
+    private final RaftHost leader = start(1, leaderTransport);
+    private final RaftHost follower = start(2, new Throttled(followerTransport, readable));
 
     @AfterEach
     void close() {
@@ -62,11 +62,11 @@ class CongestedHostTest {
         assertThat(light).succeedsWithin(TIMEOUT);
         readable.release(UNLIMITED);
         assertThat(busy).allSatisfy(commit -> assertThat(commit).succeedsWithin(TIMEOUT));
-        assertThat(leaders.links().get(0).dropped().queueFull()).isZero();
+        assertThat(leaderTransport.links().get(0).dropped().queueFull()).isZero();
     }
 
     private void create(int group) {
-        List<Member> members = List.of(Member.of(1, leaders.address()), Member.of(2, followers.address()));
+        List<Member> members = List.of(Member.of(1, leaderTransport.address()), Member.of(2, followerTransport.address()));
         leader.create(group, members).join();
         follower.create(group, members).join();
         await().atMost(TIMEOUT)
