@@ -9,8 +9,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a leader's membership changes (chapter 4). New voters are learners until they have caught up. Then the target is
- * appended or, if several votes change, a joint membership, which ends as soon as it is committed.
+ * Runs a leader's membership changes (chapter 4). New voters are learners until they have caught up. Then the target
+ * membership is appended. If several voters change, a joint membership comes first, and ends as soon as it is
+ * committed.
  *
  * <p>At most one membership entry is uncommitted. A change that is <em>waiting</em> for its learners to catch up does
  * not block other changes (ADR 101).
@@ -300,7 +301,10 @@ final class MembershipChanger {
         core.emit(new Notice.ChangeRefused(change.input.request(), reason));
     }
 
-    /** The earlier of {@code deadlineNanos} and the next catch-up deadline. Deferred requests expire with a heartbeat. */
+    /**
+     * The earlier of {@code deadlineNanos} and the next catch-up deadline. Deferred requests need none: each heartbeat
+     * rechecks them.
+     */
     long earlierDeadline(long deadlineNanos) {
         if (waiting.isEmpty() || !canAppend()) {
             return deadlineNanos;

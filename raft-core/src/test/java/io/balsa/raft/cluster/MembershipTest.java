@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 class MembershipTest {
 
     @Test
-    @DisplayName("of voters only has neither outgoing voters nor learners")
+    @DisplayName("created by ofVoters has neither outgoing voters nor learners")
     void ofVoters() {
         Membership membership = Membership.ofVoters(List.of(Member.of(2, "host-2"), Member.of(1, "host-1")));
 

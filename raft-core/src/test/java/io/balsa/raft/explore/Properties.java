@@ -121,8 +121,8 @@ final class Properties {
             count += logs.isPrefix(historyId.committedLogId(), view.durable()) ? 1 : 0;
         }
         if (2 * count <= views.length) {
-            throw new Violation("S7: " + logs.text(historyId.committedLogId()) + " is committed, and is on the disks of "
-                    + count + " servers");
+            throw new Violation("S7: " + logs.text(historyId.committedLogId())
+                    + " is committed, and is on the disks of " + count + " servers");
         }
     }
 

@@ -14,10 +14,11 @@ public enum Fault {
     IO_ERROR,
     /** The disk is full for a while. */
     DISK_FULL,
-    /** A bit of synced data flips while the machine is down. Never hits a quorum. */
+    /** A bit of synced data flips while the machine is down. A quorum always stays intact. */
     BIT_ROT,
     /**
-     * A disk is wiped while the machine is down. Never hits a quorum, or a store whose id the cluster has not recorded.
+     * A disk is wiped while the machine is down. A quorum always stays intact, and only a store whose id the cluster
+     * has recorded is wiped.
      */
     WIPE,
     /** One sync takes a very long time. */

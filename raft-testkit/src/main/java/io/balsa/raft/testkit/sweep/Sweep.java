@@ -57,7 +57,8 @@ public final class Sweep {
         /** Requires at least one seed and one thread. */
         public Request {
             if (count < 1 || threads < 1) {
-                throw new IllegalArgumentException(count + " seeds on " + threads + " threads");
+                throw new IllegalArgumentException(
+                        "seeds and threads must be positive, but are " + count + " and " + threads);
             }
             if (timeLimitNanos < 1) {
                 throw new IllegalArgumentException("the time limit must be positive");

@@ -66,7 +66,8 @@ class CongestedHostTest {
     }
 
     private void create(int group) {
-        List<Member> members = List.of(Member.of(1, leaderTransport.address()), Member.of(2, followerTransport.address()));
+        List<Member> members =
+                List.of(Member.of(1, leaderTransport.address()), Member.of(2, followerTransport.address()));
         leader.create(group, members).join();
         follower.create(group, members).join();
         await().atMost(TIMEOUT)
