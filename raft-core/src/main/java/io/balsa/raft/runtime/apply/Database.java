@@ -242,7 +242,7 @@ public final class Database {
     /** Closes the state machine once. A failure is only logged: committed data is safe, and the node must finish stopping. */
     public void close() {
         if (!closed.getAndSet(true)) {
-            NodeParts.closeQuietly(parts.self(), "its database", machine::close);
+            NodeParts.closeQuietly(parts.self(), "its database", machine);
         }
     }
 }
