@@ -79,7 +79,7 @@ public record IdentityFile(NodeIdentity identity, Membership initialMembership, 
         if (FileStamp.formatOf(block) == FileStamp.SHARED_FORMAT && block.limit() == FileStamp.BYTES) {
             throw new StorageException(
                     "the store in " + disk
-                            + " holds the groups of a RaftHost; open it with SharedFileStorage, or pass --group to the offline command");
+                            + " holds the groups of a RaftHost; open it with SharedFileStorage, or give an offline command --group");
         }
         if (!FileStamp.isSupported(block)) {
             throw new StorageException("the store in " + disk + " has format " + FileStamp.formatOf(block)
