@@ -51,7 +51,9 @@ final class PackageLayoutTest {
                         "cluster",
                         List.of("support", "measure", "load", "report", "node", "database"),
                         "page",
-                        List.of("report"),
+                        List.of("report", "node"),
+                        "round",
+                        List.of("measure"),
                         "transport",
                         List.of("support", "measure", "report")));
     }
