@@ -1,6 +1,5 @@
 package io.balsa.raft.benchmarks.page;
 
-import io.balsa.raft.benchmarks.node.Subject;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -8,11 +7,10 @@ import java.util.stream.Stream;
 /** The Markdown table of Balsa's ratios to the other libraries and to null replication, each taken within one run. */
 final class Ratios {
 
-    private static final String NULL = Subject.NULL.label();
-    private static final List<String> PEERS = Stream.of(Subject.values())
-            .filter(Subject::isPeer)
-            .map(Subject::label)
-            .toList();
+    // Subjects as the stored results name them.
+    static final String NULL = "null";
+    static final String GROWING = "balsa-growing";
+    static final List<String> PEERS = List.of("jgroups-raft", "sofa-jraft", "ratis");
 
     private Ratios() {}
 
@@ -40,7 +38,7 @@ final class Ratios {
 
     private static List<String> cells(Run run, Run.Row row, List<String> columns) {
         // The peers' logs grow, so a subject that recycles its log is not compared with them.
-        boolean likePeers = List.of(Subject.BALSA_GROWING.label(), "groups").contains(row.subject());
+        boolean likePeers = List.of(GROWING, "groups").contains(row.subject());
         List<String> cells = new ArrayList<>();
         for (String other : columns) {
             boolean comparable = !row.isOpenLoop() && (likePeers || other.equals(NULL));

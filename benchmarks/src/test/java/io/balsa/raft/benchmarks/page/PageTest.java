@@ -3,6 +3,7 @@ package io.balsa.raft.benchmarks.page;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.raft.benchmarks.node.Subject;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -163,5 +165,17 @@ final class PageTest {
                     .as("%s; regenerate it with benchmarks.jar page", file.getKey())
                     .isEqualToNormalizingNewlines(file.getValue());
         }
+    }
+
+    @Test
+    @DisplayName("knows the subjects by the names that the harness gives them")
+    void subjectNames() {
+        assertThat(Ratios.NULL).isEqualTo(Subject.NULL.label());
+        assertThat(Ratios.GROWING).isEqualTo(Subject.BALSA_GROWING.label());
+        assertThat(Ratios.PEERS)
+                .isEqualTo(Stream.of(Subject.values())
+                        .filter(Subject::isPeer)
+                        .map(Subject::label)
+                        .toList());
     }
 }

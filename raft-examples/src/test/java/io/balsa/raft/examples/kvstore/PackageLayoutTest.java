@@ -51,7 +51,7 @@ final class PackageLayoutTest {
                         "cluster",
                         List.of("support", "measure", "load", "report", "node", "database"),
                         "page",
-                        List.of("report", "node"),
+                        List.of("report"),
                         "round",
                         List.of("measure"),
                         "transport",
