@@ -20,15 +20,12 @@ import tools.jackson.databind.json.JsonMapper;
  * Reports medians across rounds and each subject's ratio to the baseline and to its other builds.
  *
  * @param subjects a column for each
- * @param yardstick the subject that the others are divided by, if there is one
+ * @param baseline the subject that the others are divided by, if there is one
  * @param compared the values of which a ratio says something
  * @param measurements of all rounds
  */
 public record Report(
-        List<String> subjects,
-        Optional<String> yardstick,
-        Collection<String> compared,
-        List<Measurement> measurements) {
+        List<String> subjects, Optional<String> baseline, Collection<String> compared, List<Measurement> measurements) {
 
     private static final JsonMapper MAPPER =
             JsonMapper.builder().enable(SerializationFeature.INDENT_OUTPUT).build();
@@ -110,7 +107,7 @@ public record Report(
         }
         Map<String, Object> all = new LinkedHashMap<>(facts);
         all.put("medians", medians);
-        yardstick.ifPresent(name -> all.put("ratiosTo", name));
+        baseline.ifPresent(name -> all.put("ratiosTo", name));
         all.put("ratios", ratios);
         if (!buildRatios.isEmpty()) {
             all.put("buildRatios", buildRatios);
@@ -166,10 +163,10 @@ public record Report(
     }
 
     private List<Ratio> toBaseline() {
-        return yardstick.stream()
-                .flatMap(baseline -> subjects.stream()
-                        .filter(subject -> !subject.equals(baseline))
-                        .map(subject -> new Ratio("ratio " + subject, subject, baseline)))
+        return baseline.stream()
+                .flatMap(divisor -> subjects.stream()
+                        .filter(subject -> !subject.equals(divisor))
+                        .map(subject -> new Ratio("ratio " + subject, subject, divisor)))
                 .toList();
     }
 

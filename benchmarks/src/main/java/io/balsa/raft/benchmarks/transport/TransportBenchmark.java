@@ -90,10 +90,10 @@ public final class TransportBenchmark implements Callable<Integer> {
             }
         }
         measured.repeatDisturbed();
-        Optional<String> yardstick =
+        Optional<String> baseline =
                 Optional.of(TransportSubject.SOCKETS).filter(subjects::contains).map(TransportSubject::label);
         List<String> labels = subjects.stream().map(TransportSubject::label).toList();
-        new Report(labels, yardstick, COMPARED, measured.measurements())
+        new Report(labels, baseline, COMPARED, measured.measurements())
                 .publish(json, Map.of("machine", Machine.facts(), "seconds", seconds, "warmupSeconds", warmupSeconds));
         return 0;
     }

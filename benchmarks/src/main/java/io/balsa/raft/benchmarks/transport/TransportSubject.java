@@ -8,7 +8,7 @@ import java.nio.file.Path;
 
 /** The transports to compare. */
 enum TransportSubject {
-    /** The yardstick. */
+    /** The baseline. */
     SOCKETS,
     /** What the JDK's HTTP client and server cost by themselves. */
     BARE_HTTP,

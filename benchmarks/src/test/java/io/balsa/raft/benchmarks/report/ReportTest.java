@@ -43,7 +43,7 @@ final class ReportTest {
     }
 
     @Test
-    @DisplayName("divides each subject's median by that of the yardstick, for each setting by itself")
+    @DisplayName("divides each subject's median by that of the baseline, for each setting by itself")
     void ratios() {
         JsonNode ratios = report(List.of(
                         rate("null", ONE, 100),
