@@ -261,9 +261,8 @@ public final class ConsensusAgent extends AbstractAgent {
             takenProposals = List.of();
             proposals.wakeAt(batching.missingCommands(), batching.missingBytes());
         } else {
-            // Only a leader with no admin request pending lets a batch wait: a non-leader rejects it anyway, and a
-            // transfer
-            // would reject it later. No election fits in one cycle, so none waits into a later term.
+            // Only a leader with no admin request pending lets a batch wait: a non-leader rejects it anyway, and
+            // a transfer would reject it later. No election fits in one cycle, so none waits into a later term.
             boolean mayWait = core.role() == RaftRole.LEADER && !upkeep.hasAdminRequests();
             if (!mayWait && !(routed.isEmpty() && batching.isEmpty())) {
                 batching.release();
