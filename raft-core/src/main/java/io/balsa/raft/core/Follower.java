@@ -32,7 +32,7 @@ final class Follower extends Role {
     private long lastHeardNanos;
     private long round; // the highest heartbeat round received
     private long electionDeadlineNanos;
-    private @Nullable Membership cachedMembership; // the membership that the next field was computed from
+    private @Nullable Membership cachedMembership; // cachedIsVoter was computed from it
     private boolean cachedIsVoter;
     private long verifiedIndex; // the log is known to match the leader's up to here
 
@@ -96,7 +96,7 @@ final class Follower extends Role {
         }
     }
 
-    /** There may be no leader after a start, so pre-vote early. If there is one, the other voters refuse. */
+    /** The cluster may have no leader yet, so pre-vote early. If it has one, the other voters refuse the pre-vote. */
     @Override
     void onStarted() {
         electionDeadlineNanos = core.candidacy().expedite(electionDeadlineNanos);
@@ -104,8 +104,8 @@ final class Follower extends Role {
 
     /**
      * Skips the election timeout when the leader's process is reported dead. One server's evidence may be wrong, so
-     * this server only sends and grants pre-votes: a majority must reach the same conclusion independently. A lease
-     * promise to the leader still holds (ADR 33).
+     * this server only sends and grants pre-votes: a majority must reach the same conclusion independently. If the
+     * leader may hold a lease, this server still waits for the lease to expire (ADR 33).
      */
     @Override
     void onPeerGone(NodeId peer) {
@@ -196,8 +196,8 @@ final class Follower extends Role {
 
     /**
      * A heartbeat's commit index never exceeds what this server has acknowledged. But the server may have lost its disk
-     * since and hold other entries, so it commits only the prefix known to match the leader's log. An entry of the
-     * current term proves that match for everything before it.
+     * since and may now hold different entries, so it commits only the prefix known to match the leader's log. An entry
+     * of the current term proves that match for everything before it.
      */
     @Override
     public void onHeartbeat(Heartbeat request) {

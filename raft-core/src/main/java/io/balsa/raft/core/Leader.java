@@ -38,10 +38,10 @@ final class Leader extends Role {
     private final Optional<NodeId> self;
     private final long electedNanos;
     private long heartbeatDeadlineNanos;
-    private long quorumDeadlineNanos; // cached; within one membership it only moves later
-    private long quorumMembershipIndex = -1;
+    private long quorumDeadlineNanos; // cached; it only grows while the membership is unchanged
+    private long quorumMembershipIndex = -1; // the membership that quorumDeadlineNanos was computed for
     private long round; // the latest heartbeat round
-    private long committedMembershipIndex = -1; // of the latest membership seen committed in this term
+    private long committedMembershipIndex = -1; // the latest membership known in this term to be committed
 
     Leader(RaftCore core) {
         super(core);
@@ -120,8 +120,8 @@ final class Leader extends Role {
 
     /**
      * Whether this leader has a full disk and has failed to commit its no-op in time. Followers with full disks refuse
-     * the commands that precede the no-op, so the leader may never commit or serve a read. A node with a shorter log,
-     * which a majority already has, could do both (ADR 84).
+     * the commands that precede the no-op, so the leader may never commit or serve a read. Another node could do both,
+     * if its log ends at an entry that a majority already has (ADR 84).
      */
     private boolean isBlockedByFullDisks() {
         return core.disk().isFull()

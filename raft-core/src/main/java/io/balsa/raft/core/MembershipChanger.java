@@ -10,15 +10,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs a leader's membership changes (chapter 4). New voters are learners until they have caught up. Then the target
- * membership is appended. If several voters change, a joint membership comes first, and ends as soon as it is
- * committed.
+ * membership is appended. If several voters change, the leader first appends a joint membership, and appends the target
+ * once the joint one is committed.
  *
  * <p>At most one membership entry is uncommitted. A change that is <em>waiting</em> for its learners to catch up does
  * not block other changes (ADR 101).
  */
 final class MembershipChanger {
 
-    /** The limit on waiting changes, and on deferred ones. */
+    /** The maximum number of waiting changes. The same limit applies separately to deferred requests. */
     static final int MAX_WAITING = 8;
 
     private static final int DEFERRAL_TIMEOUTS = 2;
@@ -31,7 +31,7 @@ final class MembershipChanger {
     private final Leader leader;
     private final List<Deferred> deferred = new ArrayList<>();
     private final List<PendingChange> waiting = new ArrayList<>(); // oldest first
-    private @Nullable PendingChange committing; // its target or joint membership is appended
+    private @Nullable PendingChange committing; // the change whose membership entry is being committed
 
     MembershipChanger(RaftCore core, Leader leader) {
         this.core = core;
@@ -78,7 +78,7 @@ final class MembershipChanger {
         }
     }
 
-    /** Whether the refusal is transient, as just after an election or an interrupted attempt. */
+    /** Whether the reason usually goes away by itself, as it does after an election or an interrupted change. */
     private static boolean isTransient(ChangeRefusal reason) {
         return reason == ChangeRefusal.CHANGE_IN_PROGRESS
                 || reason == ChangeRefusal.NOT_READY
@@ -136,7 +136,9 @@ final class MembershipChanger {
         }
     }
 
-    /** Whether a majority of the target's voters have intact stores. The others' acknowledgements do not count. */
+    /**
+     * Whether a majority of the target's voters still have their stores. A voter that lost its store does not count.
+     */
     private boolean hasQuorum(Membership target) {
         int intact = 0;
         for (NodeId id : target.voters()) {
@@ -193,8 +195,8 @@ final class MembershipChanger {
     }
 
     /**
-     * Adds a waiting change. Changes that their callers have abandoned also stay in the list, so a full list evicts the
-     * oldest attempt at the same change, or else its oldest entry.
+     * Adds a waiting change. The list may fill up with changes that their callers have abandoned. A full list therefore
+     * evicts the oldest attempt at the same change or, if there is no such attempt, the oldest change.
      */
     private void enqueue(PendingChange accepted) {
         if (waiting.size() >= MAX_WAITING) {
@@ -208,7 +210,10 @@ final class MembershipChanger {
         waiting.add(accepted);
     }
 
-    /** Tries to append, confirm or fail an accepted change, and returns whether it did. Requires {@link #canAppend}. */
+    /**
+     * Returns whether the change has stopped waiting, because it was appended, was confirmed to be in effect already,
+     * or was refused. Requires {@link #canAppend}.
+     */
     private boolean advance(PendingChange change) {
         Membership target;
         try {
@@ -302,8 +307,8 @@ final class MembershipChanger {
     }
 
     /**
-     * The earlier of {@code deadlineNanos} and the next catch-up deadline. Deferred requests need none: each heartbeat
-     * rechecks them.
+     * The earlier of {@code deadlineNanos} and the next catch-up deadline. Deferred requests need no timer, because
+     * they are retried at least once per heartbeat interval.
      */
     long earlierDeadline(long deadlineNanos) {
         if (waiting.isEmpty() || !canAppend()) {
