@@ -28,6 +28,7 @@ final class Follower extends Role {
     private final ForwardedReads reads;
     private final RepairBound repair;
     private @Nullable NodeId leader;
+    private Optional<NodeId> knownLeader = Optional.empty(); // the same, because every Ready asks for it
     private boolean leaderDead; // the transport has reported the leader as dead
     private long lastHeardNanos;
     private long round; // the highest heartbeat round received
@@ -38,7 +39,7 @@ final class Follower extends Role {
 
     Follower(RaftCore core, @Nullable NodeId leader, long electionDeadlineNanos) {
         super(core);
-        this.leader = leader;
+        setLeader(leader);
         this.lastHeardNanos = core.nowNanos();
         this.electionDeadlineNanos = electionDeadlineNanos;
         this.reads = new ForwardedReads(core);
@@ -57,7 +58,12 @@ final class Follower extends Role {
 
     @Override
     Optional<NodeId> leader() {
-        return Optional.ofNullable(leader);
+        return knownLeader;
+    }
+
+    private void setLeader(@Nullable NodeId id) {
+        leader = id;
+        knownLeader = Optional.ofNullable(id);
     }
 
     @Override
@@ -118,7 +124,7 @@ final class Follower extends Role {
 
     /** A server that cannot campaign forgets a silent leader, so that it does not redirect clients there. */
     private void forgetLeader() {
-        leader = null;
+        setLeader(null);
         reads.failAll();
         electionDeadlineNanos = core.candidacy().drawDeadline();
     }
@@ -165,7 +171,7 @@ final class Follower extends Role {
             throw new SafetyViolation(leader + " and " + sender + " both lead term " + core.currentTerm());
         }
         if (leader == null) {
-            leader = sender;
+            setLeader(sender);
         }
         leaderDead = false;
         core.candidacy().onLeaderContact();

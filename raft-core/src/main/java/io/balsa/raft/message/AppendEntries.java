@@ -18,13 +18,16 @@ public record AppendEntries(
 
     public AppendEntries {
         runs = List.copyOf(runs);
-        LogPosition last = previous;
+        long lastIndex = previous.index();
+        long lastTerm = previous.term();
         for (int i = 0; i < runs.size(); i++) {
             EntryRun run = runs.get(i);
-            if (run.firstIndex() != last.index() + 1 || run.term() < last.term() || run.term() > term) {
-                throw new IllegalArgumentException(run + " cannot follow " + last + " in term " + term);
+            if (run.firstIndex() != lastIndex + 1 || run.term() < lastTerm || run.term() > term) {
+                throw new IllegalArgumentException(
+                        run + " cannot follow " + new LogPosition(lastIndex, lastTerm) + " in term " + term);
             }
-            last = run.lastPosition();
+            lastIndex = run.lastIndex();
+            lastTerm = run.term();
         }
     }
 
