@@ -18,6 +18,8 @@ import com.alipay.sofa.jraft.rpc.RaftRpcServerFactory;
 import com.alipay.sofa.jraft.rpc.impl.BoltRpcServer;
 import com.alipay.sofa.jraft.storage.impl.RocksDBLogStorage;
 import com.alipay.sofa.jraft.util.StorageOptionsFactory;
+import com.alipay.sofa.jraft.util.ThreadPoolsFactory;
+import com.alipay.sofa.jraft.util.Utils;
 import io.balsa.raft.benchmarks.node.NodeOption;
 import io.balsa.raft.benchmarks.node.Server;
 import io.balsa.raft.benchmarks.node.ServerSetup;
@@ -29,6 +31,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
@@ -37,11 +42,25 @@ final class JraftServer implements Server {
 
     private static final String LOOPBACK = "127.0.0.1";
 
+    /** Far more than the replicators of a process can have waiting. */
+    private static final int MAX_QUEUED_TASKS = 65_536;
+
     private final ServerSetup setup;
     private final List<PeerId> voters;
     private final PeerId self;
     private final BoltRpcServer rpc;
     private final List<Node> groups = new ArrayList<>();
+
+    /**
+     * Replaces the library's pool for many groups. That one has no queue, so it rejects a task when its 64 threads are busy,
+     * and a replicator whose wake-up is rejected never sends again.
+     */
+    private final ThreadPoolExecutor groupTasks = new ThreadPoolExecutor(
+            Utils.MIN_CLOSURE_EXECUTOR_POOL_SIZE,
+            Utils.MIN_CLOSURE_EXECUTOR_POOL_SIZE,
+            0,
+            TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(MAX_QUEUED_TASKS));
 
     JraftServer(ServerSetup setup) throws IOException {
         this.setup = setup;
@@ -88,7 +107,7 @@ final class JraftServer implements Server {
         options.setRpcProcessorThreadPoolSize(6);
         // Keeps the leaders balanced under load, and heartbeats out of the other subjects' rounds.
         options.setElectionTimeoutMs(60_000);
-
+        ThreadPoolsFactory.registerThreadPool(group, groupTasks);
         add(group, options);
     }
 
@@ -172,6 +191,7 @@ final class JraftServer implements Server {
             Thread.currentThread().interrupt();
         }
         rpc.shutdown();
+        groupTasks.shutdown();
     }
 
     private static final class Acknowledger extends StateMachineAdapter {
