@@ -1,5 +1,6 @@
 package io.balsa.raft.benchmarks.cluster;
 
+import io.balsa.raft.benchmarks.measure.CompilerThreads;
 import io.balsa.raft.benchmarks.node.Conversation;
 import io.balsa.raft.benchmarks.node.Memory;
 import java.io.BufferedReader;
@@ -24,6 +25,7 @@ final class ChildProcess implements AutoCloseable {
     private final String name;
     private final Optional<Path> log;
     private final Process process;
+    private final CompilerThreads compiler;
     private final Writer to;
     private final BufferedReader from;
 
@@ -44,6 +46,7 @@ final class ChildProcess implements AutoCloseable {
         ProcessBuilder builder = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT);
         log.ifPresent(file -> builder.redirectErrorStream(true).redirectOutput(file.toFile()));
         process = builder.start();
+        compiler = new CompilerThreads(Path.of("/proc", String.valueOf(process.pid())));
         to = process.outputWriter(StandardCharsets.UTF_8);
         from = process.inputReader(StandardCharsets.UTF_8);
     }
@@ -54,6 +57,10 @@ final class ChildProcess implements AutoCloseable {
         List<String> program = new ArrayList<>(List.of("-cp", classPath, main.getName()));
         program.addAll(arguments);
         return new ChildProcess(name, jvm, program, Optional.empty());
+    }
+
+    long pid() {
+        return process.pid();
     }
 
     /** Throws, with the log if there is one, if the process has exited. */
@@ -117,6 +124,15 @@ final class ChildProcess implements AutoCloseable {
         return processes.stream()
                 .map(child -> child.process.info().totalCpuDuration().orElse(Duration.ZERO))
                 .reduce(Duration.ZERO, Duration::plus);
+    }
+
+    /** The CPU time of their JIT compilers so far; NaN where the system does not report it. */
+    static double compilerSeconds(Collection<ChildProcess> processes) throws IOException {
+        double seconds = 0;
+        for (ChildProcess child : processes) {
+            seconds += child.compiler.cpuSeconds();
+        }
+        return seconds;
     }
 
     /** What it holds after a full collection. */

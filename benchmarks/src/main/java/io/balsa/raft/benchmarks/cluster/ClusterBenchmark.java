@@ -4,6 +4,7 @@ import io.balsa.raft.benchmarks.node.NodeOption;
 import io.balsa.raft.benchmarks.node.Subject;
 import io.balsa.raft.benchmarks.report.Report;
 import io.balsa.raft.benchmarks.report.Rounds;
+import io.balsa.raft.benchmarks.report.WarmUp;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -24,6 +25,7 @@ final class ClusterBenchmark {
     private final ProcessOptions processes;
     private final Rounds rounds;
     private final List<String> compared;
+    private final PeerFailures failures = new PeerFailures();
     private final Map<String, Object> facts = new LinkedHashMap<>();
 
     ClusterBenchmark(List<Contender> contenders, Operation operation, RoundOptions times, ProcessOptions processes) {
@@ -34,8 +36,8 @@ final class ClusterBenchmark {
         rounds = new Rounds(compared, times.maxTries(), processes.calibrator());
     }
 
-    /** Measures all subjects under each load, and reports what it has, even after a failure. */
-    void run(List<LoadOrder> orders) throws IOException, InterruptedException {
+    /** Measures all subjects under each load, and reports what it has, even after a failure. Returns the exit code. */
+    int run(List<LoadOrder> orders) throws IOException, InterruptedException {
         contenders.forEach(contender -> processes.check(contender.subject()));
         Map<Set<NodeOption>, List<LoadOrder>> byOptions = orders.stream()
                 .distinct()
@@ -49,9 +51,11 @@ final class ClusterBenchmark {
         } finally {
             if (!rounds.measurements().isEmpty()) {
                 List<String> labels = contenders.stream().map(Contender::label).toList();
-                new Report(labels, baseline(labels), compared, rounds.measurements()).publish(processes.json(), facts);
+                new Report(labels, baseline(labels), compared, rounds.measurements())
+                        .publish(processes.json(), failures.addedTo(facts));
             }
         }
+        return failures.exitCode();
     }
 
     private List<ProcessGroup> open(Workplace workplace, Set<NodeOption> nodeOptions)
@@ -61,31 +65,72 @@ final class ClusterBenchmark {
             groups.add(workplace.open(contender, nodeOptions));
         }
         for (ProcessGroup group : groups) {
-            group.askAll("leads"); // a process replies once it has started
-            group.awaitLeader();
-        }
-        if (facts.isEmpty()) {
-            facts.putAll(processes.state(groups.get(0), times.toString()));
+            attempt(group, () -> {
+                group.askAll("leads"); // a process replies once it has started
+                group.awaitLeader();
+                if (facts.isEmpty()) {
+                    facts.putAll(processes.state(group, times.toString()));
+                }
+            });
         }
         return groups;
     }
 
     private void measure(List<ProcessGroup> groups, List<LoadOrder> orders) throws IOException, InterruptedException {
-        for (int round = times.firstRound(); round <= times.rounds(); round++) {
-            double warmup = round == 0 ? 0 : times.warmupSeconds();
-            double seconds = round == 0 ? times.prewarmSeconds() / orders.size() : times.seconds();
+        for (ProcessGroup group : groups) {
+            List<WarmUp.Load> loads = orders.stream()
+                    .<WarmUp.Load>map(order -> seconds -> group.measure(order, 0, seconds))
+                    .toList();
+            attempt(group, () -> {
+                times.jitWarmUp().run(group.label(), loads);
+                group.awaitIdle();
+            });
+        }
+        for (int round = 1; round <= times.rounds(); round++) {
             for (LoadOrder order : orders) {
-                for (ProcessGroup group : groups) {
-                    rounds.add(round, group.label(), order.setting(), () -> group.takeTurn(order, warmup, seconds));
-                }
+                runRound(round, groups, order);
             }
         }
-        rounds.repeatDisturbed();
+        repeatDisturbed(groups);
+        Optional<String> baseline =
+                baseline(groups.stream().map(ProcessGroup::label).toList());
+        if (baseline.isPresent()) {
+            for (LoadOrder order : orders) {
+                String rate = ClusterUsage.throughput(order.operation());
+                rounds.replaceUnsteady(
+                        order.setting(), baseline.get(), rate, times.rounds(), round -> runRound(round, groups, order));
+            }
+            repeatDisturbed(groups);
+        }
         // Memory comes last: a full collection shrinks the heap, which would slow the next round.
         for (LoadOrder order : orders) {
             for (ProcessGroup group : groups) {
-                rounds.note(group.label(), order.setting(), () -> group.measureMemory(order, times.warmupSeconds()));
+                Rounds.Trial memory = () -> group.measureMemory(order, times.warmupSeconds());
+                attempt(group, () -> rounds.note(group.label(), order.setting(), memory));
             }
+        }
+    }
+
+    private void runRound(int round, List<ProcessGroup> groups, LoadOrder order)
+            throws IOException, InterruptedException {
+        for (ProcessGroup group : groups) {
+            Rounds.Trial trial = () -> group.takeTurn(order, times.warmupSeconds(), times.seconds());
+            attempt(group, () -> rounds.add(round, group.label(), order.setting(), trial));
+        }
+    }
+
+    private void repeatDisturbed(List<ProcessGroup> groups) throws IOException, InterruptedException {
+        for (ProcessGroup group : groups) {
+            attempt(group, () -> rounds.repeatDisturbed(group.label()));
+        }
+    }
+
+    /** A peer that fails is stopped, and the others continue. Any other subject's failure ends the run. */
+    private void attempt(ProcessGroup group, PeerFailures.Work work) throws IOException, InterruptedException {
+        if (!group.isPeer()) {
+            work.run();
+        } else if (!failures.attempt(group.label(), work)) {
+            group.close();
         }
     }
 

@@ -60,7 +60,6 @@ public final class ClusterCommand implements Callable<Integer> {
         for (int bytes : payloadBytes) {
             loads.forEach(load -> orders.addAll(load.orders(concurrency, bytes)));
         }
-        new ClusterBenchmark(builds.contenders(subjects), Operation.COMMIT, rounds, processes).run(orders);
-        return 0;
+        return new ClusterBenchmark(builds.contenders(subjects), Operation.COMMIT, rounds, processes).run(orders);
     }
 }

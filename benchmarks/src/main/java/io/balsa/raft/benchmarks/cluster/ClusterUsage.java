@@ -1,7 +1,6 @@
 package io.balsa.raft.benchmarks.cluster;
 
 import io.balsa.raft.benchmarks.load.LoadResult;
-import io.balsa.raft.benchmarks.measure.Machine;
 import io.balsa.raft.benchmarks.node.Counters;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -13,9 +12,8 @@ import java.util.function.ToDoubleFunction;
  *
  * @param leader the process in which the load was made
  * @param followers the other processes
- * @param machine all processors together, for whomever
  */
-record ClusterUsage(Counters leader, List<Counters> followers, Machine machine) {
+record ClusterUsage(Counters leader, List<Counters> followers) {
 
     static final String P50 = "p50 us";
     static final String P99 = "p99 us";
@@ -37,7 +35,7 @@ record ClusterUsage(Counters leader, List<Counters> followers, Machine machine) 
         return values;
     }
 
-    private static String throughput(Operation operation) {
+    static String throughput(Operation operation) {
         return operation.plural() + "/s";
     }
 
@@ -74,8 +72,6 @@ record ClusterUsage(Counters leader, List<Counters> followers, Machine machine) 
         values.put("collections, all", sum(Counters::collections));
         values.put("collecting ms, all", sum(Counters::collectionSeconds) * 1e3);
         values.put("cores used, all", cpu / load.seconds());
-        values.put(Machine.CORES_OF_OTHERS, machine.coresOfOthers(cpu));
-        values.putAll(machine.withheld());
         return values;
     }
 

@@ -113,6 +113,7 @@ public final class GroupsCommand implements Callable<Integer> {
     @SuppressWarnings("NullAway.Init") // set by picocli
     private CommandSpec spec;
 
+    private final PeerFailures failures = new PeerFailures();
     private final Map<String, Object> facts = new LinkedHashMap<>();
     private final Map<String, Supplier<Report>> reports = new LinkedHashMap<>();
 
@@ -142,9 +143,9 @@ public final class GroupsCommand implements Callable<Integer> {
             Map<String, Report> measured = new LinkedHashMap<>();
             reports.forEach((name, report) -> measured.put(name, report.get()));
             measured.values().removeIf(report -> report.measurements().isEmpty());
-            Report.publish(measured, processes.json(), facts);
+            Report.publish(measured, processes.json(), failures.addedTo(facts));
         }
-        return 0;
+        return failures.exitCode();
     }
 
     private void measureIdleAndStartup(List<Contender> hosts) throws IOException, InterruptedException {
@@ -203,25 +204,26 @@ public final class GroupsCommand implements Callable<Integer> {
             for (Contender contender : oneGroup) {
                 baselines.add(workplace.open(contender, Set.of()));
             }
+            for (ProcessGroup baseline : baselines) {
+                warmUp(baseline.label(), activeCounts().first(), baseline::takeTurn);
+            }
             for (int count : activeCounts()) {
                 for (HostCluster cluster : clusters) {
                     cluster.grow(count);
+                    warmUp(cluster.label(), count, cluster::measure);
                 }
-                for (int round = times.firstRound(); round <= times.rounds(); round++) {
+                times.run(rounds, setting(count), Subject.HOST.label(), round -> {
                     for (HostCluster cluster : clusters) {
                         takeTurn(rounds, round, cluster.label(), count, cluster::measure);
                     }
-                    if (round > 0 || count == activeCounts().first()) {
-                        for (ProcessGroup baseline : baselines) {
-                            takeTurn(rounds, round, baseline.label(), count, baseline::takeTurn);
-                        }
+                    for (ProcessGroup baseline : baselines) {
+                        takeTurn(rounds, round, baseline.label(), count, baseline::takeTurn);
                     }
-                }
-                rounds.repeatDisturbed();
+                });
             }
         }
         if (sofaJraft) {
-            measurePeer(rounds);
+            failures.attempt(Subject.SOFA_JRAFT.label(), () -> measurePeer(rounds));
         }
     }
 
@@ -230,13 +232,10 @@ public final class GroupsCommand implements Callable<Integer> {
         try (Workplace workplace = new Workplace(processes)) {
             PeerHosts peer = new PeerHosts(workplace);
             for (int count : activeCounts().headSet(PeerHosts.MAX_GROUPS + 1)) {
-                for (int round = times.firstRound(); round <= times.rounds(); round++) {
-                    takeTurn(
-                            rounds,
-                            round,
-                            Subject.SOFA_JRAFT.label(),
-                            count,
-                            (order, warmup, seconds) -> peer.measure(count, order, warmup, seconds));
+                peer.grow(count);
+                warmUp(Subject.SOFA_JRAFT.label(), count, peer::measure);
+                for (int round = 1; round <= times.rounds(); round++) {
+                    takeTurn(rounds, round, Subject.SOFA_JRAFT.label(), count, peer::measure);
                 }
                 rounds.repeatDisturbed();
             }
@@ -256,15 +255,27 @@ public final class GroupsCommand implements Callable<Integer> {
                 throws IOException, InterruptedException;
     }
 
+    private void warmUp(String subject, int count, Turn turn) throws IOException, InterruptedException {
+        times.jitWarmUp().run(subject, List.of(seconds -> turn.measure(order(count), 0, seconds)));
+    }
+
     private void takeTurn(Rounds rounds, int round, String subject, int count, Turn turn)
             throws IOException, InterruptedException {
-        int outstanding = Math.max(concurrency, count);
-        Setting setting =
-                Setting.of(GROUPS, count).and("concurrency", outstanding).and("load", load.toString());
-        LoadOrder order = LoadOrder.commits(load, outstanding, payloadBytes);
-        double warmup = round == 0 ? 0 : times.warmupSeconds();
-        double seconds = round == 0 ? times.prewarmSeconds() : times.seconds();
-        rounds.add(round, subject, setting, () -> ClusterUsage.withoutRoles(turn.measure(order, warmup, seconds)));
+        rounds.add(
+                round,
+                subject,
+                setting(count),
+                () -> ClusterUsage.withoutRoles(turn.measure(order(count), times.warmupSeconds(), times.seconds())));
+    }
+
+    private LoadOrder order(int count) {
+        return LoadOrder.commits(load, Math.max(concurrency, count), payloadBytes);
+    }
+
+    private Setting setting(int count) {
+        return Setting.of(GROUPS, count)
+                .and("concurrency", Math.max(concurrency, count))
+                .and("load", load.toString());
     }
 
     private Rounds reported(Part part, List<Contender> hosts, String... shown) {

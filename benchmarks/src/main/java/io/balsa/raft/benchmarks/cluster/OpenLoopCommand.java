@@ -38,7 +38,6 @@ public final class OpenLoopCommand implements Callable<Integer> {
         for (int rate : rates) {
             orders.add(LoadOrder.commits(LoadKind.OPEN, rate, payloadBytes));
         }
-        new ClusterBenchmark(Contender.of(subjects), Operation.COMMIT, rounds, processes).run(orders);
-        return 0;
+        return new ClusterBenchmark(Contender.of(subjects), Operation.COMMIT, rounds, processes).run(orders);
     }
 }

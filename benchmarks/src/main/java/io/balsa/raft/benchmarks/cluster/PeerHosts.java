@@ -21,16 +21,29 @@ final class PeerHosts {
         hosts = workplace.open(Subject.SOFA_JRAFT, Set.of(NodeOption.MANY_GROUPS));
     }
 
-    /** Creates any missing groups, and loads every group at its leader. */
-    Map<String, Double> measure(int groups, LoadOrder order, double warmupSeconds, double seconds)
-            throws IOException, InterruptedException {
+    /** Creates groups up to this count, and elects their leaders. */
+    void grow(int groups) throws IOException, InterruptedException {
+        long start = System.nanoTime();
         ChildProcess.askAll(hosts.processes(), "grow " + groups);
+        elect();
+        System.out.printf(
+                "%s: %d created and led after %d ms%n",
+                hosts.label(), groups, TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start));
+    }
+
+    private void elect() throws IOException, InterruptedException {
         for (int tries = 1; ChildProcess.askAll(hosts.processes(), "campaign").contains("false"); tries++) {
             if (tries == MAX_CAMPAIGNS) {
                 throw new IllegalStateException("not all groups of " + hosts.label() + " have a leader");
             }
             TimeUnit.SECONDS.sleep(tries);
         }
+    }
+
+    /** Loads every group at its leader. */
+    Map<String, Double> measure(LoadOrder order, double warmupSeconds, double seconds)
+            throws IOException, InterruptedException {
+        elect();
         Map<String, Double> values = hosts.measure(hosts.processes(), order, warmupSeconds, seconds);
         hosts.awaitIdle();
         return values;

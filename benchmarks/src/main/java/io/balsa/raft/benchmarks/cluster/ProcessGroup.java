@@ -7,6 +7,7 @@ import io.balsa.raft.benchmarks.node.Memory;
 import io.balsa.raft.benchmarks.node.NodeOption;
 import io.balsa.raft.benchmarks.node.NodeProcess;
 import io.balsa.raft.benchmarks.node.Subject;
+import io.balsa.raft.benchmarks.report.Rounds;
 import io.balsa.raft.benchmarks.support.Seconds;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -101,6 +102,10 @@ final class ProcessGroup implements AutoCloseable {
         return label;
     }
 
+    boolean isPeer() {
+        return subject.isPeer();
+    }
+
     String classPath() {
         return classPath;
     }
@@ -136,6 +141,7 @@ final class ProcessGroup implements AutoCloseable {
                 .toList();
         ChildProcess.askAll(loaded, order.words());
         Seconds.sleep(warmupSeconds);
+        double compilerBefore = ChildProcess.compilerSeconds(all);
         Machine before = Machine.look();
         List<Counters> countersBefore = counters(all);
         ChildProcess.askAll(loaded, "begin");
@@ -146,15 +152,20 @@ final class ProcessGroup implements AutoCloseable {
                 .orElseThrow();
         List<Counters> counters = new ArrayList<>(counters(all));
         for (int i = 0; i < all.size(); i++) {
-            counters.set(i, counters.get(i).minus(countersBefore.get(i)));
+            counters.set(i, counters.get(i).minus(countersBefore.get(i)).scaledTo(result.seconds()));
         }
         Machine used = Machine.look().since(before);
+        double compilerSeconds = ChildProcess.compilerSeconds(all) - compilerBefore;
         ChildProcess.askAll(loaded, "stop");
         if (result.operations() == 0) {
             throw new IllegalStateException("no request completed in " + Seconds.format(seconds));
         }
-        Map<String, Double> values = new ClusterUsage(counters.get(0), counters.subList(1, all.size()), used)
+        Map<String, Double> values = new ClusterUsage(counters.get(0), counters.subList(1, all.size()))
                 .valuesWith(result, order.operation());
+        List<Long> pids = all.stream().map(ChildProcess::pid).toList();
+        values.put(Rounds.JIT_PERCENT, 100 * compilerSeconds / used.cpuSecondsOf(pids));
+        values.put(Machine.CORES_OF_IDLE_SUBJECTS, used.coresOfIdleSubjects(pids));
+        values.putAll(used.readings());
         if (subject.isPeer()) {
             values.keySet().removeIf(name -> name.contains("sync")); // its syncs bypass the meter
         }

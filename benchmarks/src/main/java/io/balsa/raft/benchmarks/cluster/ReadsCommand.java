@@ -45,7 +45,7 @@ public final class ReadsCommand implements Callable<Integer> {
                 orders.add(new LoadOrder(setting, Operation.READ, "reads " + reads + " " + policy, nodeOptions));
             }
         }
-        new ClusterBenchmark(List.of(Contender.of(Subject.BALSA)), Operation.READ, rounds, processes).run(orders);
-        return 0;
+        return new ClusterBenchmark(List.of(Contender.of(Subject.BALSA)), Operation.READ, rounds, processes)
+                .run(orders);
     }
 }

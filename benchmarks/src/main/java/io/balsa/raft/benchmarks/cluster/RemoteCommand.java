@@ -5,6 +5,7 @@ import io.balsa.raft.benchmarks.node.Subject;
 import io.balsa.raft.benchmarks.report.Report;
 import io.balsa.raft.benchmarks.report.Rounds;
 import io.balsa.raft.benchmarks.report.Setting;
+import io.balsa.raft.benchmarks.report.WarmUp;
 import io.balsa.raft.benchmarks.support.Numbers;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -71,29 +72,47 @@ public final class RemoteCommand implements Callable<Integer> {
             }
             Map<String, Object> facts =
                     processes.state(targets.get(0).cluster(), (growing ? "growing log; " : "") + times);
+            for (Target target : targets) {
+                warmUp(target);
+            }
             for (int outstanding : concurrency) {
-                for (int round = times.firstRound(); round <= times.rounds(); round++) {
+                times.run(rounds, setting(outstanding), IN_PROCESS, round -> {
                     for (Target target : targets) {
                         takeTurns(rounds, round, target, outstanding);
                     }
-                }
+                });
             }
-            rounds.repeatDisturbed();
             new Report(labels, Optional.of(IN_PROCESS), COMPARED, rounds.measurements())
                     .publish(processes.json(), facts);
         }
         return 0;
     }
 
-    private void takeTurns(Rounds rounds, int round, Target target, int outstanding)
-            throws IOException, InterruptedException {
-        Setting setting = Setting.of("concurrency", outstanding)
+    private void warmUp(Target target) throws IOException, InterruptedException {
+        ProcessGroup cluster = target.cluster();
+        List<WarmUp.Load> loads = new ArrayList<>();
+        for (int outstanding : concurrency) {
+            LoadOrder order = LoadOrder.commits(load, outstanding, payloadBytes);
+            loads.add(seconds -> cluster.measure(List.of(target.client()), order, 0, seconds));
+            loads.add(seconds -> cluster.measure(order, 0, seconds));
+        }
+        times.jitWarmUp().run(cluster.label(), loads);
+        cluster.awaitIdle();
+    }
+
+    private Setting setting(int outstanding) {
+        return Setting.of("concurrency", outstanding)
                 .and("payload", payloadBytes)
                 .and("load", load.toString());
+    }
+
+    private void takeTurns(Rounds rounds, int round, Target target, int outstanding)
+            throws IOException, InterruptedException {
+        Setting setting = setting(outstanding);
         LoadOrder order = LoadOrder.commits(load, outstanding, payloadBytes);
         ProcessGroup cluster = target.cluster();
-        double warmup = round == 0 ? 0 : times.warmupSeconds();
-        double seconds = round == 0 ? times.prewarmSeconds() : times.seconds();
+        double warmup = times.warmupSeconds();
+        double seconds = times.seconds();
         rounds.add(round, target.build().named(REMOTE).label(), setting, () -> {
             Map<String, Double> values = cluster.measure(List.of(target.client()), order, warmup, seconds);
             cluster.awaitIdle();

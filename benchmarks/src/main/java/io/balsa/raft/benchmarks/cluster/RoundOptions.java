@@ -1,7 +1,11 @@
 package io.balsa.raft.benchmarks.cluster;
 
+import io.balsa.raft.benchmarks.report.Rounds;
+import io.balsa.raft.benchmarks.report.Setting;
+import io.balsa.raft.benchmarks.report.WarmUp;
 import io.balsa.raft.benchmarks.support.Numbers;
 import io.balsa.raft.benchmarks.support.Seconds;
+import java.io.IOException;
 import picocli.CommandLine.Option;
 
 /** Options for the length and number of rounds. */
@@ -19,8 +23,8 @@ final class RoundOptions {
     @Option(
             names = "--prewarm",
             converter = Seconds.NonNegative.class,
-            description = "JIT warm-up seconds per subject, divided among its loads.")
-    private double prewarmSeconds = 40;
+            description = "Most seconds of JIT warm-up per subject; it ends when the compiler is nearly idle.")
+    private double prewarmSeconds = 90;
 
     @Option(
             names = "--tries",
@@ -34,7 +38,7 @@ final class RoundOptions {
         options.rounds = 3;
         options.seconds = 2;
         options.warmupSeconds = 1;
-        options.prewarmSeconds = 25;
+        options.prewarmSeconds = 60;
         options.maxTries = 2;
         return options;
     }
@@ -43,9 +47,19 @@ final class RoundOptions {
         return rounds;
     }
 
-    /** Round 0 is the JIT warm-up, if there is one. */
-    int firstRound() {
-        return prewarmSeconds > 0 ? 0 : 1;
+    WarmUp jitWarmUp() {
+        return new WarmUp(prewarmSeconds, maxTries);
+    }
+
+    /** Runs all rounds of one setting, then repeats what was disturbed or unsteady. */
+    void run(Rounds results, Setting setting, String baseline, Rounds.Round round)
+            throws IOException, InterruptedException {
+        for (int number = 1; number <= rounds; number++) {
+            round.run(number);
+        }
+        results.repeatDisturbed();
+        results.replaceUnsteady(setting, baseline, ClusterUsage.throughput(Operation.COMMIT), rounds, round);
+        results.repeatDisturbed();
     }
 
     double seconds() {
@@ -56,10 +70,6 @@ final class RoundOptions {
         return warmupSeconds;
     }
 
-    double prewarmSeconds() {
-        return prewarmSeconds;
-    }
-
     int maxTries() {
         return maxTries;
     }
@@ -67,6 +77,6 @@ final class RoundOptions {
     @Override
     public String toString() {
         return rounds + " rounds of " + Seconds.format(seconds) + " after " + Seconds.format(warmupSeconds)
-                + " of warm-up, " + Seconds.format(prewarmSeconds) + " before the first";
+                + " of warm-up, and up to " + Seconds.format(prewarmSeconds) + " before the first";
     }
 }

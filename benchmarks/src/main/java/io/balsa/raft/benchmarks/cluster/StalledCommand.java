@@ -43,13 +43,7 @@ public final class StalledCommand implements Callable<Integer> {
             ProcessGroup group = workplace.open(Subject.BALSA, Set.of());
             Map<String, Object> facts = processes.state(
                     group, concurrency + " commands of " + payloadBytes + " bytes outstanding, " + times);
-            if (times.prewarmSeconds() > 0) {
-                rounds.add(
-                        0,
-                        group.label(),
-                        order("all run").setting(),
-                        () -> group.measure(order("all run"), 0, times.prewarmSeconds()));
-            }
+            times.jitWarmUp().run(group.label(), List.of(seconds -> group.measure(order("all run"), 0, seconds)));
             for (int round = 1; round <= times.rounds(); round++) {
                 measure(rounds, round, group, order("all run"));
                 group.stallFollower();

@@ -8,21 +8,20 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.DoubleSupplier;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
-/**
- * Machine-wide CPU time since boot; NaN where the system does not report it.
- *
- * @param seconds the reading of a monotonic clock
- * @param busySeconds spent on any process
- * @param stolenSeconds during which the hypervisor did not run a virtual CPU that had work
- * @param throttledSeconds during which a CPU quota stopped this process's control group
- */
-public record Machine(double seconds, double busySeconds, double stolenSeconds, double throttledSeconds) {
+/** Machine-wide CPU time since boot, or in an interval; NaN where the system does not report it. Immutable. */
+public final class Machine {
 
-    /** What a report calls the processor time that other processes took. */
+    /** The report's name for the CPU time of processes that are no part of the benchmark. */
     public static final String CORES_OF_OTHERS = "cores used by others";
+
+    /** The report's name for the CPU time of the harness and of the subjects that wait for their turn. */
+    public static final String CORES_OF_IDLE_SUBJECTS = "cores used by idle subjects";
+
+    /** The report's name for the CPU time of the kernel threads that write files and carry packets. */
+    public static final String CORES_OF_KERNEL = "cores used by kernel I/O";
 
     /** What it calls the time for which the host withheld processors. */
     public static final String CORES_WITHHELD = "cores withheld by the host";
@@ -30,20 +29,35 @@ public record Machine(double seconds, double busySeconds, double stolenSeconds, 
     /** The report's name for the time that a CPU quota withheld. */
     public static final String CORES_THROTTLED = "cores throttled";
 
-    private static final double TICKS_PER_SECOND = 100; // what Linux shows to programs, on all its platforms of today
     private static final int IDLE = 3;
     private static final int WAITS_FOR_DISK = 4;
     private static final int STOLEN = 7; // what follows is part of the others
 
+    private final double seconds;
+    private final double busySeconds;
+    private final double stolenSeconds; // the hypervisor did not run a virtual CPU that had work
+    private final double throttledSeconds; // a CPU quota stopped this process's control group
+    private final CpuShares own;
+
+    private Machine(double seconds, double busySeconds, double stolenSeconds, double throttledSeconds, CpuShares own) {
+        this.seconds = seconds;
+        this.busySeconds = busySeconds;
+        this.stolenSeconds = stolenSeconds;
+        this.throttledSeconds = throttledSeconds;
+        this.own = own;
+    }
+
     public static Machine look() throws IOException {
-        return look(Path.of("/"), System.nanoTime() / 1e9);
+        return look(Path.of("/"), () -> System.nanoTime() / 1e9);
     }
 
     /** Reads {@code proc} and {@code sys} below this root. */
-    static Machine look(Path root, double seconds) throws IOException {
+    static Machine look(Path root, DoubleSupplier clockSeconds) throws IOException {
+        CpuShares own = CpuShares.look(root.resolve("proc"));
+        double seconds = clockSeconds.getAsDouble();
         Path statistics = root.resolve("proc/stat");
         if (!Files.isReadable(statistics)) {
-            return new Machine(seconds, Double.NaN, Double.NaN, Double.NaN);
+            return new Machine(seconds, Double.NaN, Double.NaN, Double.NaN, own);
         }
         List<String> ticks = List.of(Files.readAllLines(statistics)
                 .get(0)
@@ -57,7 +71,12 @@ public record Machine(double seconds, double busySeconds, double stolenSeconds, 
             }
         }
         double stolen = STOLEN < ticks.size() ? Double.parseDouble(ticks.get(STOLEN)) : Double.NaN;
-        return new Machine(seconds, busy / TICKS_PER_SECOND, stolen / TICKS_PER_SECOND, Cgroups.throttledSeconds(root));
+        return new Machine(
+                seconds,
+                busy / Task.TICKS_PER_SECOND,
+                stolen / Task.TICKS_PER_SECOND,
+                Cgroups.throttledSeconds(root),
+                own);
     }
 
     /** What has happened since that. */
@@ -66,39 +85,33 @@ public record Machine(double seconds, double busySeconds, double stolenSeconds, 
                 seconds - before.seconds,
                 busySeconds - before.busySeconds,
                 stolenSeconds - before.stolenSeconds,
-                throttledSeconds - before.throttledSeconds);
+                throttledSeconds - before.throttledSeconds,
+                own.since(before.own));
     }
 
-    /** The cores that were stolen and throttled, on average, in an interval that {@link #since} returned. */
-    public Map<String, Double> withheld() {
-        return new TreeMap<>(
-                Map.of(CORES_WITHHELD, stolenSeconds / seconds, CORES_THROTTLED, throttledSeconds / seconds));
+    /** The average cores that were withheld, or used outside the benchmark's processes, in an interval from {@link #since}. */
+    public Map<String, Double> readings() {
+        return new TreeMap<>(Map.of(
+                CORES_OF_OTHERS, Math.max(0, busySeconds - own.familySeconds() - own.ioSeconds()) / seconds,
+                CORES_OF_KERNEL, Double.isNaN(busySeconds) ? Double.NaN : own.ioSeconds() / seconds,
+                CORES_WITHHELD, stolenSeconds / seconds,
+                CORES_THROTTLED, throttledSeconds / seconds));
     }
 
-    /** The cores that other processes used in such an interval, given the CPU time of those under test. */
-    public double coresOfOthers(double ownCpuSeconds) {
-        return Math.max(0, busySeconds - ownCpuSeconds) / seconds;
-    }
-
-    /** The CPU time of this process and its children, including those that have ended; NaN except on Linux. */
-    public static double familyCpuSeconds() throws IOException {
-        Path statistics = Path.of("/proc/self/stat");
-        if (!Files.isReadable(statistics)) {
-            return Double.NaN;
-        }
-        String line = Files.readString(statistics);
-        // After the name come the state, ten other fields, then utime, stime, cutime and cstime.
-        double ticks = Stream.of(line.substring(line.lastIndexOf(')') + 2).split(" ", -1))
-                .skip(11)
-                .limit(4)
-                .mapToDouble(Double::parseDouble)
+    /** The CPU time of these child processes in such an interval. */
+    public double cpuSecondsOf(List<Long> pids) {
+        return pids.stream()
+                .mapToDouble(pid -> own.secondsByProcess().getOrDefault(pid, Double.NaN))
                 .sum();
-        return ticks / TICKS_PER_SECOND
-                + ProcessHandle.current()
-                        .children()
-                        .flatMap(child -> child.info().totalCpuDuration().stream())
-                        .mapToDouble(time -> time.toNanos() / 1e9)
-                        .sum();
+    }
+
+    /** The cores that the benchmark's processes used in such an interval, apart from these. */
+    public double coresOfIdleSubjects(List<Long> measuredPids) {
+        return Math.max(0, own.familySeconds() - cpuSecondsOf(measuredPids)) / seconds;
+    }
+
+    double busySeconds() {
+        return busySeconds;
     }
 
     static int cores() {

@@ -7,8 +7,9 @@ import io.balsa.raft.benchmarks.measure.SyncMeter;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 
-/** A process's cumulative resource usage. */
+/** A process's cumulative resource usage, with the reading of its monotonic clock. */
 public record Counters(
+        double seconds,
         double cpuSeconds,
         double syncs,
         double syncSeconds,
@@ -25,6 +26,7 @@ public record Counters(
         }
         OperatingSystemMXBean system = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
         return new Counters(
+                System.nanoTime() / 1e9,
                 system.getProcessCpuTime() / 1e9,
                 meter.count(),
                 meter.nanos() / 1e9,
@@ -35,6 +37,7 @@ public record Counters(
 
     public Counters minus(Counters earlier) {
         return new Counters(
+                seconds - earlier.seconds,
                 cpuSeconds - earlier.cpuSeconds,
                 syncs - earlier.syncs,
                 syncSeconds - earlier.syncSeconds,
@@ -43,12 +46,26 @@ public record Counters(
                 allocatedBytes - earlier.allocatedBytes);
     }
 
+    /** Converts a difference to a load's measured time, which is shorter because a busy process replies late. */
+    public Counters scaledTo(double loadSeconds) {
+        double share = loadSeconds / seconds;
+        return new Counters(
+                loadSeconds,
+                cpuSeconds * share,
+                syncs * share,
+                syncSeconds * share,
+                collections,
+                collectionSeconds,
+                allocatedBytes * share);
+    }
+
     String toLine() {
-        return LoadResult.Line.of(cpuSeconds, syncs, syncSeconds, collections, collectionSeconds, allocatedBytes);
+        return LoadResult.Line.of(
+                seconds, cpuSeconds, syncs, syncSeconds, collections, collectionSeconds, allocatedBytes);
     }
 
     public static Counters ofLine(String line) {
-        double[] numbers = LoadResult.Line.numbers(line, 6);
-        return new Counters(numbers[0], numbers[1], numbers[2], numbers[3], numbers[4], numbers[5]);
+        double[] numbers = LoadResult.Line.numbers(line, 7);
+        return new Counters(numbers[0], numbers[1], numbers[2], numbers[3], numbers[4], numbers[5], numbers[6]);
     }
 }

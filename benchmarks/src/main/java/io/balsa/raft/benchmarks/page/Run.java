@@ -1,6 +1,8 @@
 package io.balsa.raft.benchmarks.page;
 
+import io.balsa.raft.benchmarks.report.Report;
 import io.balsa.raft.benchmarks.report.Rounds;
+import io.balsa.raft.benchmarks.report.Spread;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,8 +21,9 @@ import tools.jackson.databind.node.ObjectNode;
  *
  * @param command what measured it, which tells a {@link Scenario} from a run of commits
  * @param baseline empty in a scenario
+ * @param omitted a sentence for each result that is missing, and why
  */
-record Run(String command, String machine, String work, String baseline, List<Row> rows) {
+record Run(String command, String machine, String work, String baseline, List<Row> rows, List<String> omitted) {
 
     static final String RATE = "commits/s";
     static final String P50 = "p50 us";
@@ -34,7 +37,8 @@ record Run(String command, String machine, String work, String baseline, List<Ro
     static final String SPREAD = "spread";
     static final String CALIBRATED = "calibrated rounds";
 
-    private static final List<String> COMMIT_FIGURES = List.of(RATE, P50, P99, CPU, ALLOCATED, ALLOCATED_BY_ALL);
+    private static final List<String> COMMIT_FIGURES =
+            List.of(RATE, P50, P99, CPU, ALLOCATED, ALLOCATED_BY_ALL, Rounds.JIT_PERCENT);
     private static final List<String> SETTINGS =
             List.of("load", "policy", "groups", "concurrency", "rate", "commands per group", "signal", "leaseReads");
     private static final List<String> SUMMARY =
@@ -107,7 +111,8 @@ record Run(String command, String machine, String work, String baseline, List<Ro
         for (JsonNode median : report.path("medians")) {
             standard &= median.path("payloadBytes").asInt(median.path("payload").asInt(PAYLOAD_BYTES)) == PAYLOAD_BYTES;
             boolean otherBuild = new Row(median).subject().contains("@");
-            if (median instanceof ObjectNode fields && fields.has(figures.get(0)) && !otherBuild) {
+            boolean failed = facts.path(Report.FAILED_SUBJECTS).has(new Row(median).subject());
+            if (median instanceof ObjectNode fields && fields.has(figures.get(0)) && !otherBuild && !failed) {
                 summarize(report.path("rounds"), fields, figures.get(0));
                 rows.add(new Row(fields.retain(kept)));
             }
@@ -116,9 +121,10 @@ record Run(String command, String machine, String work, String baseline, List<Ro
             throw new IllegalArgumentException(file + " was measured with --sync-delay, --jvm or another --payload");
         }
         String baseline = report.path("ratiosTo").asString("");
-        if (scenario.isPresent()
-                ? rows.isEmpty()
-                : rows.stream().noneMatch(row -> row.subject().equals(baseline))) {
+        boolean usable = scenario.isPresent()
+                ? !rows.isEmpty()
+                : rows.stream().anyMatch(row -> row.subject().equals(baseline));
+        if (!usable && !facts.has("omitted")) {
             throw new IllegalArgumentException(
                     file + " has no " + (scenario.isPresent() ? figures.get(0) : "commit rates with a baseline"));
         }
@@ -127,10 +133,19 @@ record Run(String command, String machine, String work, String baseline, List<Ro
                 facts.required("machine").asString(),
                 facts.required("work").asString(),
                 baseline,
-                rows);
+                rows,
+                omitted(facts));
     }
 
-    /** Adds to a median the range of this figure over its rounds, and the evidence for their steadiness. */
+    private static List<String> omitted(JsonNode facts) {
+        return Stream.concat(
+                        facts.path("omitted").valueStream().map(JsonNode::asString),
+                        facts.path(Report.FAILED_SUBJECTS).propertyNames().stream()
+                                .map(subject -> subject + ": it failed before the run ended"))
+                .toList();
+    }
+
+    /** Adds to a median the range of this figure over its undisturbed rounds, and the evidence for their steadiness. */
     private static void summarize(JsonNode rounds, ObjectNode median, String figure) {
         Row row = new Row(median);
         List<Row> own = rounds.valueStream()
@@ -139,21 +154,28 @@ record Run(String command, String machine, String work, String baseline, List<Ro
                 .filter(round -> round.subject().equals(row.subject())
                         && round.parameters().equals(row.parameters()))
                 .toList();
-        if (own.isEmpty()) {
+        addCounts(own, median);
+        List<Row> clean = own.stream()
+                .filter(round -> !round.fields().has(Rounds.DISTURBED))
+                .toList();
+        if (clean.isEmpty()) {
             return;
         }
-        double[] values = sorted(own, figure);
+        double[] values = sorted(clean, figure);
         boolean isTime = figure.endsWith(" ms");
         median.put(isTime ? FASTEST : SLOWEST, values[0]);
         median.put(isTime ? SLOWEST : FASTEST, values[values.length - 1]);
         // An open loop's rate is given, so only its latency can vary.
-        double spread = Steadiness.spread(row.isOpenLoop() ? sorted(own, P50) : values);
+        double spread = Spread.of(row.isOpenLoop() ? sorted(clean, P50) : values);
         median.put(SPREAD, Math.round(spread * 1000) / 1000.0);
         median.put(
                 CALIBRATED,
-                own.stream()
+                clean.stream()
                         .filter(round -> round.fields().has(Rounds.CPU_CALIBRATION))
                         .count());
+    }
+
+    private static void addCounts(List<Row> own, ObjectNode median) {
         for (String name : List.of(Rounds.DISTURBED, Rounds.FAILED_TRIES)) {
             int count = own.stream()
                     .mapToInt(round -> round.fields().path(name).asInt(0))
@@ -181,6 +203,7 @@ record Run(String command, String machine, String work, String baseline, List<Ro
         return "{\"command\":" + json.writeValueAsString(command) + ",\"machine\":" + json.writeValueAsString(machine)
                 + ",\"work\":" + json.writeValueAsString(work)
                 + ",\"ratiosTo\":" + json.writeValueAsString(baseline)
+                + (omitted.isEmpty() ? "" : ",\"omitted\":" + json.writeValueAsString(omitted))
                 + rows.stream()
                         .map(row -> "  " + row.fields())
                         .collect(Collectors.joining(",\n", ",\"medians\":[\n", "\n]}"));

@@ -14,8 +14,8 @@ final class Table {
 
     static String ofCommits(List<Run> runs) {
         StringBuilder table = new StringBuilder("""
-                | Run | Load | Subject | Commits/s | Rounds | Of baseline | p50 (ms) | p99 (ms) | CPU per commit (µs) | Bytes allocated, leader | All processes |
-                |---|---|---|--:|--:|--:|--:|--:|--:|--:|--:|
+                | Run | Load | Subject | Commits/s | Rounds | Of baseline | p50 (ms) | p99 (ms) | CPU per commit (µs) | Bytes allocated, leader | All processes | JIT (% of CPU) |
+                |---|---|---|--:|--:|--:|--:|--:|--:|--:|--:|--:|
                 """);
         for (int number = 1; number <= runs.size(); number++) {
             Run run = runs.get(number - 1);
@@ -66,7 +66,9 @@ final class Table {
         for (int number = 1; number <= runs.size(); number++) {
             Run run = runs.get(number - 1);
             boolean asFirst = number > 1 && run.machine().equals(runs.get(0).machine());
-            conditions.append(number + ". " + (asFirst ? "As run 1" : run.machine()) + "; " + run.work() + ".\n");
+            conditions.append(number + ". " + (asFirst ? "As run 1" : run.machine()) + "; " + run.work() + ".");
+            run.omitted().forEach(reason -> conditions.append(" Omitted: " + reason + "."));
+            conditions.append("\n");
         }
         return conditions.toString();
     }
@@ -82,7 +84,8 @@ final class Table {
                 significant(row.value(Run.P99) / 1000),
                 significant(row.value(Run.CPU)),
                 significant(row.value(Run.ALLOCATED)),
-                significant(row.value(Run.ALLOCATED_BY_ALL)));
+                significant(row.value(Run.ALLOCATED_BY_ALL)),
+                significant(Math.rint(row.value(Rounds.JIT_PERCENT))));
     }
 
     private static String rounds(Run.Row row) {

@@ -8,8 +8,10 @@ import java.util.stream.Stream;
 
 /** The readings that disqualify a round, each with a limit that a quiet two-core virtual machine meets. */
 enum Disturbance {
-    /** Kernel threads write files and carry packets for the subject but count as others: up to 0.27 cores. */
-    OTHERS(Machine.CORES_OF_OTHERS, 0.35, "other processes used %.2f cores"),
+    /** Never zero, because the kernel samples busy time at each tick but measures a process's time exactly. */
+    OTHERS(Machine.CORES_OF_OTHERS, 0.2, "other processes used %.2f cores"),
+    /** Heartbeats and timers always cost some. More means that a compiler, collector or compaction is at work. */
+    IDLE_SUBJECTS(Machine.CORES_OF_IDLE_SUBJECTS, 0.3, "the idle subjects used %.2f cores"),
     /** Steal time is never zero, because it includes the delay in waking an idle virtual CPU. */
     STEAL(Machine.CORES_WITHHELD, 0.15, "the hypervisor withheld %.2f cores"),
     THROTTLING(Machine.CORES_THROTTLED, 0.02, "a CPU quota withheld %.2f cores"),

@@ -27,6 +27,9 @@ import tools.jackson.databind.json.JsonMapper;
 public record Report(
         List<String> subjects, Optional<String> baseline, Collection<String> compared, List<Measurement> measurements) {
 
+    /** The fact that maps each subject that dropped out of a run to the reason. */
+    public static final String FAILED_SUBJECTS = "failed subjects";
+
     private static final JsonMapper MAPPER =
             JsonMapper.builder().enable(SerializationFeature.INDENT_OUTPUT).build();
 
@@ -182,15 +185,18 @@ public record Report(
         return median(ratio.subject(), setting, name) / median(ratio.divisor(), setting, name);
     }
 
-    /** Over the rounds that have such a value. */
+    /** Over the rounds that have such a value. Disturbed rounds count only if there are no others. */
     private double median(String subject, Setting setting, String name) {
-        double[] sorted = measurements.stream()
+        List<Measurement> all = measurements.stream()
                 .filter(measured ->
                         measured.subject().equals(subject) && measured.setting().equals(setting))
-                .mapToDouble(measured -> measured.value(name))
-                .filter(Double::isFinite)
-                .sorted()
-                .toArray();
+                .filter(measured -> Double.isFinite(measured.value(name)))
+                .toList();
+        List<Measurement> clean = all.stream()
+                .filter(measured -> !measured.values().containsKey(Rounds.DISTURBED))
+                .toList();
+        double[] sorted = (clean.isEmpty() ? all : clean)
+                .stream().mapToDouble(measured -> measured.value(name)).sorted().toArray();
         int middle = sorted.length / 2;
         return sorted.length % 2 == 1
                 ? sorted[middle]

@@ -29,6 +29,9 @@ public final class Rounds {
     /** The slower of the CPU calibrations before and after a round. */
     public static final String CPU_CALIBRATION = "CPU calibration ms";
 
+    /** The JIT compilers' share of the CPU time that a subject's processes used in a round. */
+    public static final String JIT_PERCENT = "JIT % of CPU";
+
     private static final String SYNC_CALIBRATION = "sync calibration us";
 
     private final Collection<String> shown;
@@ -36,7 +39,6 @@ public final class Rounds {
     private final Optional<Calibrator> calibrator;
     private final List<Turn> turns = new ArrayList<>();
     private Calibration best = new Calibration(Double.POSITIVE_INFINITY, Double.POSITIVE_INFINITY);
-    private int finalTurns;
 
     /**
      * Rounds that are judged only by the readings that their trials return.
@@ -70,7 +72,7 @@ public final class Rounds {
         Map<String, Double> measure() throws IOException, InterruptedException;
     }
 
-    /** Adds what the trial measures. Round 0 is the JIT warm-up, which is neither judged nor counted. */
+    /** Adds what the trial measures. Round 0 is a warm-up, which is neither judged nor counted. */
     public void add(int round, String subject, Setting setting, Trial trial) throws IOException, InterruptedException {
         Turn turn = new Turn(round, subject, setting, () -> watch(trial));
         turn.attempt(maxTries);
@@ -92,13 +94,54 @@ public final class Rounds {
      * often outlasts consecutive tries.
      */
     public void repeatDisturbed() throws IOException, InterruptedException {
-        for (Turn turn : turns.subList(finalTurns, turns.size())) {
-            if (maxTries > 1 && turn.isDisturbed()) {
-                turn.attempt(maxTries - 1);
-                turn.print();
+        for (Turn turn : turns) {
+            turn.finish();
+        }
+    }
+
+    /** Like {@link #repeatDisturbed()}, for one subject. */
+    public void repeatDisturbed(String subject) throws IOException, InterruptedException {
+        for (Turn turn : turns) {
+            if (turn.subject.equals(subject)) {
+                turn.finish();
             }
         }
-        finalTurns = turns.size();
+    }
+
+    /** Adds a turn of every subject for one setting. */
+    public interface Round {
+        void run(int number) throws IOException, InterruptedException;
+    }
+
+    /**
+     * While the baseline's rate spreads too widely, replaces the setting's oldest round with a new one, for all subjects
+     * alike. The machine's speed can drift without any reading that shows it. Replaces each round at most once.
+     *
+     * @param count the rounds that the setting has, numbered from 1
+     */
+    public void replaceUnsteady(Setting setting, String baseline, String rate, int count, Round round)
+            throws IOException, InterruptedException {
+        for (int oldest = 1; maxTries > 1 && oldest <= count; oldest++) {
+            double[] rates = turns.stream()
+                    .filter(turn -> turn.subject.equals(baseline) && turn.setting.equals(setting))
+                    .filter(turn -> turn.round > 0 && !turn.isDisturbed())
+                    .mapToDouble(turn -> turn.measurement().value(rate))
+                    .sorted()
+                    .toArray();
+            if (rates.length == 0 || Spread.of(rates) <= Spread.BASELINE_LIMIT) {
+                return;
+            }
+            System.err.printf(
+                    Locale.ROOT,
+                    "the rounds of %s spread by a factor of %.2f: round %d replaces round %d%n",
+                    baseline,
+                    Spread.of(rates),
+                    count + oldest,
+                    oldest);
+            round.run(count + oldest);
+            int replaced = oldest;
+            turns.removeIf(turn -> turn.round == replaced && turn.setting.equals(setting));
+        }
     }
 
     /** The least disturbed try of each round so far. */
@@ -111,13 +154,11 @@ public final class Rounds {
             return trial.measure();
         }
         Calibration before = calibrator.get().calibrate();
-        double cpuSeconds = Machine.familyCpuSeconds();
         Machine start = Machine.look();
         Map<String, Double> values = new LinkedHashMap<>(trial.measure());
         Machine used = Machine.look().since(start);
         // A trial's own readings cover only its measured seconds, so they take precedence.
-        values.putIfAbsent(Machine.CORES_OF_OTHERS, used.coresOfOthers(Machine.familyCpuSeconds() - cpuSeconds));
-        used.withheld().forEach(values::putIfAbsent);
+        used.readings().forEach(values::putIfAbsent);
         Calibration after = calibrator.get().calibrate();
         best = best.best(before).best(after);
         values.put(CPU_CALIBRATION, before.worst(after).cpuMillis());
@@ -145,6 +186,7 @@ public final class Rounds {
         private final Trial trial;
         private final List<Map<String, Double>> completed = new ArrayList<>();
         private final List<String> failures = new ArrayList<>();
+        private boolean finished;
 
         Turn(int round, String subject, Setting setting, Trial trial) {
             this.round = round;
@@ -171,6 +213,14 @@ public final class Rounds {
                 }
             }
             warn("the least disturbed of " + (completed.size() + failures.size()) + " tries counts");
+        }
+
+        void finish() throws IOException, InterruptedException {
+            if (!finished && maxTries > 1 && isDisturbed()) {
+                attempt(maxTries - 1);
+                print();
+            }
+            finished = true;
         }
 
         boolean isDisturbed() {
@@ -203,6 +253,9 @@ public final class Rounds {
                     new StringBuilder(String.format(Locale.ROOT, "round %d  %-12s  %s", round, subject, setting));
             for (String name : shown) {
                 line.append(String.format(Locale.ROOT, "  %s %.2f", name, measured.value(name)));
+            }
+            if (Double.isFinite(measured.value(JIT_PERCENT))) {
+                line.append(String.format(Locale.ROOT, "  %s %.1f", JIT_PERCENT, measured.value(JIT_PERCENT)));
             }
             System.out.println(line);
         }

@@ -140,6 +140,7 @@ final class PageTest {
             "CPU calibration ms": 21 | "disturbed": 1           | groups (groups 3,000, signal KILL): 1 of its rounds
             210001                   | 285000                   | null (async, 1,024): the baseline's rounds spread by a factor of 1.50
             "commits/s": 1900        | "max us": 1              | null (async, 1): the baseline needs at least 3 rounds
+            "ratiosTo"               | "failed subjects": {"ratis": ""}, "ratiosTo" | ratis: it failed
             CPU calibration ms       | max us                   | no calibration
             """)
     void unsteady(String from, String to, String message) throws IOException {
@@ -156,6 +157,39 @@ final class PageTest {
         assertThat(docs.resolve("performance.md")).content().contains("stale");
         assertThat(docs.resolve("performance.json")).doesNotExist();
         assertThat(docs.resolve("performance.svg")).doesNotExist();
+    }
+
+    @Test
+    @DisplayName("ignores disturbed rounds if three others remain, and says so")
+    void disturbedRound() throws IOException {
+        Path result = Files.writeString(
+                docs.resolve("run.json"), RESULT.replaceAll("(50000|800000),", "$1, \"disturbed\": 1,"));
+
+        Map<Path, String> files = PageCommand.generate(docs, List.of(result));
+
+        assertThat(files.get(docs.resolve("performance.md"))).contains("| 190,000–210,000; disturbed: 2 |");
+    }
+
+    @Test
+    @DisplayName("with --partial omits what is unsteady or failed, and names it")
+    void partial() throws IOException {
+        Path result = Files.writeString(
+                docs.resolve("run.json"),
+                RESULT.replace("\"commits/s\": 2100,", "\"commits/s\": 4000,")
+                        .replace("\"ratiosTo\"", "\"failed subjects\": {\"ratis\": \"it exited\"}, \"ratiosTo\""));
+        Path groups = Files.writeString(
+                docs.resolve("groups.json"), GROUPS.replace("\"CPU calibration ms\": 21", "\"disturbed\": 1"));
+
+        int exitCode = new CommandLine(new PageCommand())
+                .setErr(new PrintWriter(new StringWriter()))
+                .execute("--partial", "--docs", docs.toString(), result.toString(), groups.toString());
+
+        assertThat(exitCode).isZero();
+        assertThat(Files.readString(docs.resolve("performance.md")))
+                .contains("| 1 | async, 1,024 | `balsa` |", "Omitted: ratis: it failed", "Omitted: null (async, 1): ")
+                .contains("Omitted: groups (groups 3,000, signal KILL): ")
+                .doesNotContain("| async, 1 |", "`ratis`", "Failure of a host");
+        assertCurrent(docs);
     }
 
     private static void assertCurrent(Path docs) throws IOException {

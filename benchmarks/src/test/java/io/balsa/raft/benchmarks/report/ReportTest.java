@@ -43,6 +43,21 @@ final class ReportTest {
     }
 
     @Test
+    @DisplayName("leaves disturbed rounds out of a median, unless there are no others")
+    void disturbedRounds() {
+        Map<String, Double> disturbed = Map.of("rate", 1.0, Rounds.DISTURBED, 1.0);
+
+        JsonNode medians = report(List.of(
+                        rate("null", ONE, 100),
+                        new Measurement("null", ONE, disturbed),
+                        new Measurement("balsa", ONE, disturbed)))
+                .get("medians");
+
+        assertThat(medians.get(0).get("rate").asDouble()).isEqualTo(100);
+        assertThat(medians.get(1).get("rate").asDouble()).isEqualTo(1);
+    }
+
+    @Test
     @DisplayName("divides each subject's median by that of the baseline, for each setting by itself")
     void ratios() {
         JsonNode ratios = report(List.of(

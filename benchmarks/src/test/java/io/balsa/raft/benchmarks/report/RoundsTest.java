@@ -65,8 +65,9 @@ final class RoundsTest {
     }
 
     @ParameterizedTest(name = "{0} {1}")
-    @DisplayName("is repeated when the kernel reports that CPU time was withheld")
+    @DisplayName("is repeated when the kernel reports that CPU time went elsewhere")
     @CsvSource({
+        Machine.CORES_OF_IDLE_SUBJECTS + ", 0.5, the idle subjects used 0.50 cores",
         Machine.CORES_WITHHELD + ", 0.5, the hypervisor withheld 0.50 cores",
         Machine.CORES_THROTTLED + ", 0.1, a CPU quota withheld 0.10 cores"
     })
@@ -110,7 +111,9 @@ final class RoundsTest {
                 SETTING,
                 () -> Map.of(
                         Machine.CORES_OF_OTHERS,
-                        0.27,
+                        0.1,
+                        Machine.CORES_OF_IDLE_SUBJECTS,
+                        0.15,
                         Machine.CORES_WITHHELD,
                         0.08,
                         Machine.CORES_THROTTLED,
@@ -148,6 +151,25 @@ final class RoundsTest {
 
         assertThat(tries).hasValue(3 + 2);
         assertThat(rounds.measurements().get(0).values()).containsEntry(Rounds.DISTURBED, 1.0);
+    }
+
+    @Test
+    @DisplayName("is replaced for all subjects, oldest first, until the baseline is steady")
+    void replacesUnsteady() throws Exception {
+        List<Double> baseline = List.of(100.0, 120.0, 200.0, 210.0, 190.0, 999.0);
+        Rounds.Round round = number -> {
+            rounds.add(number, "null", SETTING, () -> quiet(baseline.get(number - 1)));
+            rounds.add(number, "balsa", SETTING, () -> quiet(number));
+        };
+        for (int number = 1; number <= 3; number++) {
+            round.run(number);
+        }
+
+        rounds.replaceUnsteady(SETTING, "null", "rate", 3, round);
+
+        assertThat(rounds.measurements())
+                .extracting(measured -> measured.value("rate"))
+                .containsExactly(200.0, 3.0, 210.0, 4.0, 190.0, 5.0);
     }
 
     @Test
