@@ -43,9 +43,9 @@ final class HostRestore {
     void run(OfflineStore.GroupContents contents) throws IOException {
         Settings settings = FileStorage.builder(disk).repairFromPeers(false).settings();
         try (SharedStore store = SharedOpening.openToRestore(disk, settings, host)) {
-            int done = countRestored(store);
+            int restored = countRestored(store);
             if (disk.list().contains(FileNames.IDENTITY)) {
-                if (done < snapshots.size()) {
+                if (restored < snapshots.size()) {
                     throw conflictingStore("it lacks some of these groups");
                 }
                 return;
@@ -61,7 +61,7 @@ final class HostRestore {
 
     /** Counts the finished groups. Throws if the store holds data that this restore would not have written. */
     private int countRestored(SharedStore store) {
-        int done = 0;
+        int restored = 0;
         for (int group : store.catalog.groups(any -> true)) {
             SnapshotInfo snapshot = snapshots.get(group);
             if (snapshot == null || !store.catalog.entry(group).isLive()) {
@@ -69,20 +69,20 @@ final class HostRestore {
             }
             try (Storage storage = new GroupStorage(store, group)) {
                 StoredState state = open(store, storage, group);
-                boolean forced = isForced(state, snapshot);
+                boolean forced = hasForcedMembership(state, snapshot);
                 if (!state.snapshot().equals(Optional.of(snapshot))
                         || state.hardState().votedFor().isPresent()
                         || !(forced || state.last().equals(snapshot.last()))) {
                     throw conflictingStore(
                             "its group " + group + " has been used, or has a different snapshot or address");
                 }
-                done += forced ? 1 : 0;
+                restored += forced ? 1 : 0;
             }
         }
-        return done;
+        return restored;
     }
 
-    private boolean isForced(StoredState state, SnapshotInfo snapshot) {
+    private boolean hasForcedMembership(StoredState state, SnapshotInfo snapshot) {
         return state.last().index() == snapshot.index() + 1
                 && state.memberships().size() == 1
                 && Arrays.equals(
@@ -98,7 +98,7 @@ final class HostRestore {
         }
         try (Storage storage = new GroupStorage(store, group)) {
             StoredState state = open(store, storage, group);
-            if (!isForced(state, snapshot)) {
+            if (!hasForcedMembership(state, snapshot)) {
                 OfflineStore.appendForced(storage, state, soleVoter);
             }
         }

@@ -183,27 +183,27 @@ public final class OfflineStore {
      */
     public ForcedMembership forceMembership(Membership survivors) {
         Objects.requireNonNull(survivors, "survivors");
-        IdentityFile found = identity();
-        NodeIdentity identity = found.identity();
+        IdentityFile owner = identity();
+        NodeIdentity identity = owner.identity();
         if (!survivors.voters().contains(identity.node()) || survivors.isJoint()) {
             throw new IllegalArgumentException("the store in " + disk + " belongs to " + identity
                     + ", which must be a voter of the new membership; the membership must not be joint: " + survivors);
         }
         if (group.isEmpty()) {
-            return force(FileStorage.builder(disk).repairFromPeers(false).build(), found, survivors);
+            return force(FileStorage.builder(disk).repairFromPeers(false).build(), owner, survivors);
         }
         try (SharedFileStorage host = sharedStorage()) {
             host.open(SharedOpening.readIdentity(disk));
-            return force(host.group(group.getAsInt()), found, survivors);
+            return force(host.group(group.getAsInt()), owner, survivors);
         } catch (IOException e) {
             throw new StorageException("the store in " + disk + " cannot be read: " + IoErrors.reasonOf(e), e);
         }
     }
 
-    private ForcedMembership force(Storage storage, IdentityFile found, Membership survivors) {
-        NodeIdentity identity = found.identity();
+    private ForcedMembership force(Storage storage, IdentityFile owner, Membership survivors) {
+        NodeIdentity identity = owner.identity();
         try (storage) {
-            StoredState state = storage.open(identity, found.initialMembership());
+            StoredState state = storage.open(identity, owner.initialMembership());
             requireNoLostEntries(state);
             return new ForcedMembership(
                     identity, membershipOf(state), survivors, appendForced(storage, state, survivors));

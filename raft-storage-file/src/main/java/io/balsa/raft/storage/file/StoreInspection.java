@@ -74,7 +74,7 @@ public final class StoreInspection implements AutoCloseable {
     private final Optional<Closeable> lock;
     private final IdentityFile identity;
     private final Optional<GroupExamination> group;
-    private Examination.@Nullable Found found;
+    private Examination.@Nullable Result lastResult;
 
     private StoreInspection(
             InspectedDisk disk, Optional<Closeable> lock, IdentityFile identity, Optional<GroupExamination> group) {
@@ -208,14 +208,14 @@ public final class StoreInspection implements AutoCloseable {
         return examine(true, progress);
     }
 
-    private StoreReport examine(boolean wholeSnapshots, Progress progress) {
+    private StoreReport examine(boolean verifySnapshots, Progress progress) {
         Objects.requireNonNull(progress, "progress");
         if (group.isPresent()) {
-            return reading(() -> group.get().examine(wholeSnapshots, progress::read));
+            return reading(() -> group.get().examine(verifySnapshots, progress::read));
         }
-        Examination.Found result =
-                reading(() -> new Examination(disk, identity).examine(wholeSnapshots, progress::read));
-        found = result;
+        Examination.Result result =
+                reading(() -> new Examination(disk, identity).examine(verifySnapshots, progress::read));
+        lastResult = result;
         return result.report();
     }
 
@@ -240,7 +240,7 @@ public final class StoreInspection implements AutoCloseable {
             });
             return;
         }
-        Examination.Found examined = found;
+        Examination.Result examined = lastResult;
         if (examined == null) {
             throw new IllegalStateException("call overview() or verify() before entries()");
         }

@@ -79,7 +79,7 @@ class DirectoryOwnershipTest {
 
     @Tag("long")
     @Test
-    void staysLockedByAnotherCopyOfTheLibrary() throws Exception {
+    void keepsALockThatOtherCodeInThisJvmHolds() throws Exception {
         storage.close();
         storage = newStorage();
 
@@ -119,21 +119,21 @@ class DirectoryOwnershipTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"lock", "identity", "hard-state", "log-0000000000000000.seg"})
-    void isLostWhenAFileIsDeleted(String name) throws IOException {
+    void failsItsCheckWhenAFileIsDeleted(String name) throws IOException {
         Files.delete(directory.resolve(name));
 
-        assertLost(name + " is missing");
+        assertCheckFails(name + " is missing");
     }
 
     @Test
-    void isLostWhenReplacedByACopy() throws IOException {
+    void failsItsCheckWhenReplacedByACopy() throws IOException {
         Path moved = Files.move(directory, parent.resolve("moved"));
         Files.createDirectory(directory);
         for (String name : new NioDisk(moved).list()) {
             Files.copy(moved.resolve(name), directory.resolve(name));
         }
 
-        assertLost("was replaced by another file");
+        assertCheckFails("was replaced by another file");
     }
 
     @Test
@@ -152,10 +152,10 @@ class DirectoryOwnershipTest {
         Files.delete(directory.resolve(active));
 
         assertThat(directory.resolve(FileNames.segment(0))).doesNotExist();
-        assertLost(active + " is missing");
+        assertCheckFails(active + " is missing");
     }
 
-    private void assertLost(String reason) {
+    private void assertCheckFails(String reason) {
         assertThatThrownBy(storage::checkIntact)
                 .isInstanceOf(StorageException.class)
                 .hasMessageContainingAll(directory.toString(), reason);

@@ -126,7 +126,7 @@ class DirectoryTest {
 
     @Test
     @DisplayName("is refused if its lock file is a directory")
-    void unreadable() throws IOException {
+    void lockFileIsADirectory() throws IOException {
         Files.createDirectory(directory.resolve(FileNames.LOCK));
 
         assertThatThrownBy(() -> open(FileStorage.open(directory)))

@@ -105,8 +105,8 @@ class HostRestoreTest {
     @Tag("long")
     @ParameterizedTest
     @EnumSource(Crash.class)
-    void aPowerCutAtAnyPointLeavesAWholeStoreOrOneThatCanBeFinished(Crash mode) {
-        int whole = 0;
+    void aPowerCutAtAnyPointLeavesACompleteRestoreOrOneThatCanBeRepeated(Crash mode) {
+        int complete = 0;
         int partial = 0;
         for (int operation = 0; ; operation++) {
             FaultyDisk disk = new FaultyDisk().cutPowerAt(operation);
@@ -117,7 +117,7 @@ class HostRestoreTest {
                 FaultyDisk crashed = disk.crash(mode, Samples.seededRandom(operation));
                 if (crashed.list().contains(FileNames.IDENTITY)) {
                     assertRestored(crashed.copy());
-                    whole++;
+                    complete++;
                 }
                 partial += crashed.list().contains(FileNames.RESTORING) ? 1 : 0;
                 restore(crashed);
@@ -125,7 +125,7 @@ class HostRestoreTest {
             }
         }
 
-        assertThat(whole).isPositive();
+        assertThat(complete).isPositive();
         assertThat(partial).isPositive();
     }
 

@@ -112,20 +112,20 @@ class OfflineStoreTest {
     @EnumSource(Crash.class)
     @DisplayName("seeds atomically, whenever the power is cut")
     void seedsAtomically(Crash mode) {
-        int whole = 0;
-        int none = 0;
+        int crashesWithStore = 0;
+        int crashesWithoutStore = 0;
         boolean cut = true;
         for (int operation = 0; cut; operation++) {
             FaultyDisk disk = new FaultyDisk().cutPowerAt(operation);
             cut = endsInPowerCut(() -> OfflineStore.on(disk).seed(IDENTITY, EXPORTED, exported()));
-            for (int draw = 0; draw < 10; draw++) {
-                FaultyDisk crashed = disk.crash(mode, Samples.seededRandom(operation * 31L + draw));
+            for (int sample = 0; sample < 10; sample++) {
+                FaultyDisk crashed = disk.crash(mode, Samples.seededRandom(operation * 31L + sample));
                 boolean isStore = crashed.list().contains(FileNames.IDENTITY);
                 if (!isStore) {
                     OfflineStore.on(crashed).seed(IDENTITY, EXPORTED, exported());
                 }
-                whole += isStore ? 1 : 0;
-                none += isStore ? 0 : 1;
+                crashesWithStore += isStore ? 1 : 0;
+                crashesWithoutStore += isStore ? 0 : 1;
                 assertThat(contentsOf(crashed).state().snapshot()).hasValue(EXPORTED);
                 assertThat(contentsOf(crashed.crash(Crash.LOSE_ALL, Samples.seededRandom(0)))
                                 .state()
@@ -134,8 +134,8 @@ class OfflineStoreTest {
                         .isEqualTo(4);
             }
         }
-        assertThat(whole).isPositive();
-        assertThat(none).isPositive();
+        assertThat(crashesWithStore).isPositive();
+        assertThat(crashesWithoutStore).isPositive();
     }
 
     /** A store in term 2 whose log ends in term 1. */
@@ -155,9 +155,9 @@ class OfflineStoreTest {
     void forcesAMembership() {
         FaultyDisk disk = survivor();
 
-        ForcedMembership done = OfflineStore.on(disk).forceMembership(SOLE_VOTER);
+        ForcedMembership forced = OfflineStore.on(disk).forceMembership(SOLE_VOTER);
 
-        assertThat(done)
+        assertThat(forced)
                 .isEqualTo(new ForcedMembership(IDENTITY, INITIAL_MEMBERSHIP, SOLE_VOTER, new LogPosition(3, 3)));
         Contents found = contentsOf(disk);
         assertThat(found.state().hardState()).isEqualTo(new HardState(3, Optional.empty()));
@@ -180,10 +180,10 @@ class OfflineStoreTest {
         storage.append(membership(72, 9));
         storage.close();
 
-        ForcedMembership done = OfflineStore.on(disk).forceMembership(SOLE_VOTER);
+        ForcedMembership forced = OfflineStore.on(disk).forceMembership(SOLE_VOTER);
 
-        assertThat(done.before()).isEqualTo(INITIAL_MEMBERSHIP);
-        assertThat(done.entry()).as("a term after that of the log").isEqualTo(new LogPosition(73, 10));
+        assertThat(forced.before()).isEqualTo(INITIAL_MEMBERSHIP);
+        assertThat(forced.entry()).as("a term after that of the log").isEqualTo(new LogPosition(73, 10));
     }
 
     @Test
@@ -232,8 +232,8 @@ class OfflineStoreTest {
             FaultyDisk disk =
                     survivor().crash(Crash.KEEP_ALL, Samples.seededRandom(0)).cutPowerAt(operation);
             cut = endsInPowerCut(() -> OfflineStore.on(disk).forceMembership(SOLE_VOTER));
-            for (int draw = 0; draw < 10; draw++) {
-                Contents found = contentsOf(disk.crash(mode, Samples.seededRandom(operation * 31L + draw)));
+            for (int sample = 0; sample < 10; sample++) {
+                Contents found = contentsOf(disk.crash(mode, Samples.seededRandom(operation * 31L + sample)));
                 boolean forced = found.state().last().index() == 3;
                 assertThat(found.state().last()).isEqualTo(forced ? new LogPosition(3, 3) : new LogPosition(2, 1));
                 assertThat(forced || cut)

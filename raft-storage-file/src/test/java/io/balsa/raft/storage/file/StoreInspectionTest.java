@@ -90,10 +90,10 @@ class StoreInspectionTest {
     @DisplayName("reports a torn tail, but not as corruption")
     void tornTail() {
         FaultyDisk disk = crashedStore(true);
-        long third = SegmentHeader.BYTES
+        long thirdRecord = SegmentHeader.BYTES
                 + RecordHeader.recordBytes(run(1, 1, "a", "b").sizeBytes())
                 + RecordHeader.recordBytes(run(3, 1, "c", "d").sizeBytes());
-        flip(disk, FIRST_SEGMENT, third + RecordHeader.BYTES + 1); // the body of the last batch
+        flip(disk, FIRST_SEGMENT, thirdRecord + RecordHeader.BYTES + 1); // the body of the last batch
 
         StoreReport report = verify(disk);
 
@@ -108,16 +108,16 @@ class StoreInspectionTest {
     @DisplayName("reports log corruption by file, offset and index, and reads the entries before it")
     void corruptLog() {
         FaultyDisk disk = crashedStore(true);
-        long second = SegmentHeader.BYTES
+        long secondRecord = SegmentHeader.BYTES
                 + RecordHeader.recordBytes(run(1, 1, "a", "b").sizeBytes());
-        flip(disk, FIRST_SEGMENT, second);
+        flip(disk, FIRST_SEGMENT, secondRecord);
 
         StoreReport report = verify(disk);
 
         assertThat(report.isSound()).isFalse();
         CorruptionException corruption = report.refusals().get(0);
         assertThat(corruption.file()).isEqualTo(FIRST_SEGMENT);
-        assertThat(corruption.offset()).isEqualTo(second);
+        assertThat(corruption.offset()).isEqualTo(secondRecord);
         assertThat(corruption.index()).isEqualTo(3);
         assertThat(corruption).hasMessageContaining("add it again under a new id");
         assertThat(entries(disk, 1, 100)).extracting(LogEntry::index).containsExactly(1L, 2L);
@@ -227,7 +227,7 @@ class StoreInspectionTest {
 
     @Test
     @DisplayName("reports a missing store, a newer format and another store's segment")
-    void foreign() throws Exception {
+    void unusableStores() throws Exception {
         assertThatThrownBy(() -> StoreInspection.on(new FaultyDisk())).hasMessage("there is no store in memory");
         assertThatThrownBy(() -> StoreInspection.of(directory.resolve("none"))).hasMessageContaining("is missing");
         Path file = Files.createFile(directory.resolve("file"));
@@ -266,7 +266,7 @@ class StoreInspectionTest {
 
     @Test
     @DisplayName("writes nothing to the directory, and reports its progress")
-    void directory() throws Exception {
+    void writesNothingAndReportsProgress() throws Exception {
         FileStorage storage = FileStorage.on(new NioDisk(directory));
         open(storage);
         storage.append(run(1, 1, "a", "b"));

@@ -385,7 +385,7 @@ public final class HttpTransport implements Transport {
 
         /** Sets the connect timeout. Short requests, such as the handshake, may take twice as long. Default 1 s. */
         public Builder connectTimeout(Duration timeout) {
-            connectTimeout = checked(timeout, "connectTimeout");
+            connectTimeout = requireValid(timeout, "connectTimeout");
             return this;
         }
 
@@ -394,7 +394,9 @@ public final class HttpTransport implements Transport {
          * failure, up to {@code max}. Default 50 ms and 2 s.
          */
         public Builder reconnect(Duration min, Duration max) {
-            require(checked(min, "min").compareTo(checked(max, "max")) <= 0, "reconnect min must not exceed max");
+            require(
+                    requireValid(min, "min").compareTo(requireValid(max, "max")) <= 0,
+                    "reconnect min must not exceed max");
             reconnect = new HttpTransportOptions.Reconnect(min, max);
             return this;
         }
@@ -405,7 +407,7 @@ public final class HttpTransport implements Transport {
          * also sets the keep-alive interval. Default 1 s.
          */
         public Builder silenceTimeout(Duration timeout) {
-            silenceTimeout = checked(timeout, "silenceTimeout");
+            silenceTimeout = requireValid(timeout, "silenceTimeout");
             return this;
         }
 
@@ -423,7 +425,7 @@ public final class HttpTransport implements Transport {
 
         /** For tests: how often to check for new certificates. */
         Builder certificateCheckInterval(Duration interval) {
-            checkInterval = checked(interval, "interval");
+            checkInterval = requireValid(interval, "interval");
             return this;
         }
 
@@ -448,7 +450,7 @@ public final class HttpTransport implements Transport {
             return new HttpTransport(options, Optional.ofNullable(tls));
         }
 
-        private static Duration checked(Duration duration, String name) {
+        private static Duration requireValid(Duration duration, String name) {
             Objects.requireNonNull(duration, name);
             require(
                     duration.compareTo(Duration.ofMillis(1)) >= 0 && duration.compareTo(MAX_DURATION) <= 0,

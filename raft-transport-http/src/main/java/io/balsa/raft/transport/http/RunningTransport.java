@@ -116,7 +116,7 @@ final class RunningTransport {
     @SuppressWarnings("FutureReturnValueIgnored") // tick() catches its own exceptions
     void start() {
         StandaloneServer.warnOfRequestLimits();
-        server.ifPresent(own -> own.start(HttpTransport.PATH, handler, serverThreads));
+        server.ifPresent(standalone -> standalone.start(HttpTransport.PATH, handler, serverThreads));
         if (server.isEmpty() && tls.isEmpty() && options.security().plainAllowed()) {
             StandaloneServer.warnOfPlainHttp("the host HTTP server");
         }
@@ -212,9 +212,9 @@ final class RunningTransport {
         try {
             long now = System.nanoTime();
             long silence = options.silenceTimeout().toNanos();
-            boolean paused = now - lastTickNanos
+            boolean processWasPaused = now - lastTickNanos
                     > silence / 2 + options.keepAliveInterval().toNanos();
-            if (paused) {
+            if (processWasPaused) {
                 links.forEachStream(OutboundLink::restartSilenceTimer);
                 streams.restartSilenceTimer();
             }

@@ -40,7 +40,7 @@ import javax.net.ssl.SSLContext;
  */
 public final class Tls {
 
-    private static final int URI_NAME = 6; // in X509Certificate.getSubjectAlternativeNames
+    private static final int URI_NAME_TYPE = 6; // in X509Certificate.getSubjectAlternativeNames
 
     private final Optional<CredentialSource> source;
     private final Optional<SSLContext> context;
@@ -128,6 +128,6 @@ public final class Tls {
 
     /** The default rule: the certificate names the URI {@code raft://CLUSTER/ID}. */
     private static boolean namesNode(X509Certificate certificate, String cluster, NodeId node) {
-        return CertificateText.namesOf(certificate, URI_NAME).contains("raft://" + cluster + "/" + node.value());
+        return CertificateText.namesOf(certificate, URI_NAME_TYPE).contains("raft://" + cluster + "/" + node.value());
     }
 }

@@ -31,15 +31,15 @@ class CongestedHostTest {
     private static final int BUSY_GROUPS = 10;
     private static final int UNLIMITED = 1 << 29;
 
-    private final Semaphore readable = new Semaphore(UNLIMITED);
+    private final Semaphore readableBytes = new Semaphore(UNLIMITED);
     private final HttpTransport leaderTransport = transport();
     private final HttpTransport followerTransport = transport();
     private final RaftHost leader = start(1, leaderTransport);
-    private final RaftHost follower = start(2, new Throttled(followerTransport, readable));
+    private final RaftHost follower = start(2, new ThrottledTransport(followerTransport, readableBytes));
 
     @AfterEach
     void close() {
-        readable.release(UNLIMITED);
+        readableBytes.release(UNLIMITED);
         leader.close();
         follower.close();
     }
@@ -50,17 +50,17 @@ class CongestedHostTest {
         for (int group = 0; group <= BUSY_GROUPS; group++) {
             create(group);
         }
-        readable.drainPermits();
+        readableBytes.drainPermits();
         List<CompletableFuture<?>> busy = new ArrayList<>();
         for (int group = 1; group <= BUSY_GROUPS; group++) {
             busy.addAll(append(group, 4, 1_000_000));
         }
 
         CompletableFuture<?> light = append(0, 1, 100).get(0);
-        readable.release(16_000_000);
+        readableBytes.release(16_000_000);
 
         assertThat(light).succeedsWithin(TIMEOUT);
-        readable.release(UNLIMITED);
+        readableBytes.release(UNLIMITED);
         assertThat(busy).allSatisfy(commit -> assertThat(commit).succeedsWithin(TIMEOUT));
         assertThat(leaderTransport.links().get(0).dropped().queueFull()).isZero();
     }
@@ -121,13 +121,13 @@ class CongestedHostTest {
         return host;
     }
 
-    private record Throttled(Transport http, Semaphore readable) implements Transport {
+    private record ThrottledTransport(Transport http, Semaphore readableBytes) implements Transport {
         @Override
         public void start(NodeIdentity self, Receiver receiver) {
             http.start(self, new Receiver() {
                 @Override
                 public void onFrame(NodeId from, int group, ByteBuffer payload) {
-                    readable.acquireUninterruptibly(payload.remaining());
+                    readableBytes.acquireUninterruptibly(payload.remaining());
                     receiver.onFrame(from, group, payload);
                 }
 

@@ -29,7 +29,7 @@ public final class Frames {
 
     /** The wire encoding of one frame. */
     public static byte[] encoded(FrameType type, int group, ByteBuffer payload) {
-        return run(type, group, List.of(payload));
+        return encodedRun(type, group, List.of(payload));
     }
 
     /** Splits the bytes at random into one or two payloads. */
@@ -41,7 +41,7 @@ public final class Frames {
     }
 
     /** The wire encoding of one run of frames. */
-    public static byte[] run(FrameType type, int group, List<ByteBuffer> payloads) {
+    public static byte[] encodedRun(FrameType type, int group, List<ByteBuffer> payloads) {
         int length = payloads.stream()
                 .mapToInt(payload -> WireFrame.LENGTH_BYTES + payload.remaining())
                 .sum();

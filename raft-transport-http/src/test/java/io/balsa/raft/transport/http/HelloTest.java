@@ -133,15 +133,15 @@ class HelloTest {
 
     @Test
     @DisplayName("that is refused repeatedly is logged once on each side, and the peer is unreachable")
-    void isLoggedOncePerTransition() {
+    void logsARepeatedRefusalOnce() {
         try (LogCapture log = new LogCapture();
                 HttpTransport foreign =
                         HttpTransport.builder().listen("127.0.0.1:0").build()) {
-            Recorder atForeign = new Recorder();
-            foreign.start(new NodeIdentity("other", NodeId.of(2), 5), atForeign);
+            Recorder foreignRecorder = new Recorder();
+            foreign.start(new NodeIdentity("other", NodeId.of(2), 5), foreignRecorder);
             foreign.members(List.of(new Member(server.id, server.transport.address())));
 
-            await().until(() -> atForeign.unreachable().size() >= 3);
+            await().until(() -> foreignRecorder.unreachable().size() >= 3);
 
             assertThat(log.linesWith("n1: rejected a peer claiming to be other/n2/5"))
                     .hasSize(1);
@@ -154,7 +154,7 @@ class HelloTest {
 
     @Test
     @DisplayName("is refused if another node has the address")
-    void isForOneNodeOnly() {
+    void isRefusedByAnotherNode() {
         try (LogCapture log = new LogCapture();
                 Server other = Server.start(2)) {
             other.setPeers(Member.of(3, server.transport.address()));

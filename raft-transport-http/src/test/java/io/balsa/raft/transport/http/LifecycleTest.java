@@ -34,7 +34,7 @@ class LifecycleTest {
     private static final NodeIdentity SELF = new NodeIdentity("test", NodeId.of(1), 1);
 
     /** Closing should take about a second. This allows for a busy machine, and still catches a hang. */
-    private static final Duration BOUND = Duration.ofSeconds(5);
+    private static final Duration MAX_CLOSE_TIME = Duration.ofSeconds(5);
 
     private static final Pattern TRANSPORT_THREADS = Pattern.compile("raft-.*|HTTP-Dispatcher|idle-timeout-task");
     private static final Pattern CLIENT_THREADS = Pattern.compile("HttpClient-.*");
@@ -151,7 +151,7 @@ class LifecycleTest {
             two.close();
         });
 
-        assertThat(spent).isLessThan(BOUND);
+        assertThat(spent).isLessThan(MAX_CLOSE_TIME);
         awaitNoThreads(TRANSPORT_THREADS);
         awaitNoClientThreads();
         assertThat(one.transport.links()).isEmpty();
@@ -165,7 +165,7 @@ class LifecycleTest {
             one.setPeers(Member.of(2, "127.0.0.1:" + silent.port()));
             await().until(() -> silent.connections() > 0);
 
-            assertThat(timed(one::close)).isLessThan(BOUND);
+            assertThat(timed(one::close)).isLessThan(MAX_CLOSE_TIME);
             awaitNoThreads(TRANSPORT_THREADS);
             awaitNoClientThreads();
         }

@@ -80,11 +80,11 @@ class PeerAddressTest {
     @SuppressWarnings("deprecation")
     void isNotLearnedFromTheHolderOfAnotherNodesCertificate(@TempDir Path directory) throws Exception {
         TestAuthority authority = new TestAuthority("authority", directory);
-        Tls ofTwo = authority.tls(authority.issue(2));
-        Tls ofFour = authority.tls(authority.issue(4));
-        try (Server two = Server.start(2, settings -> settings.tls(ofTwo));
-                Server three = Server.start(3, settings -> settings.tls(ofFour))) {
-            introduce(three, two);
+        Tls tlsOfTwo = authority.tls(authority.issue(2));
+        Tls tlsOfFour = authority.tls(authority.issue(4));
+        try (Server two = Server.start(2, settings -> settings.tls(tlsOfTwo));
+                Server three = Server.start(3, settings -> settings.tls(tlsOfFour))) {
+            advertiseTo(three, two);
             await().until(() -> three.link().problem().orElse("").contains("is not for n3"));
 
             two.send(three, 1);
@@ -95,16 +95,16 @@ class PeerAddressTest {
     }
 
     @Test
-    void revertsToTheListedAddressWhenTheMemberReturns() {
+    void revertsToTheMembershipsAddressWhenThePeerReturnsThere() {
         String listed = Server.closedAddress();
         one.setPeers(Member.of(2, listed));
         try (Server atOtherAddress = Server.start(2)) {
-            introduce(atOtherAddress, one);
+            advertiseTo(atOtherAddress, one);
             awaitDelivery(one, atOtherAddress, 1);
             atOtherAddress.setPeers();
 
             try (Server member = Server.start(2, listed, settings -> settings)) {
-                introduce(member, one);
+                advertiseTo(member, one);
 
                 awaitDelivery(one, member, 2);
             }
@@ -115,13 +115,13 @@ class PeerAddressTest {
     @Tag("long")
     void isDialledOnlyOnDemandForANonMember() {
         try (Server two = Server.start(2)) {
-            introduce(two, one);
+            advertiseTo(two, one);
             awaitDelivery(one, two, 1);
             AtomicLong before = new AtomicLong();
 
             await("the end of keep-alives")
                     .atMost(Duration.ofSeconds(30))
-                    .pollInterval(Server.SILENCE)
+                    .pollInterval(Server.SILENCE_TIMEOUT)
                     .until(() -> {
                         long bytes = two.link().received().bytes();
                         return before.getAndSet(bytes) == bytes;
@@ -133,8 +133,8 @@ class PeerAddressTest {
 
     @Test
     void letsANodeJoinWhoseSeedsDoNotIncludeTheLeader() {
-        HttpTransport first = bound();
-        HttpTransport second = bound();
+        HttpTransport first = boundTransport();
+        HttpTransport second = boundTransport();
         try (RaftNode leader = node(2, first).member(2, first.address()).build();
                 RaftNode joining = node(3, second)
                         .member(1, one.transport.address())
@@ -151,12 +151,12 @@ class PeerAddressTest {
         }
     }
 
-    private static void introduce(Server server, Server to) {
+    private static void advertiseTo(Server server, Server to) {
         server.transport.advertise(server.transport.address());
         server.setPeers(to.member());
     }
 
-    private static HttpTransport bound() {
+    private static HttpTransport boundTransport() {
         HttpTransport transport = HttpTransport.builder().listen("127.0.0.1:0").build();
         transport.bind();
         return transport;

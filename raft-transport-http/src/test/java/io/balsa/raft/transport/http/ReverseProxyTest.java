@@ -54,17 +54,19 @@ class ReverseProxyTest {
                 builder -> (mode.equals("tls") ? builder.tls(tls) : builder).silenceTimeout(Duration.ofSeconds(3));
         try (Server one = Server.start(1, settings);
                 Server two = Server.start(2, settings)) {
-            String front = Server.closedAddress();
-            String back = two.transport.address();
+            String proxyAddress = Server.closedAddress();
+            String backendAddress = two.transport.address();
             Process proxy = start(
                     program,
-                    snippet(program, mode).replace("10.0.0.1:7001", front).replace("127.0.0.1:7101", back));
+                    snippet(program, mode)
+                            .replace("10.0.0.1:7001", proxyAddress)
+                            .replace("127.0.0.1:7101", backendAddress));
             try {
-                one.setPeers(Member.of(2, front));
+                one.setPeers(Member.of(2, proxyAddress));
                 two.setPeers(one.member());
                 awaitDelivery(one, two, 0);
 
-                sendEachOnce(one, two);
+                sendSmallAndLargeFrames(one, two);
                 await().during(Duration.ofSeconds(12))
                         .atMost(Duration.ofSeconds(30))
                         .until(() -> one.link().connected());
@@ -72,7 +74,7 @@ class ReverseProxyTest {
 
                 two.transport.close();
                 await().until(() -> one.link().problem().isPresent());
-                try (Server restarted = Server.start(2, back, settings)) {
+                try (Server restarted = Server.start(2, backendAddress, settings)) {
                     awaitDelivery(one, restarted, 0);
                 }
                 assertThat(one.recorder.gone())
@@ -84,7 +86,7 @@ class ReverseProxyTest {
         }
     }
 
-    private static void sendEachOnce(Server from, Server to) {
+    private static void sendSmallAndLargeFrames(Server from, Server to) {
         for (Lane lane : List.of(Lane.ENTRIES, Lane.BULK)) {
             for (int bytes : new int[] {8, Frame.MAX_BYTES, 9}) {
                 to.recorder.clear();

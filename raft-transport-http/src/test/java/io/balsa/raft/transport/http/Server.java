@@ -15,7 +15,7 @@ import java.util.function.UnaryOperator;
 /** A started transport with its receiver. */
 public final class Server implements AutoCloseable {
 
-    public static final Duration SILENCE = Duration.ofMillis(250);
+    public static final Duration SILENCE_TIMEOUT = Duration.ofMillis(250);
 
     public final NodeId id;
     public final Recorder recorder = new Recorder();
@@ -25,7 +25,7 @@ public final class Server implements AutoCloseable {
         this.id = NodeId.of(id);
         transport = settings.apply(HttpTransport.builder()
                         .listen(listen)
-                        .silenceTimeout(SILENCE)
+                        .silenceTimeout(SILENCE_TIMEOUT)
                         .reconnect(Duration.ofMillis(5), Duration.ofMillis(50)))
                 .build();
     }

@@ -85,20 +85,21 @@ public final class TestAuthority {
         return issue(uri, validity, newKeys());
     }
 
-    public Issued issue(String uri, Duration validity, KeyPair own) throws GeneralSecurityException, IOException {
+    public Issued issue(String uri, Duration validity, KeyPair subjectKeys)
+            throws GeneralSecurityException, IOException {
         byte[] names = der(
                 0x30,
                 der(0x86, uri.getBytes(StandardCharsets.US_ASCII)),
                 der(0x87, new byte[] {127, 0, 0, 1}),
                 der(0x82, "localhost".getBytes(StandardCharsets.US_ASCII)));
         X509Certificate signed = template(
-                        uri.replace("raft://", ""), own, Instant.now().plus(validity))
+                        uri.replace("raft://", ""), subjectKeys, Instant.now().plus(validity))
                 .signedBy(name, keys.getPrivate(), extensions(SUBJECT_ALTERNATIVE_NAME, names));
         Path certificateFile = Files.createTempFile(directory, "certificate", ".pem");
         Path keyFile = Files.createTempFile(directory, "key", ".pem");
         writePem(certificateFile, "CERTIFICATE", signed.getEncoded());
-        writePem(keyFile, "PRIVATE KEY", own.getPrivate().getEncoded());
-        return new Issued(signed, own, certificateFile, keyFile);
+        writePem(keyFile, "PRIVATE KEY", subjectKeys.getPrivate().getEncoded());
+        return new Issued(signed, subjectKeys, certificateFile, keyFile);
     }
 
     /** Settings that present this certificate and trust this CA. */

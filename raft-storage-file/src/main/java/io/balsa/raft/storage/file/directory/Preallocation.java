@@ -10,7 +10,7 @@ import io.balsa.raft.storage.EntryRun;
  */
 public final class Preallocation {
 
-    private static final long FIRST_BYTES = 256 * 1024;
+    private static final long INITIAL_BYTES = 256 * 1024;
     private static final long RESERVE_BYTES = 4 * 1024 * 1024;
     private static final long BLOCK_BYTES = 4096;
 
@@ -29,7 +29,7 @@ public final class Preallocation {
 
     /** The size that a new segment begins with. */
     public static long first(long segmentBytes) {
-        return Math.min(FIRST_BYTES, segmentBytes);
+        return Math.min(INITIAL_BYTES, segmentBytes);
     }
 
     /** The space reserved for writes in flight when the disk fills. */
@@ -64,14 +64,14 @@ public final class Preallocation {
     /** The next size of a file that has {@code allocated} bytes and needs at least {@code needed}. */
     public long nextSize(long allocated, long needed) {
 
-        long blocks = (needed + BLOCK_BYTES - 1) / BLOCK_BYTES * BLOCK_BYTES;
-        return Math.max(blocks, Math.min(allocated + step(allocated), segmentBytes));
+        long neededRoundedUp = (needed + BLOCK_BYTES - 1) / BLOCK_BYTES * BLOCK_BYTES;
+        return Math.max(neededRoundedUp, Math.min(allocated + step(allocated), segmentBytes));
     }
 
     private long step(long allocated) {
         if (meanBatchBytes < SMALL_BATCH_BYTES) {
-            return Math.min(Math.max(allocated, FIRST_BYTES), MAX_STEP_BYTES); // a long stall, but a rare one
+            return Math.min(Math.max(allocated, INITIAL_BYTES), MAX_STEP_BYTES); // a long stall, but a rare one
         }
-        return meanBatchBytes < LARGE_BATCH_BYTES ? FIRST_BYTES : MIN_STEP_BYTES;
+        return meanBatchBytes < LARGE_BATCH_BYTES ? INITIAL_BYTES : MIN_STEP_BYTES;
     }
 }

@@ -19,7 +19,7 @@ public final class BadBlocks {
 
     private static final byte FILLER = (byte) 0xbd;
 
-    private final NavigableSet<Long> starts = new TreeSet<>();
+    private final NavigableSet<Long> badBlockStarts = new TreeSet<>();
 
     /** Like {@link #readAll}, for a caller that treats a read error and a checksum mismatch alike. */
     public static ByteBuffer read(DiskFile file, ByteBuffer into, long position) throws IOException {
@@ -37,20 +37,20 @@ public final class BadBlocks {
         try {
             return file.readAll(into, position);
         } catch (IOException e) {
-            long end = Math.min(sizeAfter(e, file), position + limit - start);
-            int known = starts.size();
+            long end = Math.min(sizeOrRethrow(e, file), position + limit - start);
+            int badBefore = badBlockStarts.size();
             into.limit(limit).position(start);
             for (long at = position; at < end; at = startOf(at) + BYTES) {
                 int length = (int) (Math.min(end, startOf(at) + BYTES) - at);
                 readBlock(file, into.slice(into.position(), length), at);
                 into.position(into.position() + length);
             }
-            sizeAfter(e, file); // an interrupt may have closed the handle meanwhile
-            if (starts.size() > known) {
+            sizeOrRethrow(e, file); // an interrupt may have closed the handle meanwhile
+            if (badBlockStarts.size() > badBefore) {
                 LoggerFactory.getLogger("io.balsa.raft")
                         .warn(
                                 "cannot read {} block(s) between bytes {} and {}, which count as corrupt: {}; check the disk",
-                                starts.size() - known,
+                                badBlockStarts.size() - badBefore,
                                 position,
                                 end,
                                 e.getMessage());
@@ -59,7 +59,7 @@ public final class BadBlocks {
         }
     }
 
-    private static long sizeAfter(IOException failure, DiskFile file) throws IOException {
+    private static long sizeOrRethrow(IOException failure, DiskFile file) throws IOException {
         try {
             return file.size();
         } catch (IOException e) {
@@ -69,8 +69,8 @@ public final class BadBlocks {
     }
 
     private void readBlock(DiskFile file, ByteBuffer block, long position) {
-        if (starts.contains(startOf(position)) || !tryRead(file, block.duplicate(), position)) {
-            starts.add(startOf(position));
+        if (badBlockStarts.contains(startOf(position)) || !tryRead(file, block.duplicate(), position)) {
+            badBlockStarts.add(startOf(position));
             while (block.hasRemaining()) {
                 block.put(FILLER);
             }
@@ -91,7 +91,7 @@ public final class BadBlocks {
         long end = position + bytes.limit();
         long at = position;
         while (at < end) {
-            Long bad = starts.ceiling(startOf(at));
+            Long bad = badBlockStarts.ceiling(startOf(at));
             long readableTo = bad == null ? end : Math.max(at, Math.min(bad, end));
             file.writeAll(bytes.slice((int) (at - position), (int) (readableTo - at)), at);
             at = bad == null ? end : bad + BYTES;
@@ -104,16 +104,16 @@ public final class BadBlocks {
 
     /** Whether a read has failed within this range. */
     public boolean overlaps(long position, long length) {
-        Long start = starts.ceiling(startOf(position));
+        Long start = badBlockStarts.ceiling(startOf(position));
         return start != null && start < position + length;
     }
 
     public boolean isEmpty() {
-        return starts.isEmpty();
+        return badBlockStarts.isEmpty();
     }
 
     /** The position after the last bad block; 0 if there is none. */
     public long end() {
-        return starts.isEmpty() ? 0 : starts.last() + BYTES;
+        return badBlockStarts.isEmpty() ? 0 : badBlockStarts.last() + BYTES;
     }
 }

@@ -25,12 +25,12 @@ public final class Examination {
     private final IdentityFile identity;
     private final SnapshotExamination snapshots;
     private final List<CorruptionException> refusals = new ArrayList<>();
-    private Optional<HardStateFound> hardState = Optional.empty();
+    private Optional<StoredHardState> hardState = Optional.empty();
 
-    private record HardStateFound(HardState state, long version, long logSynced) {}
+    private record StoredHardState(HardState state, long version, long logSynced) {}
 
     /** The report, and the index with which the log's entries can be read. */
-    public record Found(StoreReport report, RunIndex index) {}
+    public record Result(StoreReport report, RunIndex index) {}
 
     public Examination(InspectedDisk disk, IdentityFile identity) {
         this.disk = disk;
@@ -41,18 +41,18 @@ public final class Examination {
     /**
      * Reads the hard state, the log and the snapshot headers.
      *
-     * @param wholeSnapshots whether to verify the snapshots' contents too
+     * @param verifySnapshots whether to verify the snapshots' contents too
      */
-    public Found examine(boolean wholeSnapshots, InspectedDisk.Progress progress) throws IOException {
+    public Result examine(boolean verifySnapshots, InspectedDisk.Progress progress) throws IOException {
         List<String> files = disk.list();
         long logBytes = disk.sizeOf(files.stream().filter(FileNames::isSegment).toList());
-        long snapshotBytes = wholeSnapshots ? snapshots.snapshotBytes(files) : 0;
+        long snapshotBytes = verifySnapshots ? snapshots.snapshotBytes(files) : 0;
         disk.reportTo(progress, logBytes + snapshotBytes);
         readHardState(files);
         LogRecovery recovery = new LogRecovery(
-                disk, owner(), hardState.map(HardStateFound::logSynced).orElse(0L));
+                disk, owner(), hardState.map(StoredHardState::logSynced).orElse(0L));
         Optional<RecoveredLog> log = replay(recovery, files);
-        List<StoreReport.Snapshot> found = snapshots.readSnapshots(files, wholeSnapshots);
+        List<StoreReport.Snapshot> snapshotReports = snapshots.readSnapshots(files, verifySnapshots);
         if (log.isPresent()) {
             requireCovered(log.get());
         }
@@ -61,12 +61,12 @@ public final class Examination {
                 owner(),
                 identity.initialMembership(),
                 disk.isInUse(),
-                hardState.map(HardStateFound::state),
+                hardState.map(StoredHardState::state),
                 logOf(recovery.replayed(), segments, logBytes),
-                found,
+                snapshotReports,
                 refusals,
                 snapshots.corruptSnapshots());
-        return new Found(report, recovery.replayed().index());
+        return new Result(report, recovery.replayed().index());
     }
 
     private NodeIdentity owner() {
@@ -75,7 +75,7 @@ public final class Examination {
 
     private void readHardState(List<String> files) throws IOException {
         try (HardStateFile file = StoreOpening.openHardState(disk, owner(), files)) {
-            hardState = Optional.of(new HardStateFound(file.state(), file.version(), file.logSynced()));
+            hardState = Optional.of(new StoredHardState(file.state(), file.version(), file.logSynced()));
         } catch (CorruptionException e) {
             refusals.add(e);
         }

@@ -133,25 +133,25 @@ final class HardStateFile implements Closeable {
      * Like {@link #repair()}, but also records that the log is durable only up to this offset, because the rest is
      * lost.
      */
-    void repair(long durableLog) throws IOException {
-        logSynced = durableLog;
-        newest = new Slot(newest.slotIndex, newest.version, newest.state, durableLog);
+    void repair(long syncedOffset) throws IOException {
+        logSynced = syncedOffset;
+        newest = new Slot(newest.slotIndex, newest.version, newest.state, syncedOffset);
         write(newest); // this slot first, because the other may hold the only durable copy
-        replaceOlder(newest.version, newest.state, durableLog);
+        replaceOlder(newest.version, newest.state, syncedOffset);
     }
 
     /** Writes term and vote; they are durable when this returns. */
-    void write(HardState state, long durableLog) throws IOException {
-        replaceOlder(newest.version + 1, state, durableLog);
+    void write(HardState state, long syncedOffset) throws IOException {
+        replaceOlder(newest.version + 1, state, syncedOffset);
     }
 
     /** Records the end of the log, so that a truncated log is detected, and copies term and vote to the other slot. */
-    void writeClosed(long durableLog) throws IOException {
-        replaceOlder(newest.version, newest.state, durableLog);
+    void writeClosed(long syncedOffset) throws IOException {
+        replaceOlder(newest.version, newest.state, syncedOffset);
     }
 
-    private void replaceOlder(long version, HardState state, long durableLog) throws IOException {
-        Slot slot = new Slot(1 - newest.slotIndex, version, state, durableLog);
+    private void replaceOlder(long version, HardState state, long syncedOffset) throws IOException {
+        Slot slot = new Slot(1 - newest.slotIndex, version, state, syncedOffset);
         write(slot);
         newest = slot;
     }

@@ -30,8 +30,8 @@ final class LogRecovery {
     private final LogSummary summary = new LogSummary();
     private final SegmentScan.ReadBuffer readBuffer = new SegmentScan.ReadBuffer();
     private final List<SegmentHeader> replayedSegments = new ArrayList<>(); // the segments replayed, fully or in part
-    private boolean complete; // the log was replayed without corruption
-    private boolean continued; // the last record is a CONTINUED record
+    private boolean replayedFully; // the log was replayed without corruption
+    private boolean endsWithContinued; // the last record is a CONTINUED record
     private long end;
     private long endOfTornTail;
     private int chain;
@@ -56,23 +56,23 @@ final class LogRecovery {
         }
         startAt(readHeader(names.get(0)));
         while (replay(active())) {
-            continued = true;
+            endsWithContinued = true;
             enter(requireSegmentAt(end, names));
         }
         List<SegmentHeader> unused = new ArrayList<>();
-        for (String later : names.subList(replayedSegments.size(), names.size())) {
-            unused.add(readHeader(later));
+        for (String laterName : names.subList(replayedSegments.size(), names.size())) {
+            unused.add(readHeader(laterName));
         }
-        searchTail(this::observeTorn);
-        for (SegmentHeader later : unused) {
-            search(later);
+        searchTail(this::noteTorn);
+        for (SegmentHeader segment : unused) {
+            searchUnused(segment);
         }
         requireNothingLost(active(), unused);
-        complete = true;
+        replayedFully = true;
         return recovered(unused, syncedOffset);
     }
 
-    private RecoveredLog recovered(List<SegmentHeader> unused, long durable) {
+    private RecoveredLog recovered(List<SegmentHeader> unused, long durableOffset) {
         RecoveredLog.Counts counts = new RecoveredLog.Counts(runs, tornRuns, closedCleanly);
         return new RecoveredLog(
                 index,
@@ -83,7 +83,7 @@ final class LogRecovery {
                 end,
                 endOfTornTail,
                 chain,
-                durable,
+                durableOffset,
                 hardStateVersion);
     }
 
@@ -92,25 +92,26 @@ final class LogRecovery {
      * nothing.
      */
     LogRemains remains(List<String> files) throws IOException {
-        if (complete) {
+        if (replayedFully) {
             return new LogRemains(recovered(List.of(), syncedOffset), false, List.of(), Optional.of(summary.last()));
         }
         LostTail tail = new LostTail(syncedOffset);
         List<String> names = segmentsOf(files);
         if (!replayedSegments.isEmpty()) {
-            walk(active(), end, tail);
+            visitRecords(active(), end, tail);
             searchTail(header -> {});
         }
-        List<String> later = names.subList(Math.min(replayedSegments.size(), names.size()), names.size());
-        for (String name : later) {
+        List<String> laterNames = names.subList(Math.min(replayedSegments.size(), names.size()), names.size());
+        for (String name : laterNames) {
             long base = FileNames.baseOf(name);
-            walk(new SegmentHeader(identity, base, LogPosition.ZERO, 0), base + SegmentHeader.BYTES, tail);
+            visitRecords(new SegmentHeader(identity, base, LogPosition.ZERO, 0), base + SegmentHeader.BYTES, tail);
         }
         hardStateVersion = Math.max(hardStateVersion, tail.hardStateVersion());
-        return new LogRemains(recovered(List.of(), Math.min(syncedOffset, end)), continued, later, tail.last());
+        return new LogRemains(
+                recovered(List.of(), Math.min(syncedOffset, end)), endsWithContinued, laterNames, tail.last());
     }
 
-    private void walk(SegmentHeader segment, long from, LostTail tail) throws IOException {
+    private void visitRecords(SegmentHeader segment, long from, LostTail tail) throws IOException {
         try (SegmentScan scan = SegmentScan.open(disk, segment, readBuffer)) {
             scan.walkFrom(from, tail);
             tail.onUnreadableUpTo(scan.endOfUnreadable());
@@ -165,7 +166,7 @@ final class LogRecovery {
      */
     private void enter(SegmentHeader segment) {
         replayedSegments.add(segment);
-        continued = false;
+        endsWithContinued = false;
         if (!segment.before().equals(summary.last())) {
             restartAfter(segment.before());
         }
@@ -206,7 +207,7 @@ final class LogRecovery {
                     unreadableEnd = scan.isUnreadable(end, header.get().recordBytes());
                     return false;
                 }
-                observe(header.get());
+                noteDurable(header.get());
                 closedCleanly = header.get().kind() == RecordKind.CLOSED;
                 chain = chainValue;
                 end += header.get().recordBytes();
@@ -239,21 +240,21 @@ final class LogRecovery {
         }
     }
 
-    private void search(SegmentHeader unused) throws IOException {
+    private void searchUnused(SegmentHeader unused) throws IOException {
         try (SegmentScan scan = SegmentScan.open(disk, unused, readBuffer)) {
-            scan.searchFrom(unused.base() + SegmentHeader.BYTES, this::observeTorn);
+            scan.searchFrom(unused.base() + SegmentHeader.BYTES, this::noteTorn);
         }
     }
 
-    private void observeTorn(RecordHeader header) {
+    private void noteTorn(RecordHeader header) {
         tornRuns += header.kind() == RecordKind.RUN ? 1 : 0;
-        observe(header);
+        noteDurable(header);
     }
 
     /**
      * Records which log offset and hard-state version a header shows to be durable, even if its record is then dropped.
      */
-    private void observe(RecordHeader header) {
+    private void noteDurable(RecordHeader header) {
         syncedOffset = Math.max(syncedOffset, header.synced());
         hardStateVersion = Math.max(hardStateVersion, header.hardStateVersion());
     }

@@ -40,7 +40,7 @@ final class LogWriter implements Closeable {
 
     private DiskFile file;
     private long base; // the log offset at which the active segment begins
-    private long written; // the file position of the next write
+    private long writePosition; // the file position of the next write
     private long allocated; // size of the file
     private boolean hasUnsyncedWrites;
     private int chain;
@@ -62,7 +62,7 @@ final class LogWriter implements Closeable {
         this.preallocation = new Preallocation(segmentBytes);
         this.checksum = new HeaderChecksum(identity.storeId());
         this.base = log.active().base();
-        this.written = log.end() - base;
+        this.writePosition = log.end() - base;
         this.chain = log.chain();
         this.synced = log.end();
         this.last = log.summary().last();
@@ -202,7 +202,7 @@ final class LogWriter implements Closeable {
         }
         file = next;
         base = header.base();
-        written = SegmentHeader.BYTES;
+        writePosition = SegmentHeader.BYTES;
         allocated = next.size();
         synced = end();
     }
@@ -277,17 +277,16 @@ final class LogWriter implements Closeable {
     }
 
     private void write() throws IOException {
-        long needed = position();
-
+        long endOfStaged = position();
         hasUnsyncedWrites = true;
-        file.writeAll(staging.flip(), written);
-        written = needed;
+        file.writeAll(staging.flip(), writePosition);
+        writePosition = endOfStaged;
         staging.clear();
     }
 
     /** The file position of the next record. */
     private long position() {
-        return written + staging.position();
+        return writePosition + staging.position();
     }
 
     private long end() {

@@ -34,15 +34,15 @@ public final class Scrubber implements Closeable {
     private final long bytesPerSecond;
     private final SegmentScan.ReadBuffer readBuffer = new SegmentScan.ReadBuffer();
     private ByteBuffer buffer = ByteBuffer.allocate(0); // allocated when a snapshot is first scrubbed
-    private final Deque<Long> segments = new ArrayDeque<>(); // still to be read in this round
+    private final Deque<Long> remainingSegments = new ArrayDeque<>(); // still to be read in this round
     private @Nullable SegmentScan segment; // the one being read, if any
-    private long base;
-    private long next; // log offset of the next record in it
+    private long segmentBase;
+    private long nextRecordOffset; // log offset of the next record in it
     private int chain;
     private @Nullable SnapshotSource snapshot; // the one being read, if any
-    private long position;
+    private long snapshotPosition;
     private long generation; // the snapshots' generation when this one was opened
-    private boolean snapshotRead; // whether this round has reached the snapshot
+    private boolean snapshotReached; // whether this round has reached the snapshot
     private Optional<Finding> finding = Optional.empty();
 
     /** Corruption in the given snapshot, or in the segment if {@code snapshot} is empty. */
@@ -83,31 +83,31 @@ public final class Scrubber implements Closeable {
 
     /** Opens the next file. A round covers the segments in order, then the newest snapshot. */
     private long openNextFile() throws IOException {
-        if (!segments.isEmpty()) {
-            base = segments.remove();
-            return open();
+        if (!remainingSegments.isEmpty()) {
+            segmentBase = remainingSegments.remove();
+            return openSegment();
         }
         generation = snapshots.generation();
-        Optional<LogPosition> newest = snapshotRead ? Optional.empty() : snapshots.newest();
-        snapshotRead = newest.isPresent();
+        Optional<LogPosition> newest = snapshotReached ? Optional.empty() : snapshots.newest();
+        snapshotReached = newest.isPresent();
         if (newest.isPresent()) {
-            position = 0;
-            return open(newest.get());
+            snapshotPosition = 0;
+            return openSnapshot(newest.get());
         }
-        segments.addAll(log.finishedSegments());
+        remainingSegments.addAll(log.finishedSegments());
         return 0;
     }
 
-    private long open() throws IOException {
+    private long openSegment() throws IOException {
         try {
             SegmentHeader header =
-                    SegmentHeader.read(disk, FileNames.segment(base)).orElse(null);
-            if (header == null || !header.identity().equals(identity) || header.base() != base) {
-                recordCorruption(FileNames.segment(base), 0, "the segment header is corrupt");
+                    SegmentHeader.read(disk, FileNames.segment(segmentBase)).orElse(null);
+            if (header == null || !header.identity().equals(identity) || header.base() != segmentBase) {
+                recordCorruption(FileNames.segment(segmentBase), 0, "the segment header is corrupt");
                 return SegmentHeader.BYTES;
             }
             segment = SegmentScan.open(disk, header, readBuffer);
-            next = base + SegmentHeader.BYTES;
+            nextRecordOffset = segmentBase + SegmentHeader.BYTES;
             chain = header.chain();
             return SegmentHeader.BYTES;
         } catch (IOException e) {
@@ -116,7 +116,7 @@ public final class Scrubber implements Closeable {
         }
     }
 
-    private long open(LogPosition last) throws IOException {
+    private long openSnapshot(LogPosition last) throws IOException {
         try {
             snapshot = snapshots.open(last).orElse(null);
             return SegmentHeader.BYTES;
@@ -137,19 +137,20 @@ public final class Scrubber implements Closeable {
     }
 
     private long readSegment(SegmentScan scan) throws IOException {
-        long from = next;
+        long from = nextRecordOffset;
         try {
-            while (next - from < STEP_BYTES) {
-                Optional<RecordHeader> header = scan.headerAt(next).filter(intact -> intact.chain() == chain);
+            while (nextRecordOffset - from < STEP_BYTES) {
+                Optional<RecordHeader> header =
+                        scan.headerAt(nextRecordOffset).filter(intact -> intact.chain() == chain);
                 if (header.isEmpty()
                         || (header.get().kind() == RecordKind.RUN
                                 && scan.runOf(header.get()).isEmpty())) {
-                    recordCorruption(scan.name(), scan.positionOf(next), "the log record is corrupt");
+                    recordCorruption(scan.name(), scan.positionOf(nextRecordOffset), "the log record is corrupt");
                     endSegment();
                     break;
                 }
-                chain = scan.chainValueAt(next);
-                next += header.get().recordBytes();
+                chain = scan.chainValueAt(nextRecordOffset);
+                nextRecordOffset += header.get().recordBytes();
                 if (header.get().kind() == RecordKind.CONTINUED) {
                     endSegment();
                     break;
@@ -159,7 +160,7 @@ public final class Scrubber implements Closeable {
             endSegment();
             rethrowUnlessDeleted(e);
         }
-        return Math.max(1, next - from);
+        return Math.max(1, nextRecordOffset - from);
     }
 
     private void endSegment() throws IOException {
@@ -171,14 +172,15 @@ public final class Scrubber implements Closeable {
     }
 
     private void recordCorruption(String file, long offset, String problem) {
-        if (log.hasSegment(base)) {
+        if (log.hasSegment(segmentBase)) {
             log.onCorruptSegment(file);
-            finding = Optional.of(new Finding(Corruption.of(disk, file, offset, 0, problem), base, Optional.empty()));
+            finding = Optional.of(
+                    new Finding(Corruption.of(disk, file, offset, 0, problem), segmentBase, Optional.empty()));
         }
     }
 
     private void rethrowUnlessDeleted(IOException failure) throws IOException {
-        if (log.hasSegment(base)) {
+        if (log.hasSegment(segmentBase)) {
             throw failure;
         }
     }
@@ -192,8 +194,8 @@ public final class Scrubber implements Closeable {
         int read = 0;
         try {
             buffer = buffer.capacity() == 0 ? ByteBuffer.allocate(STEP_BYTES) : buffer;
-            read = reader.read(position, buffer.clear());
-            position += read;
+            read = reader.read(snapshotPosition, buffer.clear());
+            snapshotPosition += read;
         } catch (CorruptionException e) {
             finding = Optional.of(new Finding(e, 0, Optional.of(last)));
         }

@@ -97,20 +97,20 @@ final class SegmentScan implements Closeable {
 
     /**
      * Returns the log offset at which the torn tail ends, and passes the intact headers in the tail to
-     * {@code found}.
+     * {@code onHeader}.
      *
      * <p>In a new file, the tail ends with the last non-zero bytes. A recycled file is full of stale records, which
      * carry other offsets and are never valid here. Its tail ends with the last record that has an intact header, or
      * with a torn header at {@code end}.
      */
-    long endOfTornTail(long end, Consumer<RecordHeader> found) throws IOException {
+    long endOfTornTail(long end, Consumer<RecordHeader> onHeader) throws IOException {
         boolean tornHeader = RecordHeader.hasMagicAndOffset(bytes(positionOf(end), RecordHeader.BYTES), end);
-        long[] last = {tornHeader ? end + RecordHeader.BYTES : end};
-        long endOfBytes = searchFrom(end, header -> {
-            last[0] = Math.max(last[0], header.offset() + header.recordBytes());
-            found.accept(header);
+        long[] endOfRecords = {tornHeader ? end + RecordHeader.BYTES : end};
+        long endOfNonZero = searchFrom(end, header -> {
+            endOfRecords[0] = Math.max(endOfRecords[0], header.offset() + header.recordBytes());
+            onHeader.accept(header);
         });
-        return Math.max(segment.reused() ? last[0] : endOfBytes, endOfUnreadable());
+        return Math.max(segment.reused() ? endOfRecords[0] : endOfNonZero, endOfUnreadable());
     }
 
     /** The run in this record, if it is intact; valid until the next call. */
@@ -123,12 +123,12 @@ final class SegmentScan implements Closeable {
     }
 
     /**
-     * Passes every intact record header from this log offset on to {@code found}, trying each aligned position.
+     * Passes every intact record header from this log offset on to {@code onHeader}, trying each aligned position.
      *
      * @return the log offset after the last window that is not all zeros
      */
-    long searchFrom(long offset, Consumer<RecordHeader> found) throws IOException {
-        long endOfBytes = offset;
+    long searchFrom(long offset, Consumer<RecordHeader> onHeader) throws IOException {
+        long endOfNonZero = offset;
         long at = positionOf(offset);
         while (at < size) {
             ByteBuffer bytes = bytes(at, FIRST_WINDOW_BYTES);
@@ -136,16 +136,16 @@ final class SegmentScan implements Closeable {
             if (bytes.equals(ZEROS.slice(0, bytes.limit()))) {
                 at = windowEnd; // the fast path: most of a new segment is zeros
             } else {
-                endOfBytes = segment.base() + windowEnd;
-                long next = at + search(bytes, at, found);
+                endOfNonZero = segment.base() + windowEnd;
+                long next = at + search(bytes, at, onHeader);
                 at = windowEnd < size ? next : windowEnd;
             }
         }
-        return endOfBytes;
+        return endOfNonZero;
     }
 
     /** Searches these bytes, and returns the first position at which a header no longer fits. */
-    private int search(ByteBuffer bytes, long position, Consumer<RecordHeader> found) {
+    private int search(ByteBuffer bytes, long position, Consumer<RecordHeader> onHeader) {
         int at = nextMagic(bytes, 0);
         while (at + RecordHeader.BYTES <= bytes.limit()) {
             RecordHeader.decode(
@@ -153,7 +153,7 @@ final class SegmentScan implements Closeable {
                             at,
                             segment.base() + position + at,
                             segment.identity().storeId())
-                    .ifPresent(found);
+                    .ifPresent(onHeader);
             at = nextMagic(bytes, at + RecordHeader.ALIGNMENT);
         }
         return at;

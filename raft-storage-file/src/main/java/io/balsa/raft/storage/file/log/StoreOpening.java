@@ -68,25 +68,25 @@ public final class StoreOpening {
             disk.createDirectory();
             opening.open.push(StoreDirectory.lock(disk));
             opening.watch.watch(FileNames.LOCK);
-            return opening.recover(opening.find(new IdentityFile(requested, initialMembership)));
+            return opening.recover(opening.findOrCreate(new IdentityFile(requested, initialMembership)));
         } catch (IOException | RuntimeException | Error e) {
             Closing.after(e, () -> Closing.all(opening.open));
             throw e;
         }
     }
 
-    private FoundIdentity find(IdentityFile requested) throws IOException {
+    private FoundIdentity findOrCreate(IdentityFile requested) throws IOException {
         List<String> files = disk.list();
-        StoreCreation store = new StoreCreation(disk);
+        StoreCreation creation = new StoreCreation(disk);
         if (files.contains(FileNames.IDENTITY)) {
             IdentityFile found = IdentityFile.read(disk);
             found.requireOwner(disk, requested.identity());
-            store.finish(files);
+            creation.finish(files);
             return new FoundIdentity(found, false, 0);
         }
         StoreDirectory.requireIdentity(disk, files);
         int deletedFiles = StoreDirectory.deleteTemporaryFiles(disk);
-        store.create(requested, LogPosition.ZERO, settings.segmentBytes());
+        creation.create(requested, LogPosition.ZERO, settings.segmentBytes());
         return new FoundIdentity(IdentityFile.read(disk), true, deletedFiles);
     }
 
@@ -113,7 +113,7 @@ public final class StoreOpening {
         repair.finishInterruptedTruncation();
         StoredLog stored = StoredLog.open(disk, identity, settings.segmentBytes(), log, watch);
         open.push(stored);
-        boolean restarted = finishInstalling(snapshots.newest(), hardState, log.summary(), stored);
+        boolean logRestarted = finishInstalling(snapshots.newest(), hardState, log.summary(), stored);
         snapshots.deleteObsolete(settings.snapshotsToKeep());
         LogPosition last = log.summary().last();
         LogPosition promised = repair.promised(last);
@@ -127,7 +127,7 @@ public final class StoreOpening {
                 new Recovery.Tail(log.counts().tornRuns(), tail.cutBytes(), tail.rewrittenBytes()),
                 log.unused().size(),
                 deletedFiles,
-                snapshots.report(restarted),
+                snapshots.report(logRestarted),
                 examined.report(last, promised));
         StoredState state = stateOf(found.identity(), hardState.state(), log.summary(), snapshots.newest(), promised);
         Snapshots.Owner owner = new SnapshotOwner(disk, found.identity(), stored);

@@ -82,7 +82,7 @@ final class StoreRepair {
         } else {
             truncate(remains);
         }
-        finish(marker);
+        markWritable(marker);
         return List.copyOf(setAside);
     }
 
@@ -103,7 +103,7 @@ final class StoreRepair {
         marker.write(disk, owner());
         restartLog(LogPosition.ZERO);
         moveAside(disk.list().stream().filter(FileNames::isSnapshot).sorted().toList());
-        finish(marker);
+        markWritable(marker);
         return List.copyOf(setAside);
     }
 
@@ -123,7 +123,7 @@ final class StoreRepair {
      */
     void finishInterruptedTruncation() throws IOException {
         if (earlierMarker.isPresent() && earlierMarker.get().isInProgress()) {
-            finish(earlierMarker.get());
+            markWritable(earlierMarker.get());
         }
     }
 
@@ -166,8 +166,8 @@ final class StoreRepair {
         RecoveredLog log = remains.intact();
         SegmentHeader active = log.active();
         copyAside(FileNames.segment(active.base()));
-        moveAside(remains.later());
-        if (remains.continued()) {
+        moveAside(remains.laterSegments());
+        if (remains.endsWithContinued()) {
             createSegment(new SegmentHeader(owner(), log.end(), log.summary().last(), log.chain()));
         }
         new TailCleanup(disk, log).run();
@@ -248,7 +248,7 @@ final class StoreRepair {
                 && disk.list().contains(name + FileNames.SET_ASIDE);
     }
 
-    private void finish(RepairMarker marker) throws IOException {
+    private void markWritable(RepairMarker marker) throws IOException {
         new RepairMarker(marker.promised(), RepairMarker.Phase.WRITABLE).write(disk, owner());
     }
 }

@@ -36,13 +36,13 @@ final class TailCleanup {
         for (int i = 0; i + 1 < segments.size(); i++) {
             long end = segments.get(i + 1).base();
             if (log.synced() < end) {
-                syncEarlier(segments.get(i), end);
+                syncFinishedSegment(segments.get(i), end);
             }
         }
         cleanActive(log.active());
     }
 
-    private void syncEarlier(SegmentHeader segment, long end) throws IOException {
+    private void syncFinishedSegment(SegmentHeader segment, long end) throws IOException {
         try (DiskFile file = disk.open(FileNames.segment(segment.base()))) {
             rewrite(file, firstUnsynced(segment), end - segment.base());
             file.force();
@@ -95,15 +95,15 @@ final class TailCleanup {
         BadBlocks bad = new BadBlocks();
         for (long at = from; at < size; at += blockBytes) {
             int length = (int) Math.min(blockBytes, size - at);
-            ByteBuffer found = bad.readAll(file, block.clear().limit(length), at);
+            ByteBuffer contents = bad.readAll(file, block.clear().limit(length), at);
             if (!bad.isEmpty()) { // a write to part of a bad block would fail
                 cutBytes = size - from;
                 file.truncate(from);
                 break;
             }
-            zeros.clear().limit(found.limit());
-            if (!found.equals(zeros)) {
-                cutBytes = at + lengthOf(found) - from;
+            zeros.clear().limit(contents.limit());
+            if (!contents.equals(zeros)) {
+                cutBytes = at + lengthWithoutTrailingZeros(contents) - from;
                 file.writeAll(zeros, at);
             }
         }
@@ -111,9 +111,9 @@ final class TailCleanup {
     }
 
     /** The length without trailing zeros. */
-    private static int lengthOf(ByteBuffer found) {
-        int length = found.limit();
-        while (length > 0 && found.get(length - 1) == 0) {
+    private static int lengthWithoutTrailingZeros(ByteBuffer contents) {
+        int length = contents.limit();
+        while (length > 0 && contents.get(length - 1) == 0) {
             length--;
         }
         return length;

@@ -36,8 +36,8 @@ public final class Catalog implements Closeable {
     private final SortedSet<Integer> deleting = new ConcurrentSkipListSet<>();
     private long nextVersion;
     private long imageBytes; // an upper bound on the size of all entries
-    private WalMark start;
-    private volatile WalMark synced;
+    private WalMark logStart;
+    private volatile WalMark logSynced;
     private volatile long durableVersion;
 
     /** Creates the catalog from a recovered image. Call {@link #rewrite} before the first commit. */
@@ -49,8 +49,8 @@ public final class Catalog implements Closeable {
         entries = new ConcurrentHashMap<>(image.entries());
         durableVersion = image.version();
         nextVersion = image.version() + 1;
-        start = image.start();
-        synced = image.synced();
+        logStart = image.start();
+        logSynced = image.synced();
         deleting.addAll(groups(entry -> entry.state() == CatalogEntry.State.DELETING));
     }
 
@@ -97,11 +97,11 @@ public final class Catalog implements Closeable {
     }
 
     synchronized void startLogAt(WalMark mark) {
-        start = mark;
+        logStart = mark;
     }
 
     void onLogSynced(WalMark mark) {
-        synced = mark;
+        logSynced = mark;
     }
 
     /** Grows the files before a group is added, so that later changes never need more disk space. */
@@ -110,7 +110,7 @@ public final class Catalog implements Closeable {
         write(() -> {
             if (!hasCapacityFor(bytes)) {
                 planImage(bytes);
-                files.finish();
+                files.runPlannedSteps();
             }
             if (!hasCapacityFor(bytes)) {
                 throw new DiskFullException(new IOException("it cannot grow for group " + entry.id()));
@@ -146,9 +146,9 @@ public final class Catalog implements Closeable {
     private void write(IoStep plan) {
         synchronized (files) {
             latch.run("write the catalog", () -> {
-                files.finish();
+                files.runPlannedSteps();
                 plan.run();
-                files.finish();
+                files.runPlannedSteps();
             });
             latch.check();
         }
@@ -177,7 +177,7 @@ public final class Catalog implements Closeable {
     }
 
     private ByteBuffer encode(Stream<byte[]> encoded, int position) {
-        return new CatalogImage.Batch(nextVersion, start, synced, encoded.toList()).encode(storeId, position);
+        return new CatalogImage.Batch(nextVersion, logStart, logSynced, encoded.toList()).encode(storeId, position);
     }
 
     private void endVersion() {

@@ -22,9 +22,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Writes the catalog's two copies. The caller holds a lock.
  *
- * <p>A write is queued as a sequence of steps, which {@link #finish} runs. This is for the single-threaded simulator:
- * it may start a second write during a sync, where a real thread would wait for the lock. The nested call then first
- * runs the remaining steps of the outer one.
+ * <p>A write is queued as a sequence of steps, which {@link #runPlannedSteps} runs. This is for the single-threaded
+ * simulator: it may start a second write during a sync, where a real thread would wait for the lock. The nested call
+ * then first runs the remaining steps of the outer one.
  */
 final class CatalogFiles implements Closeable {
 
@@ -35,11 +35,11 @@ final class CatalogFiles implements Closeable {
     private int position;
 
     /** Creates the writer. The copy that recovery read is replaced last, because the other may be stale or corrupt. */
-    CatalogFiles(Disk disk, FileWatch watch, String recovered) {
+    CatalogFiles(Disk disk, FileWatch watch, String recoveredCopy) {
         this.disk = disk;
         this.watch = watch;
         SharedNames.CATALOGS.stream()
-                .sorted(Comparator.comparing(recovered::equals))
+                .sorted(Comparator.comparing(recoveredCopy::equals))
                 .forEach(name -> mirrors.add(new Mirror(name)));
     }
 
@@ -73,7 +73,7 @@ final class CatalogFiles implements Closeable {
         steps.add(step);
     }
 
-    void finish() throws IOException {
+    void runPlannedSteps() throws IOException {
         for (IoStep step = steps.peek(); step != null; step = steps.peek()) {
             try {
                 step.run();

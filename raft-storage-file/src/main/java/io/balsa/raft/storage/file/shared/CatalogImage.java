@@ -119,15 +119,15 @@ public record CatalogImage(
                             ? Copy.read(disk, name, host.storeId())
                             : new Copy(name, ByteBuffer.allocate(0), 0));
         }
-        Copy best = Collections.max(copies, Comparator.comparingLong(Copy::version));
-        long version = best.version();
+        Copy newest = Collections.max(copies, Comparator.comparingLong(Copy::version));
+        long version = newest.version();
         if (version == 0 || copies.stream().anyMatch(copy -> copy.hasBatchAfter(version))) {
             throw lost(disk);
         }
         CatalogImage image = empty();
-        for (ByteBuffer batch : best.batches()) {
+        for (ByteBuffer batch : newest.batches()) {
             batch.position(MARKS_AT);
-            image = new CatalogImage(version, WalMark.decode(batch), WalMark.decode(batch), image.entries, best.name);
+            image = new CatalogImage(version, WalMark.decode(batch), WalMark.decode(batch), image.entries, newest.name);
             while (batch.hasRemaining()) {
                 CatalogEntry entry = CatalogEntry.decode(batch, host.node(), image.entries);
                 image.entries.put(entry.id(), entry);

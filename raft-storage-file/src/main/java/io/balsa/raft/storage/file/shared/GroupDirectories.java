@@ -26,9 +26,9 @@ final class GroupDirectories {
 
     Disk of(int group) {
         Disk directory = disk.directory(SharedNames.directory(group));
-        if (directory instanceof NamingDisk named && named.disk() instanceof PrefixedDisk flat) {
+        if (directory instanceof NamingDisk named && named.disk() instanceof PrefixedDisk prefixed) {
             // An emulated subdirectory syncs the shared directory, so a failed sync must fail every group.
-            return new PrefixedDisk(disk, flat.prefix(), latch::fail);
+            return new PrefixedDisk(disk, prefixed.prefix(), latch::fail);
         }
         return directory;
     }

@@ -64,29 +64,30 @@ public final class GroupExamination {
                 : List.of();
     }
 
-    public StoreReport examine(boolean wholeSnapshots, InspectedDisk.Progress progress) throws IOException {
+    public StoreReport examine(boolean verifySnapshots, InspectedDisk.Progress progress) throws IOException {
         CatalogImage catalog = readCatalog();
         CatalogEntry group = catalog.requireGroup(disk, id);
         List<String> segments = SharedNames.segments(disk.list()).stream()
                 .map(SharedNames::segment)
                 .toList();
-        SnapshotExamination snapshotCheck = new SnapshotExamination(directory(), owner.identity());
+        SnapshotExamination snapshotExamination = new SnapshotExamination(directory(), owner.identity());
         long logBytes = disk.sizeOf(segments);
-        disk.reportTo(progress, logBytes + (wholeSnapshots ? snapshotCheck.snapshotBytes(snapshotFiles()) : 0));
+        disk.reportTo(progress, logBytes + (verifySnapshots ? snapshotExamination.snapshotBytes(snapshotFiles()) : 0));
         WalReplay replay = WalReplay.of(disk, host.storeId(), catalog, segments);
-        List<StoreReport.Snapshot> snapshots = snapshotCheck.readSnapshots(snapshotFiles(), wholeSnapshots);
-        Optional<SnapshotInfo> newest = snapshotCheck.newest();
-        ReplayedLog found = replay.logOf(group);
-        found = found.firstBroken().isPresent() ? found.compactedBy(newest) : found;
+        List<StoreReport.Snapshot> snapshots = snapshotExamination.readSnapshots(snapshotFiles(), verifySnapshots);
+        Optional<SnapshotInfo> newest = snapshotExamination.newest();
+        ReplayedLog replayed = replay.logOf(group);
+        replayed = replayed.firstBroken().isPresent() ? replayed.compactedBy(newest) : replayed;
         List<CorruptionException> refusals = new ArrayList<>();
         if (replay.needsNewerCatalog()) {
             refusals.add(CatalogImage.lost(disk));
         }
         replay.unattributedCorruption().ifPresent(refusals::add);
-        found.firstBroken().ifPresent(run -> refusals.add(run.corruption(disk, id)));
-        GroupOpening.missingSnapshot(directory(), found.base().index(), newest, snapshotCheck.corruptSnapshots())
+        replayed.firstBroken().ifPresent(run -> refusals.add(run.corruption(disk, id)));
+        GroupOpening.missingSnapshot(
+                        directory(), replayed.base().index(), newest, snapshotExamination.corruptSnapshots())
                 .ifPresent(refusals::add);
-        ReplayedLog log = found.intactPrefix();
+        ReplayedLog log = replayed.intactPrefix();
         intactLog = log;
         boolean closed = !disk.isInUse() && replay.end().equals(catalog.synced());
         StoreReport.Log summary = new StoreReport.Log(
@@ -106,7 +107,7 @@ public final class GroupExamination {
                 summary,
                 snapshots,
                 disk.isInUse() ? List.of() : refusals,
-                snapshotCheck.corruptSnapshots());
+                snapshotExamination.corruptSnapshots());
     }
 
     private Optional<StoreReport.LoggedMembership> membershipIn(ReplayedLog log) throws IOException {
@@ -132,12 +133,12 @@ public final class GroupExamination {
                 long first = Math.max(Math.max(from, log.base().index() + 1), run.first());
                 long last = Math.min(to, run.last());
                 if (first <= last) {
-                    Optional<EntryRun> whole = segments.read(run);
-                    if (whole.isEmpty()) {
+                    Optional<EntryRun> stored = segments.read(run);
+                    if (stored.isEmpty()) {
                         requireStopped();
                         throw run.corruption(disk, id);
                     }
-                    whole.get().slice(first, last).entries().forEach(visitor);
+                    stored.get().slice(first, last).entries().forEach(visitor);
                 }
             }
         }

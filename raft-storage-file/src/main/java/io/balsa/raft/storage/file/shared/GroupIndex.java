@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 public final class GroupIndex {
 
     /** A live run, and the label for a copy of it. */
-    record Movable(WalRun run, WalLabel label) {}
+    record RunToMove(WalRun run, WalLabel label) {}
 
     private final int id;
     private final Catalog catalog;
@@ -30,7 +30,7 @@ public final class GroupIndex {
     private long liveBytes;
     private long lastOffset = -1;
     private long catalogVersion;
-    private @Nullable WalRun corrupt; // the corrupt run with the highest index
+    private @Nullable WalRun latestCorruptRun; // the corrupt run with the highest index
 
     GroupIndex(int id, Catalog catalog, WalSegments segments, Set<Integer> possiblyCorruptGroups, ReplayedLog log) {
         this.id = id;
@@ -176,11 +176,11 @@ public final class GroupIndex {
     }
 
     /** The first run in this segment that holds {@code index} or a later entry. */
-    synchronized Optional<Movable> nextIn(int segment, long index) {
+    synchronized Optional<RunToMove> nextIn(int segment, long index) {
         for (int slot = slotOf(index); slot < runs.size(); slot++) {
             WalRun run = runs.get(slot);
             if (run.segment() == segment) {
-                return Optional.of(new Movable(run, run.movedLabel(id, epoch)));
+                return Optional.of(new RunToMove(run, run.movedLabel(id, epoch)));
             }
         }
         return Optional.empty();
@@ -202,14 +202,14 @@ public final class GroupIndex {
     synchronized boolean markCorrupt(WalRun run) {
         boolean live = isLive(run);
         if (live && corrupt().filter(known -> known.first() > run.first()).isEmpty()) {
-            corrupt = run;
+            latestCorruptRun = run;
             possiblyCorruptGroups.add(id);
         }
         return live;
     }
 
     synchronized Optional<WalRun> corrupt() {
-        return Optional.ofNullable(corrupt).filter(this::isLive).map(run -> runs.get(slotOf(run.first())));
+        return Optional.ofNullable(latestCorruptRun).filter(this::isLive).map(run -> runs.get(slotOf(run.first())));
     }
 
     private boolean isLive(WalRun run) {

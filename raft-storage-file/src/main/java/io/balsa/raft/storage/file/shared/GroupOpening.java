@@ -36,9 +36,9 @@ final class GroupOpening {
         id = index.id();
         directory = store.directories.of(id);
         index.log().memberships(store.segments, index::markCorrupt);
-        boolean resumes =
+        boolean canResume =
                 index.lastIndex() >= request.resumeIndex() && index.corrupt().isEmpty() && !isRepairing();
-        snapshots = store.directories.findSnapshots(entry(), resumes ? request.resumeIndex() : 0);
+        snapshots = store.directories.findSnapshots(entry(), canResume ? request.resumeIndex() : 0);
     }
 
     StoredState recover() throws IOException {
@@ -169,9 +169,9 @@ final class GroupOpening {
         CatalogEntry entry = entry();
         while (true) {
             ReplayedLog log = index.log();
-            List<WalRun> unread = new ArrayList<>();
-            List<LogEntry> memberships = log.memberships(store.segments, unread::add);
-            if (unread.isEmpty()) {
+            List<WalRun> unreadable = new ArrayList<>();
+            List<LogEntry> memberships = log.memberships(store.segments, unreadable::add);
+            if (unreadable.isEmpty()) {
                 return new StoredState(
                         entry.owner().identity(),
                         entry.owner().initialMembership(),
@@ -183,8 +183,8 @@ final class GroupOpening {
                         snapshots.newest(),
                         isRepairing() ? entry.promised() : log.last());
             }
-            if (index.markCorrupt(unread.get(0))) { // otherwise the collector has just moved it
-                throw unread.get(0).corruption(store.context.disk(), id);
+            if (index.markCorrupt(unreadable.get(0))) { // otherwise the collector has just moved it
+                throw unreadable.get(0).corruption(store.context.disk(), id);
             }
         }
     }

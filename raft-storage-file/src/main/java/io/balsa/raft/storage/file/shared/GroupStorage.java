@@ -77,7 +77,7 @@ public final class GroupStorage implements Storage, Snapshots.Owner {
                             store.context.settings().snapshotsToKeep(),
                             opening.published(),
                             this));
-            recordSnapshot(state.snapshot().map(SnapshotInfo::index).orElse(0L));
+            recordSyncedSnapshot(state.snapshot().map(SnapshotInfo::index).orElse(0L));
             state.snapshot().ifPresent(any -> store.groupsWithSnapshots.add(id));
             index.corrupt().ifPresent(foundMeanwhile -> store.possiblyCorruptGroups.add(id));
             return state;
@@ -216,7 +216,7 @@ public final class GroupStorage implements Storage, Snapshots.Owner {
         } else {
             store.writer.requireCatalogVersion(group.index.update(entry -> entry.restartedAfter(snapshot.last())));
         }
-        recordSnapshot(snapshot.index());
+        recordSyncedSnapshot(snapshot.index());
     }
 
     @Override
@@ -228,14 +228,14 @@ public final class GroupStorage implements Storage, Snapshots.Owner {
                     + group.index.lastIndex() + ", and snapshots cover it up to " + covered);
         }
         group.index.compact(index);
-        recordSnapshot(covered);
+        recordSyncedSnapshot(covered);
     }
 
     /**
      * Notes in the catalog that this snapshot's directory entry is durable, so that the next open need not sync the
      * directory. Does not commit the catalog.
      */
-    private void recordSnapshot(long index) {
+    private void recordSyncedSnapshot(long index) {
         if (index > store.catalog.entry(id).syncedSnapshot()) {
             store.catalog.update(id, entry -> entry.withSyncedSnapshot(index));
         }
@@ -314,7 +314,7 @@ public final class GroupStorage implements Storage, Snapshots.Owner {
             return;
         }
         try {
-            recordSnapshot(group.snapshots.coveredIndex());
+            recordSyncedSnapshot(group.snapshots.coveredIndex());
             group.snapshots.close();
         } catch (IOException e) {
             throw store.failure("close group " + id, e);

@@ -168,18 +168,19 @@ public final class SharedOpening {
      * Returns the usable part of a group's log, and, if entries were lost, records the log's former end in the catalog.
      */
     private ReplayedLog recoverLog(CatalogEntry group) throws IOException {
-        ReplayedLog found = replay.logOf(group);
-        if (replay.unattributedCorruption().isEmpty() && found.firstBroken().isEmpty()) {
-            return found;
+        ReplayedLog replayed = replay.logOf(group);
+        if (replay.unattributedCorruption().isEmpty() && replayed.firstBroken().isEmpty()) {
+            return replayed;
         }
         Optional<SnapshotInfo> snapshot = directories.findSnapshots(group, 0).newest();
         // A repair starts only if there are other voters, but the entry that names them may be among those lost.
-        boolean repairing = Stream.concat(Stream.of(found.last()), snapshot.map(SnapshotInfo::last).stream())
+        boolean repairing = Stream.concat(Stream.of(replayed.last()), snapshot.map(SnapshotInfo::last).stream())
                 .noneMatch(last -> last.isAtLeastAsUpToDateAs(group.promised()));
         boolean repairable = context.settings().repairFromPeers()
-                && (repairing || !found.isSoleVoter(segments, group.owner(), snapshot));
+                && (repairing || !replayed.isSoleVoter(segments, group.owner(), snapshot));
         if (replay.unattributedCorruption().isPresent()) {
-            long term = Math.max(group.hardState().currentTerm(), found.last().term());
+            long term =
+                    Math.max(group.hardState().currentTerm(), replayed.last().term());
             if (term > 0 && !repairable) {
                 throw replay.unattributedCorruption().get();
             }
@@ -188,7 +189,7 @@ public final class SharedOpening {
                     group.id(), entry -> entry.withPromisedAtLeast(promised).restartedAfter(LogPosition.ZERO));
             return new ReplayedLog(LogPosition.ZERO, List.of());
         }
-        ReplayedLog log = found.compactedBy(snapshot);
+        ReplayedLog log = replayed.compactedBy(snapshot);
         if (snapshot.isPresent()) {
             directories.of(group.id()).syncDirectory(); // the new base relies on the snapshot
         }

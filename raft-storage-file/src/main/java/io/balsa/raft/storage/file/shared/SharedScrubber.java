@@ -27,7 +27,7 @@ public final class SharedScrubber implements Closeable {
 
     private final SharedStore store;
     private final Deque<String> pendingCatalogs = new ArrayDeque<>();
-    private final NavigableSet<Integer> segments = new TreeSet<>();
+    private final NavigableSet<Integer> pendingSegments = new TreeSet<>();
     private final Deque<Integer> pendingGroups = new ArrayDeque<>();
     private final WalScan scan;
     private @Nullable SnapshotSource snapshot;
@@ -38,7 +38,7 @@ public final class SharedScrubber implements Closeable {
 
     SharedScrubber(SharedStore store) {
         this.store = store;
-        scan = new WalScan(store.context.disk(), store.context.host().storeId(), segments);
+        scan = new WalScan(store.context.disk(), store.context.host().storeId(), pendingSegments);
     }
 
     /**
@@ -60,15 +60,15 @@ public final class SharedScrubber implements Closeable {
         if (!pendingCatalogs.isEmpty()) {
             bytes = readCatalog(pendingCatalogs.remove());
             catalogDueNanos += TimeUnit.SECONDS.toNanos(bytes) / CATALOG_BYTES_PER_SECOND;
-        } else if (!segments.isEmpty()) {
-            bytes = readSegment(segments.first());
+        } else if (!pendingSegments.isEmpty()) {
+            bytes = readSegment(pendingSegments.first());
         } else if (!pendingGroups.isEmpty()) {
             readSnapshot(pendingGroups.element());
         } else {
             if (catalogDueNanos == 0) {
                 pendingCatalogs.addAll(SharedNames.CATALOGS);
             }
-            store.segments.sealed().forEach(segment -> segments.add(segment.number()));
+            store.segments.sealed().forEach(segment -> pendingSegments.add(segment.number()));
             pendingGroups.addAll(store.groupsWithSnapshots);
             return ROUND_PAUSE_NANOS;
         }
@@ -104,14 +104,14 @@ public final class SharedScrubber implements Closeable {
         }
         long bytes = position - from;
         if (!more) {
-            segments.remove(segment);
+            pendingSegments.remove(segment);
             position = 0;
         }
         return bytes;
     }
 
     private boolean readRecord(int segment) throws IOException {
-        Optional<WalScan.Found> found = scan.at(WalMark.offsetOf(segment) + position);
+        Optional<WalScan.IntactHeader> found = scan.at(WalMark.offsetOf(segment) + position);
         if (found.isPresent() && scan.body(found.get().header()).isPresent()) {
             position += WalHeader.recordBytes(found.get().header().length());
             return found.get().next().segment() == segment;

@@ -93,7 +93,7 @@ public final class WalCollector {
         long copied = 0;
         while (copied < budget && !groupsToCopy.isEmpty()) {
             GroupIndex group = groupsToCopy.element();
-            Optional<GroupIndex.Movable> next = group.nextIn(segment, nextIndex);
+            Optional<GroupIndex.RunToMove> next = group.nextIn(segment, nextIndex);
             if (next.isPresent()) {
                 move(group, next.get().run(), next.get().label());
                 nextIndex = next.get().run().first();

@@ -27,22 +27,22 @@ import java.util.stream.Stream;
  */
 final class WalReplay {
 
-    private record Pending(WalLabel label, long offset, int length) {}
+    private record PendingRun(WalLabel label, long offset, int length) {}
 
     private final Disk disk;
     private final CatalogImage catalog;
     private final WalScan scan;
     private final Map<Integer, NavigableMap<Long, WalRun>> runs = new HashMap<>();
-    private final NavigableMap<Integer, Pending> pending =
-            new TreeMap<>(); // keyed by sequence number minus appliedCount
+    private final NavigableMap<Integer, PendingRun> pendingRuns =
+            new TreeMap<>(); // keyed by sequence number minus appliedSequence
     private final List<WalSegments.Sealed> sealed = new ArrayList<>();
     private final List<Long> tornHeaders = new ArrayList<>();
     private final SortedMap<Integer, CorruptionException> corruption = new TreeMap<>(); // the first in each segment
     private List<WalLabel> unsummarized = List.of();
     private Optional<CorruptionException> unattributedCorruption = Optional.empty();
     private WalMark end;
-    private int appliedCount;
-    private long gapOffset;
+    private int appliedSequence;
+    private long lastGapOffset;
     private long syncedOffset;
     private long catalogVersion;
 
@@ -51,7 +51,7 @@ final class WalReplay {
         this.catalog = catalog;
         this.scan = scan;
         end = catalog.start();
-        appliedCount = end.sequence();
+        appliedSequence = end.sequence();
         syncedOffset = catalog.synced().offset();
     }
 
@@ -65,7 +65,7 @@ final class WalReplay {
 
     private void replay() throws IOException {
         while (true) {
-            Optional<WalScan.Found> found =
+            Optional<WalScan.IntactHeader> found =
                     scan.at(end.offset()).filter(next -> next.header().at().chain() == end.chain());
             Optional<ByteBuffer> body =
                     found.isPresent() ? scan.body(found.get().header()) : Optional.empty();
@@ -77,13 +77,13 @@ final class WalReplay {
                         end.segment(), segment -> corruptionAt(end.offset(), "the log record is corrupt"));
             }
             if (found.isPresent()) {
-                accept(found.get().header(), body);
+                replayRecord(found.get().header(), body);
                 advance(found.get().next());
             } else {
                 skipGap();
             }
         }
-        unsummarized = pending.values().stream().map(Pending::label).toList();
+        unsummarized = pendingRuns.values().stream().map(PendingRun::label).toList();
         applyPending();
         if (scan.sizeOf(end.segment()) < Math.max(1, end.position())) {
             unattributedCorruption = Optional.of(corruptionAt(end.offset(), "the segment is missing or truncated"));
@@ -91,7 +91,7 @@ final class WalReplay {
     }
 
     /** Whether the invalid record at the end is corrupt. An unreadable one may have been acknowledged, so it is never a torn write. */
-    private boolean isCorrupt(Optional<WalScan.Found> found) throws IOException {
+    private boolean isCorrupt(Optional<WalScan.IntactHeader> found) throws IOException {
         long length = (long) WalHeader.BYTES
                 + found.map(record -> record.header().length()).orElse(0);
         boolean unreadable = scan.isUnreadable(end.offset(), length);
@@ -107,7 +107,7 @@ final class WalReplay {
     private boolean wasSynced() throws IOException {
         long from = end.offset();
         while (syncedOffset <= end.offset()) {
-            Optional<WalScan.Found> later = scan.search(from);
+            Optional<WalScan.IntactHeader> later = scan.search(from);
             if (later.isEmpty()) {
                 return false;
             }
@@ -125,30 +125,32 @@ final class WalReplay {
         catalogVersion = Math.max(catalogVersion, header.catalogVersion());
     }
 
-    private void accept(WalHeader header, Optional<ByteBuffer> body) {
+    private void replayRecord(WalHeader header, Optional<ByteBuffer> body) {
         trackDurability(header);
-        int count = end.sequence() - appliedCount;
+        int runsSinceApplied = end.sequence() - appliedSequence;
         if (header.label().hasEntries()) {
-            pending.put(count, new Pending(header.label(), end.offset(), body.isPresent() ? header.length() : 0));
+            pendingRuns.put(
+                    runsSinceApplied,
+                    new PendingRun(header.label(), end.offset(), body.isPresent() ? header.length() : 0));
             return;
         }
-        if (body.isPresent() && pending.size() < count) {
-            for (int i = count - header.length() / WalLabel.BYTES; i < count; i++) {
-                pending.putIfAbsent(i, new Pending(WalLabel.decode(body.get()), gapOffset, 0));
+        if (body.isPresent() && pendingRuns.size() < runsSinceApplied) {
+            for (int i = runsSinceApplied - header.length() / WalLabel.BYTES; i < runsSinceApplied; i++) {
+                pendingRuns.putIfAbsent(i, new PendingRun(WalLabel.decode(body.get()), lastGapOffset, 0));
             }
-            pending.headMap(0).clear();
+            pendingRuns.headMap(0).clear();
         }
         applyPending();
     }
 
     private void skipGap() throws IOException {
-        gapOffset = end.offset();
-        Optional<WalMark> next = scan.search(gapOffset + WalHeader.ALIGNMENT)
+        lastGapOffset = end.offset();
+        Optional<WalMark> next = scan.search(lastGapOffset + WalHeader.ALIGNMENT)
                 .map(found -> found.header().at());
         advance(Stream.concat(next.stream(), Stream.of(catalog.synced()))
-                .filter(mark -> mark.offset() > gapOffset)
+                .filter(mark -> mark.offset() > lastGapOffset)
                 .min(Comparator.comparingLong(WalMark::offset))
-                .orElseThrow(() -> corruptionAt(gapOffset, "the log changed while it was read")));
+                .orElseThrow(() -> corruptionAt(lastGapOffset, "the log changed while it was read")));
     }
 
     private void advance(WalMark next) throws IOException {
@@ -159,16 +161,16 @@ final class WalReplay {
     }
 
     private void applyPending() {
-        if (pending.size() != end.sequence() - appliedCount && unattributedCorruption.isEmpty()) {
+        if (pendingRuns.size() != end.sequence() - appliedSequence && unattributedCorruption.isEmpty()) {
             unattributedCorruption =
-                    Optional.of(corruptionAt(gapOffset, "log records of unknown groups are corrupt or missing"));
+                    Optional.of(corruptionAt(lastGapOffset, "log records of unknown groups are corrupt or missing"));
         }
-        pending.values().forEach(this::apply);
-        pending.clear();
-        appliedCount = end.sequence();
+        pendingRuns.values().forEach(this::apply);
+        pendingRuns.clear();
+        appliedSequence = end.sequence();
     }
 
-    private void apply(Pending record) {
+    private void apply(PendingRun record) {
         WalLabel label = record.label;
         CatalogEntry group = catalog.entries().get(label.group());
         if (group == null || group.epoch() != label.epoch()) {

@@ -8,8 +8,8 @@ import java.util.RandomAccess;
 /** A list of runs, packed into one array. A busy host has millions of them, which the garbage collector need not trace or copy one by one. */
 final class WalRuns extends AbstractList<WalRun> implements RandomAccess {
 
-    private static final int CELLS = 4;
-    private static final long MEMBERSHIP = 1L << 63;
+    private static final int CELLS_PER_RUN = 4;
+    private static final long MEMBERSHIP_BIT = 1L << 63;
 
     private long[] cells = {};
     private int size;
@@ -21,25 +21,25 @@ final class WalRuns extends AbstractList<WalRun> implements RandomAccess {
 
     @Override
     public WalRun get(int slot) {
-        int at = Objects.checkIndex(slot, size) * CELLS;
-        long sizes = cells[at + 3];
-        int count = (int) ((sizes & ~MEMBERSHIP) >>> Integer.SIZE);
-        return new WalRun(cells[at], count, cells[at + 1], (sizes & MEMBERSHIP) != 0, cells[at + 2], (int) sizes);
+        int at = Objects.checkIndex(slot, size) * CELLS_PER_RUN;
+        long packed = cells[at + 3];
+        int count = (int) ((packed & ~MEMBERSHIP_BIT) >>> Integer.SIZE);
+        return new WalRun(cells[at], count, cells[at + 1], (packed & MEMBERSHIP_BIT) != 0, cells[at + 2], (int) packed);
     }
 
     @Override
     public WalRun set(int slot, WalRun run) {
         WalRun before = get(slot);
-        store(slot * CELLS, run);
+        store(slot * CELLS_PER_RUN, run);
         return before;
     }
 
     @Override
     public boolean add(WalRun run) {
-        if (size * CELLS == cells.length) {
-            cells = Arrays.copyOf(cells, (size + size / 2 + 2) * CELLS);
+        if (size * CELLS_PER_RUN == cells.length) {
+            cells = Arrays.copyOf(cells, (size + size / 2 + 2) * CELLS_PER_RUN);
         }
-        store(size++ * CELLS, run);
+        store(size++ * CELLS_PER_RUN, run);
         return true;
     }
 
@@ -47,16 +47,16 @@ final class WalRuns extends AbstractList<WalRun> implements RandomAccess {
         cells[at] = run.first();
         cells[at + 1] = run.term();
         cells[at + 2] = run.offset();
-        cells[at + 3] = (run.membership() ? MEMBERSHIP : 0) | (long) run.count() << Integer.SIZE | run.length();
+        cells[at + 3] = (run.membership() ? MEMBERSHIP_BIT : 0) | (long) run.count() << Integer.SIZE | run.length();
     }
 
     @Override
     protected void removeRange(int from, int to) {
-        System.arraycopy(cells, to * CELLS, cells, from * CELLS, (size - to) * CELLS);
+        System.arraycopy(cells, to * CELLS_PER_RUN, cells, from * CELLS_PER_RUN, (size - to) * CELLS_PER_RUN);
         size -= to - from;
     }
 
     void trimToSize() {
-        cells = Arrays.copyOf(cells, size * CELLS);
+        cells = Arrays.copyOf(cells, size * CELLS_PER_RUN);
     }
 }

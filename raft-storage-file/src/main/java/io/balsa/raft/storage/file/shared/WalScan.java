@@ -17,7 +17,7 @@ final class WalScan implements Closeable {
     private static final int WINDOW_BYTES = 256 * 1024;
 
     /** A record with an intact header. */
-    record Found(WalHeader header, WalMark next) {}
+    record IntactHeader(WalHeader header, WalMark next) {}
 
     private final Disk disk;
     private final long storeId;
@@ -36,9 +36,9 @@ final class WalScan implements Closeable {
         this.segments = segments;
     }
 
-    Optional<Found> at(long offset) throws IOException {
+    Optional<IntactHeader> at(long offset) throws IOException {
         ByteBuffer bytes = bytes(offset, WalHeader.BYTES);
-        return WalHeader.decode(bytes, offset, storeId).map(header -> new Found(header, header.next(bytes)));
+        return WalHeader.decode(bytes, offset, storeId).map(header -> new IntactHeader(header, header.next(bytes)));
     }
 
     /** The record's body if it is intact; valid until the next call. */
@@ -48,7 +48,7 @@ final class WalScan implements Closeable {
     }
 
     /** The first intact header at or after an offset, in any segment. */
-    Optional<Found> search(long from) throws IOException {
+    Optional<IntactHeader> search(long from) throws IOException {
         for (int number : segments.tailSet(WalMark.segmentOf(from), true)) {
             long offset = Math.max(from, WalMark.offsetOf(number));
             while (bytes(offset, WalHeader.BYTES).limit() == WalHeader.BYTES) {

@@ -27,7 +27,7 @@ final class WalSpace {
     private final Reserve electionReserve;
     private boolean hasSpare;
     private boolean releasedForCollector;
-    private volatile boolean probed;
+    private volatile boolean spaceChecked;
     private volatile boolean full;
 
     WalSpace(Disk disk, int segmentBytes, WalSegments segments) throws IOException {
@@ -41,8 +41,8 @@ final class WalSpace {
     }
 
     /** Whether {@link #isFull} is up to date. Neither method needs the lock. */
-    boolean isProbed() {
-        return probed;
+    boolean isSpaceChecked() {
+        return spaceChecked;
     }
 
     boolean isFull() {
@@ -55,13 +55,13 @@ final class WalSpace {
      */
     void allowSpaceCheck() {
         if (full) {
-            probed = false;
+            spaceChecked = false;
         }
     }
 
-    void probe() throws IOException {
+    void checkSpace() throws IOException {
         full = releasedForCollector || !(ensureReserves() || (releaseSpare() && ensureReserves()));
-        probed = true;
+        spaceChecked = true;
     }
 
     private boolean ensureReserves() throws IOException {
@@ -87,7 +87,7 @@ final class WalSpace {
             return true;
         }
         full = true;
-        probed = false;
+        spaceChecked = false;
         if (writeReserve.release()) {
             return true;
         }
@@ -97,12 +97,12 @@ final class WalSpace {
 
     /** Releases some space for a snapshot, and returns whether there was any. */
     boolean releaseForSnapshot() throws IOException {
-        probed = false;
+        spaceChecked = false;
         return releaseSpare() || copyReserve.releasePart() || writeReserve.releasePart();
     }
 
     void growForElection(DiskFile segment, long size) throws IOException {
-        probed = false;
+        spaceChecked = false;
         electionReserve.grow(segment, size);
     }
 
@@ -131,7 +131,7 @@ final class WalSpace {
         } else {
             createSegment(disk, number, segmentBytes);
         }
-        probed = false;
+        spaceChecked = false;
     }
 
     static void createSegment(Disk disk, int number, int segmentBytes) throws IOException {
@@ -152,7 +152,7 @@ final class WalSpace {
         }
         releasedForCollector = false;
         if (full) {
-            probe(); // take the reserves back before appends use the space
+            checkSpace(); // take the reserves back before appends use the space
         }
     }
 

@@ -39,9 +39,9 @@ final class WalWriter implements Closeable {
     private final HeaderChecksum headerChecksum;
     private final ByteBuffer headerBytes = ByteBuffer.allocate(WalHeader.BYTES);
     private final List<WalLabel> unsummarized;
-    private final AtomicLong requiredVersion = new AtomicLong();
+    private final AtomicLong requiredCatalogVersion = new AtomicLong();
     private DiskFile file;
-    private long written;
+    private long writePosition;
     private long allocated;
     private long appendedBytes;
     private long lastRunOffset;
@@ -70,7 +70,7 @@ final class WalWriter implements Closeable {
         try {
             context.watch().watch(name);
             allocated = active.size();
-            written = end.position();
+            writePosition = end.position();
             return active;
         } catch (IOException | RuntimeException | Error e) {
             Closing.after(e, active);
@@ -82,7 +82,7 @@ final class WalWriter implements Closeable {
      * Requires this catalog version to be durable before any later record is written, and before the next sync returns.
      */
     void requireCatalogVersion(long catalogVersion) {
-        requiredVersion.accumulateAndGet(catalogVersion, Math::max);
+        requiredCatalogVersion.accumulateAndGet(catalogVersion, Math::max);
     }
 
     /**
@@ -199,7 +199,7 @@ final class WalWriter implements Closeable {
         if (WalHeader.recordBytes(length) > staging.remaining()) {
             flush();
         }
-        long version = Math.max(requiredVersion.get(), catalog.durableVersion());
+        long version = Math.max(requiredCatalogVersion.get(), catalog.durableVersion());
         WalHeader header = new WalHeader(end, synced, version, length, checksum, label);
         ByteBuffer encoded = header.encode(headerBytes, headerChecksum);
         staging.put(encoded);
@@ -219,12 +219,12 @@ final class WalWriter implements Closeable {
     }
 
     private void flush() throws IOException {
-        while (requiredVersion.get() > catalog.durableVersion()) {
-            catalog.commit(requiredVersion.get());
+        while (requiredCatalogVersion.get() > catalog.durableVersion()) {
+            catalog.commit(requiredCatalogVersion.get());
         }
         if (staging.position() > 0) {
-            file.writeAll(staging.flip(), written);
-            written += staging.limit();
+            file.writeAll(staging.flip(), writePosition);
+            writePosition += staging.limit();
             staging.clear();
         }
         segments.onFlushed();
@@ -232,7 +232,7 @@ final class WalWriter implements Closeable {
 
     /** Makes all records, and the catalog changes that they require, durable. */
     void sync() {
-        if (synced < end.offset() || requiredVersion.get() > catalog.durableVersion()) {
+        if (synced < end.offset() || requiredCatalogVersion.get() > catalog.durableVersion()) {
             locked(this::force);
         }
         context.latch().check();
@@ -266,8 +266,8 @@ final class WalWriter implements Closeable {
     }
 
     boolean hasRoom() {
-        if (!space.isProbed()) {
-            locked(space::probe);
+        if (!space.isSpaceChecked()) {
+            locked(space::checkSpace);
         }
         return !space.isFull();
     }

@@ -23,7 +23,7 @@ final class FilePool {
     private final Disk disk;
     private final IoStep upgradeFormat;
     private final IoStep syncDirectory;
-    private volatile boolean used;
+    private volatile boolean prepared;
     private boolean anySetAside;
 
     /** A pool whose store needs no format upgrade and is not used again after a failure. */
@@ -41,16 +41,16 @@ final class FilePool {
      * Upgrades the store's format. Call it before writing a file set, which an older release would delete as corrupt.
      */
     synchronized void prepare() throws IOException {
-        if (!used) {
+        if (!prepared) {
             upgradeFormat.run();
             sync();
-            used = true;
+            prepared = true;
         }
     }
 
     /** Whether {@link #prepare} has succeeded. */
-    boolean isUsed() {
-        return used;
+    boolean isPrepared() {
+        return prepared;
     }
 
     void sync() throws IOException {

@@ -45,11 +45,11 @@ final class IncomingFile implements Closeable {
         this.present = present;
         name = FileNames.poolFile(entry);
         block = ByteBuffer.allocate(entry.blockBytesAt(0));
-        file = present.contains(name) ? disk.open(name) : openPart();
+        file = present.contains(name) ? disk.open(name) : openPartialFile();
         out = new PoolOutput(file);
     }
 
-    private DiskFile openPart() throws IOException {
+    private DiskFile openPartialFile() throws IOException {
         String part = name + FileNames.PART;
         source = present.remove(part) ? Source.EARLIER_TRANSFER : Source.SENDER;
         return source == Source.SENDER ? disk.create(part) : disk.open(part);
@@ -81,7 +81,7 @@ final class IncomingFile implements Closeable {
         } else {
             file.close();
             pool.setAside(name, offset);
-            file = openPart();
+            file = openPartialFile();
             out = new PoolOutput(file);
             offset = 0;
         }

@@ -17,7 +17,7 @@ final class SnapshotDraft implements SnapshotSink {
     private final Snapshots snapshots;
     private final String file;
     private final SnapshotInfo expected;
-    private final boolean received;
+    private final boolean fromLeader;
     private final DraftWriter writer;
     private Optional<SnapshotInfo> fileSet = Optional.empty();
     private boolean open = true;
@@ -25,13 +25,13 @@ final class SnapshotDraft implements SnapshotSink {
     /**
      * Creates a draft in this file.
      *
-     * @param expected the metadata; its size and checksum are known only if the snapshot is {@code received}
+     * @param expected the metadata; its size and checksum are known only if {@code fromLeader} is true
      */
-    SnapshotDraft(Snapshots snapshots, String file, SnapshotInfo expected, boolean received, DraftWriter writer) {
+    SnapshotDraft(Snapshots snapshots, String file, SnapshotInfo expected, boolean fromLeader, DraftWriter writer) {
         this.snapshots = snapshots;
         this.file = file;
         this.expected = expected;
-        this.received = received;
+        this.fromLeader = fromLeader;
         this.writer = writer;
     }
 
@@ -46,7 +46,7 @@ final class SnapshotDraft implements SnapshotSink {
         if (fileSet.isPresent()) {
             throw new IllegalStateException("nothing can follow the files of a snapshot");
         }
-        if (received && writer.position() + bytes.remaining() > expected.sizeBytes()) {
+        if (fromLeader && writer.position() + bytes.remaining() > expected.sizeBytes()) {
             throw corruptTransfer("more bytes arrived than announced");
         }
         try {
@@ -54,14 +54,14 @@ final class SnapshotDraft implements SnapshotSink {
         } catch (DamagedSnapshotException e) {
             throw corruptTransfer(String.valueOf(e.getMessage()));
         } catch (IOException e) {
-            throw failed(e);
+            throw discardAfter(e);
         }
     }
 
     @Override
     public void writeFiles(List<SnapshotFile> files, SnapshotFile.Progress progress) {
         requireOpen();
-        if (received || position() > 0) {
+        if (fromLeader || position() > 0) {
             throw new IllegalStateException("files must be the whole content of a local snapshot");
         }
         try {
@@ -70,24 +70,24 @@ final class SnapshotDraft implements SnapshotSink {
                 snapshots.requireOpen();
             }));
         } catch (IOException e) {
-            throw failed(e);
+            throw discardAfter(e);
         }
     }
 
     @Override
     public SnapshotInfo commit() {
         requireOpen();
-        if (received && !writer.isComplete()) {
+        if (fromLeader && !writer.isComplete()) {
             throw corruptTransfer("size or checksum mismatch");
         }
         try {
             SnapshotInfo info = fileSet.isPresent() ? fileSet.get() : writer.finish();
             writer.close();
             snapshots.publish(file, info);
-            end();
+            markClosed();
             return info;
         } catch (IOException e) {
-            throw failed(e);
+            throw discardAfter(e);
         }
     }
 
@@ -105,7 +105,7 @@ final class SnapshotDraft implements SnapshotSink {
         return corruption;
     }
 
-    private StorageException failed(IOException e) {
+    private StorageException discardAfter(IOException e) {
         snapshots.freeSpaceAfter(e);
         StorageException failure = new StorageException(
                 "the " + expected + " could not be written to " + file + ": " + IoErrors.reasonOf(e), e);
@@ -114,7 +114,7 @@ final class SnapshotDraft implements SnapshotSink {
     }
 
     private void discard(StorageException reason) {
-        end();
+        markClosed();
         try (writer) {
             snapshots.delete(file);
         } catch (IOException e) {
@@ -122,7 +122,7 @@ final class SnapshotDraft implements SnapshotSink {
         }
     }
 
-    private void end() {
+    private void markClosed() {
         open = false;
         snapshots.onDraftEnded(this);
     }
@@ -132,9 +132,9 @@ final class SnapshotDraft implements SnapshotSink {
         if (!open) {
             return;
         }
-        end();
+        markClosed();
         try (writer) {
-            if (!received) {
+            if (!fromLeader) {
                 snapshots.delete(file);
             }
         } catch (IOException e) {

@@ -37,7 +37,7 @@ public final class SnapshotImport {
     }
 
     public boolean isFileSet() {
-        return pool.isUsed();
+        return pool.isPrepared();
     }
 
     /** Writes and syncs the snapshot under its temporary name. */

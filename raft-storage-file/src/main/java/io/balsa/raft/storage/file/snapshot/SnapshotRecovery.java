@@ -28,10 +28,10 @@ public final class SnapshotRecovery {
     private final Disk disk;
     private final NodeIdentity identity;
     private final List<LogPosition> published = new ArrayList<>(); // newest first, without the corrupt ones
-    private final List<LogPosition> parts = new ArrayList<>(); // newest first
+    private final List<LogPosition> partialSnapshots = new ArrayList<>(); // newest first
     private final List<CorruptionException> corruption = new ArrayList<>();
     private Optional<SnapshotInfo> newest = Optional.empty();
-    private Optional<LogPosition> part = Optional.empty();
+    private Optional<LogPosition> resumable = Optional.empty();
     private final List<String> corruptFiles = new ArrayList<>();
     private boolean hasPooledFiles;
     private int deleted;
@@ -53,9 +53,9 @@ public final class SnapshotRecovery {
         files.stream()
                 .filter(FileNames::isPartialSnapshot)
                 .map(name -> FileNames.lastOf(FileNames.stripSuffix(FileNames.PART, name)))
-                .forEach(parts::add);
+                .forEach(partialSnapshots::add);
         published.sort(Snapshots.OLDEST_FIRST.reversed());
-        parts.sort(Snapshots.OLDEST_FIRST.reversed());
+        partialSnapshots.sort(Snapshots.OLDEST_FIRST.reversed());
         while (newest.isEmpty() && corruption.size() < published.size()) {
             String name = FileNames.snapshot(published.get(corruption.size()));
             try (StoredSnapshot snapshot = StoredSnapshot.open(disk, name, identity)) {
@@ -85,10 +85,10 @@ public final class SnapshotRecovery {
         while (published.size() > snapshotsToKeep) {
             delete(FileNames.snapshot(published.remove(published.size() - 1)));
         }
-        for (LogPosition last : parts) {
+        for (LogPosition last : partialSnapshots) {
             String name = FileNames.snapshot(last) + FileNames.PART;
-            if (part.isEmpty() && isResumable(last, name)) {
-                part = Optional.of(last);
+            if (resumable.isEmpty() && isResumable(last, name)) {
+                resumable = Optional.of(last);
             } else {
                 delete(name);
             }
@@ -136,7 +136,7 @@ public final class SnapshotRecovery {
                 newest.map(SnapshotInfo::last),
                 corruption.stream().map(CorruptionException::getMessage).toList(),
                 logRestarted,
-                part,
+                resumable,
                 deleted);
     }
 }

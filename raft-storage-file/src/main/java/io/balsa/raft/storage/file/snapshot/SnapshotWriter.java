@@ -21,7 +21,7 @@ final class SnapshotWriter implements DraftWriter {
 
     private final CRC32C checksum = new CRC32C();
     private ByteBuffer block = ByteBuffer.allocate(SnapshotBlock.HEAD_BYTES).position(SnapshotBlock.HEAD_BYTES);
-    private long blocks; // the number of blocks written
+    private long blocksWritten;
     private long unsyncedBytes; // the bytes written since the last sync
 
     private SnapshotWriter(DiskFile file, SnapshotHeader header) {
@@ -88,11 +88,11 @@ final class SnapshotWriter implements DraftWriter {
      * clean, where no later sync would write them.
      */
     private void keepCompleteBlocks() throws IOException {
-        boolean whole = true;
-        while (whole && header.payloadBytes(blocks) == SnapshotBlock.PAYLOAD_BYTES) {
-            ByteBuffer found = BadBlocks.read(file, ByteBuffer.allocate(SnapshotBlock.BYTES), position(blocks));
-            whole = SnapshotBlock.isIntact(header, blocks, found, SnapshotBlock.PAYLOAD_BYTES);
-            if (whole) {
+        boolean intact = true;
+        while (intact && header.payloadBytes(blocksWritten) == SnapshotBlock.PAYLOAD_BYTES) {
+            ByteBuffer found = BadBlocks.read(file, ByteBuffer.allocate(SnapshotBlock.BYTES), position(blocksWritten));
+            intact = SnapshotBlock.isIntact(header, blocksWritten, found, SnapshotBlock.PAYLOAD_BYTES);
+            if (intact) {
                 checksum.update(found.duplicate().position(SnapshotBlock.HEAD_BYTES));
                 writeBlock(found);
             }
@@ -105,7 +105,7 @@ final class SnapshotWriter implements DraftWriter {
 
     @Override
     public long position() {
-        return blocks * SnapshotBlock.PAYLOAD_BYTES + block.position() - SnapshotBlock.HEAD_BYTES;
+        return blocksWritten * SnapshotBlock.PAYLOAD_BYTES + block.position() - SnapshotBlock.HEAD_BYTES;
     }
 
     @Override
@@ -146,15 +146,15 @@ final class SnapshotWriter implements DraftWriter {
 
     private void writeStaged() throws IOException {
         block.flip();
-        block.putInt(0, SnapshotBlock.checksumOf(header, blocks, block));
+        block.putInt(0, SnapshotBlock.checksumOf(header, blocksWritten, block));
         writeBlock(block);
         block.clear().position(SnapshotBlock.HEAD_BYTES);
     }
 
-    private void writeBlock(ByteBuffer whole) throws IOException {
-        unsyncedBytes += whole.remaining();
-        file.writeAll(whole, position(blocks));
-        blocks++;
+    private void writeBlock(ByteBuffer encodedBlock) throws IOException {
+        unsyncedBytes += encodedBlock.remaining();
+        file.writeAll(encodedBlock, position(blocksWritten));
+        blocksWritten++;
         if (unsyncedBytes >= FORCE_EVERY_BYTES) {
             file.force();
             unsyncedBytes = 0;

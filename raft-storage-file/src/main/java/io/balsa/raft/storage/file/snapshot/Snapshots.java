@@ -50,7 +50,7 @@ public final class Snapshots implements Closeable {
     private @Nullable SnapshotDraft draft;
     private boolean closed;
     private long generation;
-    private boolean foundPooled;
+    private boolean hasPoolFiles;
     private boolean foundCorrupt; // since the newest one was published
     private volatile @Nullable IOException directoryFailure;
 
@@ -63,7 +63,7 @@ public final class Snapshots implements Closeable {
     public Snapshots(
             Disk disk, NodeIdentity identity, int snapshotsToKeep, Collection<LogPosition> published, Owner owner) {
         this.disk = disk;
-        this.draftDisk = new BorrowingDisk(disk, () -> owner.freeSpace() || deleteFallback());
+        this.draftDisk = new BorrowingDisk(disk, () -> owner.freeSpace() || deleteOldestForSpace());
         this.identity = identity;
         this.snapshotsToKeep = snapshotsToKeep;
         this.owner = owner;
@@ -106,7 +106,7 @@ public final class Snapshots implements Closeable {
 
     private List<String> list() throws IOException {
         List<String> files = disk.list();
-        foundPooled = files.stream().anyMatch(FileNames::isPooled);
+        hasPoolFiles = files.stream().anyMatch(FileNames::isPooled);
         return files;
     }
 
@@ -153,7 +153,7 @@ public final class Snapshots implements Closeable {
      * Deletes the oldest snapshot to free space, unless it is the only one, or is needed because the newest may be
      * corrupt.
      */
-    private synchronized boolean deleteFallback() throws IOException {
+    private synchronized boolean deleteOldestForSpace() throws IOException {
         if (closed || foundCorrupt || published.size() < 2) {
             return false;
         }
@@ -201,7 +201,7 @@ public final class Snapshots implements Closeable {
     synchronized void delete(String file) throws IOException {
         requireOpen();
         disk.delete(file);
-        collect();
+        collectPoolFiles();
     }
 
     /** Durably gives a synced draft its final name, then deletes the surplus snapshots. */
@@ -212,8 +212,8 @@ public final class Snapshots implements Closeable {
         published.add(info.last());
         foundCorrupt = false;
         generation++;
-        deleteOld();
-        collect();
+        deleteSurplus();
+        collectPoolFiles();
     }
 
     private void syncDirectory() throws IOException {
@@ -226,9 +226,9 @@ public final class Snapshots implements Closeable {
         }
     }
 
-    private void collect() {
+    private void collectPoolFiles() {
         try {
-            if (foundPooled || pool.isUsed()) {
+            if (hasPoolFiles || pool.isPrepared()) {
                 pool.collect(disk.list(), coveredIndex());
             }
         } catch (IOException e) {
@@ -236,7 +236,7 @@ public final class Snapshots implements Closeable {
         }
     }
 
-    private void deleteOld() {
+    private void deleteSurplus() {
         while (published.size() > snapshotsToKeep) {
             try {
                 disk.delete(FileNames.snapshot(published.pollFirst()));

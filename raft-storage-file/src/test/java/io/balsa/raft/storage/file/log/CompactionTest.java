@@ -170,27 +170,27 @@ class CompactionTest {
         FileStorage storage = storageWithRepair(new NioDisk(directory.resolve("busy")));
         open(storage);
         storage.append(run(1, 1, "1"));
-        AtomicLong wanted = new AtomicLong(1);
-        CompletableFuture<Long> reader = CompletableFuture.supplyAsync(() -> readUntilNegative(storage, wanted));
+        AtomicLong indexToRead = new AtomicLong(1);
+        CompletableFuture<Long> reader = CompletableFuture.supplyAsync(() -> readUntilNegative(storage, indexToRead));
 
         for (int i = 2; i <= 3000; i++) {
             storage.append(run(i, 1, "" + i));
-            wanted.set(i - i % 50);
+            indexToRead.set(i - i % 50);
             if (i % 50 == 0) {
                 storage.sync();
                 takeSnapshot(storage, new LogPosition(i, 1), 100);
                 storage.compact(i - 1);
             }
         }
-        wanted.set(-1);
+        indexToRead.set(-1);
 
         assertThat(reader.get()).isPositive();
         storage.close();
     }
 
-    private static long readUntilNegative(FileStorage storage, AtomicLong wanted) {
+    private static long readUntilNegative(FileStorage storage, AtomicLong indexToRead) {
         long reads = 0;
-        long index = wanted.get();
+        long index = indexToRead.get();
         while (index >= 0) {
             try {
                 for (LogEntry entry : entries(storage, Math.max(1, index - 20), index)) {
@@ -202,7 +202,7 @@ class CompactionTest {
                 assertThat(e).hasMessageContaining("was compacted into a snapshot");
             }
             reads++;
-            index = wanted.get();
+            index = indexToRead.get();
         }
         return reads + 1;
     }

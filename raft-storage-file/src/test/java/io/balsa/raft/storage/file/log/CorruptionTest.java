@@ -51,7 +51,7 @@ class CorruptionTest {
 
     @Test
     @DisplayName("reports a zeroed or random sector after a clean close, unless it changes nothing")
-    void everySectorLost() {
+    void everySectorOverwritten() {
         FaultyDisk intact = closedStore();
         Contents expected = contentsOf(intact.copy());
         Random random = new Random(1);
@@ -145,7 +145,7 @@ class CorruptionTest {
 
     @Test
     @DisplayName("loses nothing with one corrupt hard-state slot after a clean close")
-    void oneSlotAfterAClose() {
+    void oneCorruptSlotAfterAClose() {
         for (int slot = 0; slot < 2; slot++) {
             FaultyDisk disk = closedStore();
             Contents expected = contentsOf(disk.copy());
@@ -169,7 +169,7 @@ class CorruptionTest {
 
     @Test
     @DisplayName("is refused if a torn record refers to a lost hard state")
-    void newestSlotLostThatATornRecordNames() {
+    void newestSlotLostAfterATornRecord() {
         FaultyDisk disk = new FaultyDisk();
         FileStorage storage = FileStorage.on(disk);
         open(storage);

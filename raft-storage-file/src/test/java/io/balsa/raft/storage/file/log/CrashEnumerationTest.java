@@ -40,7 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @DisplayName("A power cut or other failure at any disk operation")
 class CrashEnumerationTest {
 
-    private static final int DRAWS = 4;
+    private static final int SAMPLES_PER_CRASH = 4;
 
     private static int crashPoints;
     private static int recoveries;
@@ -60,7 +60,7 @@ class CrashEnumerationTest {
     @EnumSource(Crash.class)
     @DisplayName("loses no synced data and invents none, and the recovered state is durable")
     void everyOperationOfTheScript(Crash mode) {
-        int crashes = enumerate(FaultyDisk::new, Workload::runLogScript, mode, this::recoverAndAppend);
+        int crashes = crashAtEveryOperation(FaultyDisk::new, Workload::runLogScript, mode, this::recoverAndAppend);
 
         assertThat(crashes).isGreaterThan(80);
     }
@@ -70,7 +70,7 @@ class CrashEnumerationTest {
     @EnumSource(Crash.class)
     @DisplayName("loses no synced data while snapshots are taken, received and installed, and the log is compacted")
     void everyOperationWithSnapshots(Crash mode) {
-        int crashes = enumerate(FaultyDisk::new, Workload::runSnapshotScript, mode, this::recoverAndAppend);
+        int crashes = crashAtEveryOperation(FaultyDisk::new, Workload::runSnapshotScript, mode, this::recoverAndAppend);
 
         assertThat(crashes).isGreaterThan(150);
     }
@@ -80,7 +80,7 @@ class CrashEnumerationTest {
     @EnumSource(Crash.class)
     @DisplayName("loses no synced data while segment files are reused")
     void everyOperationWithReusedSegments(Crash mode) {
-        int crashes = enumerate(FaultyDisk::new, Workload::runReuseScript, mode, this::recoverAndAppend);
+        int crashes = crashAtEveryOperation(FaultyDisk::new, Workload::runReuseScript, mode, this::recoverAndAppend);
 
         assertThat(crashes).isGreaterThan(100);
     }
@@ -90,7 +90,7 @@ class CrashEnumerationTest {
     @EnumSource(Crash.class)
     @DisplayName("lets an interrupted transfer resume and yield the announced snapshot")
     void everyOperationOfATransfer(Crash mode) {
-        enumerate(FaultyDisk::new, Workload::runSnapshotScript, mode, (workload, crashed) -> {
+        crashAtEveryOperation(FaultyDisk::new, Workload::runSnapshotScript, mode, (workload, crashed) -> {
             FileStorage storage = storageWithRepair(crashed);
             open(storage);
             try (SnapshotSink sink = storage.receiveSnapshot(Workload.INTERRUPTED)) {
@@ -110,7 +110,11 @@ class CrashEnumerationTest {
     @DisplayName("loses no synced data in random scripts")
     void everyOperationOfRandomScripts(long seed) {
         for (Crash mode : Crash.values()) {
-            enumerate(FaultyDisk::new, workload -> workload.random(new Random(seed)), mode, this::recoverAndAppend);
+            crashAtEveryOperation(
+                    FaultyDisk::new,
+                    workload -> workload.runRandomScript(new Random(seed)),
+                    mode,
+                    this::recoverAndAppend);
         }
     }
 
@@ -120,9 +124,9 @@ class CrashEnumerationTest {
     @DisplayName("loses no synced data in random scripts with snapshots")
     void everyOperationOfRandomSnapshots(long seed) {
         for (Crash mode : Crash.values()) {
-            enumerate(
+            crashAtEveryOperation(
                     FaultyDisk::new,
-                    workload -> workload.randomSnapshots(seededRandom(seed)),
+                    workload -> workload.runRandomSnapshotScript(seededRandom(seed)),
                     mode,
                     this::recoverAndAppend);
         }
@@ -131,7 +135,7 @@ class CrashEnumerationTest {
     @Test
     @DisplayName("makes this test fail on a disk that ignores file syncs")
     void noticesADiskThatIgnoresForce() {
-        assertThatThrownBy(() -> enumerate(
+        assertThatThrownBy(() -> crashAtEveryOperation(
                         () -> new FaultyDisk().ignoringForce(),
                         Workload::runLogScript,
                         Crash.LOSE_ALL,
@@ -142,7 +146,7 @@ class CrashEnumerationTest {
     @Test
     @DisplayName("makes this test fail on a disk that ignores directory syncs")
     void noticesADiskThatIgnoresDirectorySyncs() {
-        assertThatThrownBy(() -> enumerate(
+        assertThatThrownBy(() -> crashAtEveryOperation(
                         () -> new FaultyDisk().ignoringDirectorySync(),
                         Workload::runLogScript,
                         Crash.LOSE_ALL,
@@ -194,7 +198,7 @@ class CrashEnumerationTest {
     }
 
     /** Cuts the power at every operation of the script, and passes each resulting disk to {@code check}. */
-    private static int enumerate(
+    private static int crashAtEveryOperation(
             Supplier<FaultyDisk> disks, Script script, Crash mode, BiConsumer<Workload, FaultyDisk> check) {
         int operation = 0;
         boolean cut = true;
@@ -202,13 +206,13 @@ class CrashEnumerationTest {
             FaultyDisk disk = disks.get().cutPowerAt(operation);
             Workload workload = new Workload(disk);
             cut = endsInPowerCut(() -> script.run(workload));
-            for (int draw = 0; draw < DRAWS; draw++) {
+            for (int sample = 0; sample < SAMPLES_PER_CRASH; sample++) {
                 try {
-                    check.accept(workload, disk.crash(mode, seededRandom(operation * 31L + draw)));
+                    check.accept(workload, disk.crash(mode, seededRandom(operation * 31L + sample)));
                 } catch (RuntimeException | AssertionError e) {
                     List<String> trace = disk.trace();
                     throw new AssertionError(
-                            mode + " at operation " + operation + ", draw " + draw + ", after "
+                            mode + " at operation " + operation + ", draw " + sample + ", after "
                                     + trace.subList(Math.max(0, trace.size() - 12), trace.size()),
                             e);
                 }

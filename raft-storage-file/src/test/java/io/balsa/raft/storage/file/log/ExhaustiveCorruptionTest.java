@@ -48,17 +48,18 @@ class ExhaustiveCorruptionTest {
      * A store and its contents.
      *
      * @param workload the workload that wrote it
-     * @param torn the minimum contents if its last batch is treated as torn; empty if it was closed cleanly
+     * @param contentsIfTorn the minimum contents if its last batch is treated as torn; empty if it was closed cleanly
      */
-    private record Sample(String name, Workload workload, FaultyDisk disk, Contents whole, Optional<Contents> torn) {
+    private record Sample(
+            String name, Workload workload, FaultyDisk disk, Contents intact, Optional<Contents> contentsIfTorn) {
 
         boolean isTorn(Contents found) {
-            return torn.isPresent()
-                    && found.state().hardState().equals(whole.state().hardState())
-                    && found.state().base().equals(whole.state().base())
-                    && found.entries().size() >= torn.get().entries().size()
+            return contentsIfTorn.isPresent()
+                    && found.state().hardState().equals(intact.state().hardState())
+                    && found.state().base().equals(intact.state().base())
+                    && found.entries().size() >= contentsIfTorn.get().entries().size()
                     && found.entries()
-                            .equals(whole.entries().subList(0, found.entries().size()));
+                            .equals(intact.entries().subList(0, found.entries().size()));
         }
 
         @Override
@@ -71,33 +72,33 @@ class ExhaustiveCorruptionTest {
 
         private final Map<Outcome, Integer> withoutRepair = new EnumMap<>(Outcome.class);
         private int corruptions;
-        private int repaired;
+        private int lostEntries;
         private int lostNothing;
-        private int unknown;
+        private int lostUnknownNumber;
         private int refused;
 
         void print(Sample sample, String what) {
             System.out.printf(
                     "%s, %s: %d corruptions; without repair: %s; with repair: %d lost entries (%d an unknown number),"
                             + " %d had lost no entry, %d refused%n",
-                    sample, what, corruptions, withoutRepair, repaired, unknown, lostNothing, refused);
+                    sample, what, corruptions, withoutRepair, lostEntries, lostUnknownNumber, lostNothing, refused);
         }
     }
 
     static Stream<Sample> samples() {
         FaultyDisk log = new FaultyDisk();
-        Workload ofLog = new Workload(log).runLogScript();
+        Workload logWorkload = new Workload(log).runLogScript();
         FaultyDisk snapshots = new FaultyDisk();
-        Workload ofSnapshots = new Workload(snapshots).runSnapshotScript();
+        Workload snapshotWorkload = new Workload(snapshots).runSnapshotScript();
         FaultyDisk reused = new FaultyDisk();
-        Workload ofReused = new Workload(reused).runReuseScript();
+        Workload reuseWorkload = new Workload(reused).runReuseScript();
         return Stream.of(
-                closed("closed", ofLog, log),
-                closed("closed, with snapshots", ofSnapshots, snapshots),
-                notClosed("not closed", ofLog, log),
-                notClosed("not closed, with snapshots", ofSnapshots, snapshots),
-                closed("closed, in a reused file", ofReused, reused),
-                notClosed("not closed, in a reused file", ofReused, reused));
+                closed("closed", logWorkload, log),
+                closed("closed, with snapshots", snapshotWorkload, snapshots),
+                notClosed("not closed", logWorkload, log),
+                notClosed("not closed, with snapshots", snapshotWorkload, snapshots),
+                closed("closed, in a reused file", reuseWorkload, reused),
+                notClosed("not closed, in a reused file", reuseWorkload, reused));
     }
 
     private static Sample closed(String name, Workload workload, FaultyDisk disk) {
@@ -135,7 +136,7 @@ class ExhaustiveCorruptionTest {
         }
         counts.print(sample, "a bit flipped");
         assertThat(counts.withoutRepair).containsKeys(Outcome.UNCHANGED, Outcome.REPORTED);
-        assertThat(counts.repaired).isGreaterThan(500);
+        assertThat(counts.lostEntries).isGreaterThan(500);
     }
 
     @ParameterizedTest(name = "{0}")
@@ -156,7 +157,7 @@ class ExhaustiveCorruptionTest {
         }
         counts.print(sample, "truncated");
         assertThat(counts.withoutRepair).containsKeys(Outcome.UNCHANGED, Outcome.REPORTED);
-        assertThat(counts.repaired).isGreaterThan(500);
+        assertThat(counts.lostEntries).isGreaterThan(500);
     }
 
     private static void check(Sample sample, Counts counts, String what, Supplier<FaultyDisk> corrupt) {
@@ -176,7 +177,7 @@ class ExhaustiveCorruptionTest {
             assertThat(e.getMessage()).as(what).contains("the store in memory");
             return Outcome.REPORTED;
         }
-        if (found.equals(sample.whole)) {
+        if (found.equals(sample.intact)) {
             return Outcome.UNCHANGED;
         }
         assertThat(sample.isTorn(found)).as("%s: %s", what, found).isTrue();
@@ -196,28 +197,29 @@ class ExhaustiveCorruptionTest {
             counts.refused++;
             return;
         }
-        StoredState whole = sample.whole.state();
-        assertThat(found.hardState()).as(what).isEqualTo(whole.hardState());
-        assertThat(found.promised().isAtLeastAsUpToDateAs(whole.last()))
+        StoredState intact = sample.intact.state();
+        assertThat(found.hardState()).as(what).isEqualTo(intact.hardState());
+        assertThat(found.promised().isAtLeastAsUpToDateAs(intact.last()))
                 .as(what)
                 .isTrue();
         List<LogEntry> remaining =
                 entries(storage, found.base().index() + 1, found.last().index());
         boolean isPrefix = sample.workload.everHadPrefix(found.base(), remaining)
-                || remaining.equals(sample.whole
+                || remaining.equals(sample.intact
                         .entries()
                         .subList(
                                 0,
                                 Math.min(
-                                        remaining.size(), sample.whole.entries().size())));
+                                        remaining.size(),
+                                        sample.intact.entries().size())));
         assertThat(remaining.isEmpty() || isPrefix)
                 .as("%s: %s", what, remaining)
                 .isTrue();
         if (found.promised().equals(found.last())) {
             counts.lostNothing++;
         } else {
-            counts.repaired++;
-            counts.unknown += found.promised().index() == Long.MAX_VALUE ? 1 : 0;
+            counts.lostEntries++;
+            counts.lostUnknownNumber += found.promised().index() == Long.MAX_VALUE ? 1 : 0;
         }
         FaultyDisk again = disk.crash(Crash.LOSE_ALL, new Random(0));
         assertThat(open(storageWithRepair(again)))

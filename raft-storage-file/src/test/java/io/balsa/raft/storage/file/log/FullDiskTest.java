@@ -26,14 +26,15 @@ import org.junit.jupiter.api.Test;
 @DisplayName("A FileStorage on a full disk")
 class FullDiskTest {
 
-    private static final int SEGMENT = 16 * 1024;
-    private static final int RUN = 1000;
+    private static final int SEGMENT_BYTES = 16 * 1024;
+    private static final int RUN_BYTES = 1000;
 
     private final FaultyDisk disk = new FaultyDisk();
     private FileStorage storage = openStorage();
 
     private FileStorage openStorage() {
-        FileStorage opened = FileStorage.builder(disk).segmentBytes(SEGMENT).build();
+        FileStorage opened =
+                FileStorage.builder(disk).segmentBytes(SEGMENT_BYTES).build();
         open(opened);
         return opened;
     }
@@ -45,11 +46,11 @@ class FullDiskTest {
     }
 
     /** Appends and syncs single entries until the disk is full, and returns the last accepted index. */
-    private long fill(long from) {
+    private long appendUntilFull(long from) {
         long index = from;
         try {
             while (true) {
-                storage.append(runOfSize(index, 1, RUN));
+                storage.append(runOfSize(index, 1, RUN_BYTES));
                 storage.sync();
                 index++;
             }
@@ -65,14 +66,14 @@ class FullDiskTest {
     @DisplayName("refuses a run without writing any of it, and accepts it once space is free")
     void refusesARunUntilSpaceIsFree() {
         disk.limitFreeSpace(0);
-        long last = fill(1);
+        long last = appendUntilFull(1);
         assertThat(last).isPositive();
         List<LogEntry> before = entries(storage, last);
-        assertThat(fill(last + 1)).as("the last index after a retry").isEqualTo(last);
+        assertThat(appendUntilFull(last + 1)).as("the last index after a retry").isEqualTo(last);
         assertThat(storage.read(last, last + 1, 1 << 20)).hasSize(1);
 
         disk.removeSpaceLimit();
-        storage.append(runOfSize(last + 1, 1, RUN));
+        storage.append(runOfSize(last + 1, 1, RUN_BYTES));
         storage.sync();
 
         assertThat(entries(storage, last)).isEqualTo(before);
@@ -86,12 +87,14 @@ class FullDiskTest {
         disk.limitFreeSpace(0);
         long accepted = 0;
         while (storage.hasRoom()) {
-            storage.append(runOfSize(++accepted, 1, RUN));
+            storage.append(runOfSize(++accepted, 1, RUN_BYTES));
             storage.sync();
         }
-        long last = fill(accepted + 1);
+        long last = appendUntilFull(accepted + 1);
 
-        assertThat(last - accepted).as("entries written to the reserve's space").isGreaterThan(SEGMENT / RUN / 2);
+        assertThat(last - accepted)
+                .as("entries written to the reserve's space")
+                .isGreaterThan(SEGMENT_BYTES / RUN_BYTES / 2);
         assertThat(storage.hasRoom()).isFalse();
         disk.removeSpaceLimit();
         assertThat(storage.hasRoom()).isTrue();
@@ -103,13 +106,13 @@ class FullDiskTest {
     void storesTermAndVote() {
         storage.writeHardState(voted(1, 1));
         disk.limitFreeSpace(0);
-        long last = fill(1);
+        long last = appendUntilFull(1);
 
         storage.writeHardState(voted(7, 2));
         storage.sync();
         storage.close();
 
-        storage = FileStorage.builder(disk).segmentBytes(SEGMENT).build();
+        storage = FileStorage.builder(disk).segmentBytes(SEGMENT_BYTES).build();
         assertThat(open(storage).hardState()).isEqualTo(voted(7, 2));
         assertThat(storage.recovery().orElseThrow().closed()).isTrue();
         assertThat(entries(storage, last)).hasSize((int) last);
@@ -117,9 +120,10 @@ class FullDiskTest {
 
     /** Fills a segment, then reopens the storage, so that the CLOSED record takes the segment's last bytes. */
     private void fillSegmentExactly() {
-        int rest = SEGMENT - SegmentHeader.BYTES - 2 * RecordHeader.BYTES; // for the run, and for one more record
+        int runBytes =
+                SEGMENT_BYTES - SegmentHeader.BYTES - 2 * RecordHeader.BYTES; // for the run, and for one more record
         int header = runOfSize(1, 1, 0).sizeBytes();
-        storage.append(runOfSize(1, 1, rest - header));
+        storage.append(runOfSize(1, 1, runBytes - header));
         storage.sync();
         assertThat(disk.list()).filteredOn(name -> name.endsWith(".seg")).hasSize(1);
         reopen();
@@ -132,7 +136,7 @@ class FullDiskTest {
         SnapshotInfo snapshot = receiveSnapshot(storage, new LogPosition(99, 1), 100);
         assertThat(storage.hasRoom()).isTrue();
         disk.limitFreeSpace(0);
-        assertThat(fill(2)).as("the last accepted index").isEqualTo(1);
+        assertThat(appendUntilFull(2)).as("the last accepted index").isEqualTo(1);
         assertThatThrownBy(() -> storage.installSnapshot(snapshot)).isInstanceOf(StorageFullException.class);
         storage.writeHardState(voted(3, 1));
         storage.sync();
@@ -140,7 +144,7 @@ class FullDiskTest {
 
         disk.removeSpaceLimit();
         storage.installSnapshot(snapshot);
-        storage.append(runOfSize(100, 3, RUN));
+        storage.append(runOfSize(100, 3, RUN_BYTES));
         storage.sync();
         assertThat(entries(reopen(), 100, 100)).hasSize(1);
     }
@@ -156,7 +160,7 @@ class FullDiskTest {
                 .hasMessageContaining("could not be closed")
                 .hasMessageContaining("No space left on device");
 
-        storage = FileStorage.builder(disk).segmentBytes(SEGMENT).build();
+        storage = FileStorage.builder(disk).segmentBytes(SEGMENT_BYTES).build();
         assertThat(open(storage).hardState()).isEqualTo(voted(5, 1));
         assertThat(entries(storage, 1)).hasSize(1);
     }
@@ -165,13 +169,13 @@ class FullDiskTest {
     @DisplayName("truncates nothing for a refused run, and accepts that run once space is free")
     void truncatesOnlyOnceTheRunFits() {
         disk.limitFreeSpace(0);
-        long last = fill(1);
-        assertThatThrownBy(() -> storage.append(runOfSize(last, 2, 8 * SEGMENT)))
+        long last = appendUntilFull(1);
+        assertThatThrownBy(() -> storage.append(runOfSize(last, 2, 8 * SEGMENT_BYTES)))
                 .isInstanceOf(StorageFullException.class);
         assertThat(entries(storage, last)).hasSize((int) last);
 
         disk.removeSpaceLimit();
-        storage.append(runOfSize(last, 2, 8 * SEGMENT));
+        storage.append(runOfSize(last, 2, 8 * SEGMENT_BYTES));
         storage.sync();
 
         assertThat(reopen().read(last, last, 1).get(0).term()).isEqualTo(2);
@@ -182,7 +186,7 @@ class FullDiskTest {
     void leavesNothingBehind() {
         assertThat(storage.hasRoom()).isTrue();
         disk.limitFreeSpace(100);
-        fill(1);
+        appendUntilFull(1);
         assertThat(disk.list()).noneMatch(name -> name.endsWith(FileNames.TEMPORARY));
 
         disk.removeSpaceLimit();
@@ -200,7 +204,8 @@ class FullDiskTest {
         FaultyDisk crashed = disk.crash(FaultyDisk.Crash.KEEP_ALL, Samples.seededRandom(1));
         assertThat(crashed.list()).contains(FileNames.RESERVE);
 
-        FileStorage next = FileStorage.builder(crashed).segmentBytes(SEGMENT).build();
+        FileStorage next =
+                FileStorage.builder(crashed).segmentBytes(SEGMENT_BYTES).build();
         open(next);
 
         assertThat(crashed.list()).doesNotContain(FileNames.RESERVE);
@@ -210,7 +215,7 @@ class FullDiskTest {
     @DisplayName("stays usable after a failed snapshot, and takes it once space is free")
     void failsToTakeASnapshot() {
         disk.limitFreeSpace(0);
-        long last = fill(1);
+        long last = appendUntilFull(1);
         LogPosition position = new LogPosition(last, 1);
         assertThatThrownBy(() -> takeSnapshot(storage, position, 200_000))
                 .isInstanceOf(StorageException.class)

@@ -45,7 +45,7 @@ class GoldenFormatTest {
     private static final int CHECKSUM = 0xabb4b0c4;
     private static final String SNAPSHOT = "snapshot-0000000000000003-0000000000000002.snap";
 
-    private static FaultyDisk sample() {
+    private static FaultyDisk sampleStore() {
         FaultyDisk disk = new FaultyDisk();
         FileStorage storage = storageWithRepair(disk);
         open(storage);
@@ -71,7 +71,7 @@ class GoldenFormatTest {
     @Test
     @DisplayName("consists of these files")
     void consistsOfTheseFiles() {
-        assertThat(sample().list().stream().filter(FileNames::isStored))
+        assertThat(sampleStore().list().stream().filter(FileNames::isStored))
                 .containsExactlyInAnyOrderElementsOf(files().toList());
     }
 
@@ -79,7 +79,7 @@ class GoldenFormatTest {
     @MethodSource("files")
     @DisplayName("is written byte for byte as in the golden files")
     void isWrittenByteForByte(String file) throws IOException {
-        assertGolden(file, sample().bytes(file));
+        assertGolden(file, sampleStore().bytes(file));
     }
 
     @Test
@@ -121,7 +121,7 @@ class GoldenFormatTest {
     void fileSetsHaveFormat2() throws IOException {
         byte[] content = "abc".getBytes(StandardCharsets.UTF_8);
         String pooled = "file-ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad.dat";
-        FaultyDisk written = sample();
+        FaultyDisk written = sampleStore();
         FileStorage storage = FileStorage.on(written);
         open(storage);
         SnapshotSink sink = storage.beginSnapshot(new LogPosition(3, 2), 0, INITIAL_MEMBERSHIP);

@@ -108,7 +108,7 @@ final class RebuildFromPeersTest {
 
         private final Map<Long, byte[]> records = new TreeMap<>();
         private int value;
-        private int committed;
+        private int committedValue;
 
         @Override
         public void open(RecordSink stored) {
@@ -125,7 +125,7 @@ final class RebuildFromPeersTest {
             records.keySet()
                     .removeIf(key -> changes.replacesAll() || changes.removals().contains(key));
             records.putAll(changes.puts());
-            committed = value;
+            committedValue = value;
         }
 
         @Override
@@ -146,7 +146,7 @@ final class RebuildFromPeersTest {
 
         @Override
         public void close() {
-            value = committed;
+            value = committedValue;
         }
     }
 }

@@ -130,11 +130,11 @@ class RecoveryCrashTest {
             cut = endsInPowerCut(() -> contentsOf(again));
             for (Crash next : Crash.values()) {
                 interruptedRecoveries += cut ? 1 : 0;
-                String then = what + ", then " + next + " at operation " + operation + " of the recovery";
-                Contents found = recover(workload, again.crash(next, seededRandom(operation)), then);
+                String secondCrash = what + ", then " + next + " at operation " + operation + " of the recovery";
+                Contents found = recover(workload, again.crash(next, seededRandom(operation)), secondCrash);
                 // After a process crash, unsynced data was still visible, so the second crash may lose it.
                 if (mode != Crash.PROCESS_ONLY) {
-                    assertThat(found).as(then).isEqualTo(undisturbed);
+                    assertThat(found).as(secondCrash).isEqualTo(undisturbed);
                 }
             }
         }

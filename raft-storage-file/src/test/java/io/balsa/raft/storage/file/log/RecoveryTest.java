@@ -37,7 +37,7 @@ class RecoveryTest {
 
     private static final String FIRST_SEGMENT = FileNames.segment(0);
 
-    private static Recovery created() {
+    private static Recovery reportOfNewStore() {
         return new Recovery(true, false, false, 1, 0, new Tail(0, 0, 0), 0, 0, Snapshots.NONE, Optional.empty());
     }
 
@@ -71,9 +71,9 @@ class RecoveryTest {
 
         open(storage);
 
-        assertThat(storage.recovery()).hasValue(created());
+        assertThat(storage.recovery()).hasValue(reportOfNewStore());
         storage.close();
-        assertThat(storage.recovery()).hasValue(created());
+        assertThat(storage.recovery()).hasValue(reportOfNewStore());
     }
 
     @Test

@@ -138,9 +138,9 @@ class RepairedStoreTest {
         storage.close();
 
         FileStorage again = storageWithRepair(disk);
-        StoredState between = open(again);
-        assertThat(between.last()).isEqualTo(new LogPosition(3, 1));
-        assertThat(between.promised()).isEqualTo(LAST);
+        StoredState partlyRepaired = open(again);
+        assertThat(partlyRepaired.last()).isEqualTo(new LogPosition(3, 1));
+        assertThat(partlyRepaired.promised()).isEqualTo(LAST);
         assertThat(setAside(disk)).hasSize(2);
         before[(int) positionAfter(size(1, "a", "b")) + 100] ^= 0x10;
         assertThat(disk.bytes(FIRST_SEGMENT + FileNames.SET_ASIDE)).isEqualTo(before);
@@ -191,10 +191,11 @@ class RepairedStoreTest {
             assertThat(open(storageWithRepair(disk)).last())
                     .isEqualTo(new LogPosition(found.last().index() + 1, 3));
         }
-        assertThat(open(storageWithRepair(corruptCopy(second))).promised()).isEqualTo(LAST);
+        assertThat(open(storageWithRepair(storeWithCorruptHeader(second))).promised())
+                .isEqualTo(LAST);
     }
 
-    private static FaultyDisk corruptCopy(String file) {
+    private static FaultyDisk storeWithCorruptHeader(String file) {
         FaultyDisk disk = store();
         flip(disk, file, 20);
         return disk;
@@ -219,7 +220,7 @@ class RepairedStoreTest {
     }
 
     /** A store with five entries, whose log is compacted up to a snapshot at entry 4. */
-    private static FaultyDisk compacted() {
+    private static FaultyDisk compactedStore() {
         FaultyDisk disk = new FaultyDisk();
         FileStorage storage = storageWithRepair(disk);
         open(storage);
@@ -241,7 +242,7 @@ class RepairedStoreTest {
     @Test
     @DisplayName("discards its log if the snapshot before it is corrupt, and records where the log ended")
     void corruptSnapshot() {
-        FaultyDisk disk = compacted();
+        FaultyDisk disk = compactedStore();
         flip(disk, FileNames.snapshot(new LogPosition(4, 1)), 530);
         FileStorage storage = storageWithRepair(disk);
 
@@ -337,7 +338,7 @@ class RepairedStoreTest {
 
     @Test
     @DisplayName("is refused if term and vote are lost too")
-    void withoutVote() {
+    void hardStateLost() {
         FaultyDisk disk = store();
         flip(disk, FIRST_SEGMENT, positionAfter(size(1, "a", "b")) + 100);
         flip(disk, FileNames.HARD_STATE, 100);
@@ -371,11 +372,11 @@ class RepairedStoreTest {
             flip(disk, FIRST_SEGMENT, position);
             stores.add(disk);
         }
-        stores.add(corruptCopy(secondSegment(store())));
+        stores.add(storeWithCorruptHeader(secondSegment(store())));
         FaultyDisk missing = store();
         missing.remove(secondSegment(missing));
         stores.add(missing);
-        FaultyDisk snapshot = compacted();
+        FaultyDisk snapshot = compactedStore();
         flip(snapshot, FileNames.snapshot(new LogPosition(4, 1)), 530);
         stores.add(snapshot);
 

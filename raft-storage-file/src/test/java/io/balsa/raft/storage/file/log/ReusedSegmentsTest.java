@@ -33,17 +33,17 @@ import org.junit.jupiter.api.io.TempDir;
 @DisplayName("A log that reuses its compacted segments")
 class ReusedSegmentsTest {
 
-    private static final int SEGMENT = 16 * 1024;
-    private static final int RUN = 1000;
+    private static final int SEGMENT_BYTES = 16 * 1024;
+    private static final int RUN_BYTES = 1000;
     private static final int RUNS_IN_A_SEGMENT = 14;
 
     private final FaultyDisk disk = new FaultyDisk();
     private FileStorage storage = openStorage(disk);
-    private long last;
+    private long lastIndex;
 
     private static FileStorage openStorage(Disk disk) {
         FileStorage opened = FileStorage.builder(disk)
-                .segmentBytes(SEGMENT)
+                .segmentBytes(SEGMENT_BYTES)
                 .repairFromPeers(false)
                 .build();
         open(opened);
@@ -53,7 +53,7 @@ class ReusedSegmentsTest {
     /** Appends runs of one entry each, syncing each. */
     private void append(int runs) {
         for (int i = 0; i < runs; i++) {
-            storage.append(runOfSize(++last, 1, RUN));
+            storage.append(runOfSize(++lastIndex, 1, RUN_BYTES));
             storage.sync();
         }
     }
@@ -62,8 +62,8 @@ class ReusedSegmentsTest {
     private void fill(int segments) {
         for (int i = 0; i < segments; i++) {
             append(RUNS_IN_A_SEGMENT);
-            takeSnapshot(storage, new LogPosition(last, 1), 100);
-            storage.compact(last);
+            takeSnapshot(storage, new LogPosition(lastIndex, 1), 100);
+            storage.compact(lastIndex);
         }
     }
 
@@ -73,7 +73,7 @@ class ReusedSegmentsTest {
                 .toList();
     }
 
-    private String active() {
+    private String activeSegment() {
         return disk.list().stream()
                 .filter(FileNames::isSegment)
                 .reduce((earlier, later) -> later)
@@ -81,10 +81,10 @@ class ReusedSegmentsTest {
     }
 
     /** Leaves the log in the middle of a file that is full of records of an earlier segment. */
-    private void reuse() {
+    private void appendIntoAReusedFile() {
         fill(5);
         append(3);
-        assertThat(SegmentHeader.decode(ByteBuffer.wrap(disk.bytes(active()), 0, SegmentHeader.BYTES)
+        assertThat(SegmentHeader.decode(ByteBuffer.wrap(disk.bytes(activeSegment()), 0, SegmentHeader.BYTES)
                         .slice()))
                 .hasValueSatisfying(header -> assertThat(header.reused()).isTrue());
     }
@@ -105,7 +105,7 @@ class ReusedSegmentsTest {
         assertThat(disk.trace().subList(operations, disk.trace().size()))
                 .noneMatch(operation -> operation.startsWith("create log-"))
                 .anyMatch(operation -> operation.startsWith("rename log-"));
-        assertThat(entries(storage, last - 5, last)).hasSize(6);
+        assertThat(entries(storage, lastIndex - 5, lastIndex)).hasSize(6);
     }
 
     @Test
@@ -122,7 +122,7 @@ class ReusedSegmentsTest {
     @Test
     @DisplayName("does not mistake stale records for a torn tail after a crash")
     void ignoresStaleRecords(@TempDir Path copy) throws IOException {
-        reuse();
+        appendIntoAReusedFile();
         FaultyDisk crashed = disk.crash(Crash.KEEP_ALL, new Random(0));
 
         for (String name : crashed.list()) {
@@ -136,29 +136,29 @@ class ReusedSegmentsTest {
         FileStorage next = openStorage(crashed);
 
         assertThat(report.isSound()).isTrue();
-        assertThat(report.log().last().index()).isEqualTo(last);
+        assertThat(report.log().last().index()).isEqualTo(lastIndex);
         assertThat(report.log().tornRuns()).isZero();
         assertThat(next.recovery()).hasValueSatisfying(recovery -> {
             assertThat(recovery.cutBytes()).isZero();
             assertThat(recovery.cutRuns()).isZero();
         });
-        assertThat(entries(next, last - 2, last)).isEqualTo(entries(storage, last - 2, last));
+        assertThat(entries(next, lastIndex - 2, lastIndex)).isEqualTo(entries(storage, lastIndex - 2, lastIndex));
     }
 
     @Test
     @DisplayName("never revives a truncated record, even if its predecessor is written again")
-    void neverRevivesATornTail() {
-        reuse();
-        EntryRun lost = run(last + 1, 1, "lost");
+    void neverRecoversATruncatedTornTail() {
+        appendIntoAReusedFile();
+        EntryRun lost = run(lastIndex + 1, 1, "lost");
         int before = disk.trace().size();
         storage.append(lost);
-        storage.append(run(last + 2, 1, "found without the one before it"));
+        storage.append(run(lastIndex + 2, 1, "found without the one before it"));
         storage.sync();
         assertThat(disk.trace().subList(before, disk.trace().size())).hasSize(2);
         FaultyDisk crashed = disk.crash(Crash.KEEP_ALL, new Random(0));
-        byte[] bytes = crashed.bytes(active());
+        byte[] bytes = crashed.bytes(activeSegment());
         bytes[positionOf(bytes, lost)] ^= 1;
-        crashed.replace(active(), bytes);
+        crashed.replace(activeSegment(), bytes);
 
         FileStorage next = openStorage(crashed);
         assertThat(next.recovery()).hasValueSatisfying(recovery -> {
@@ -186,11 +186,11 @@ class ReusedSegmentsTest {
     @Test
     @DisplayName("reports corruption of synced records in a reused file")
     void reportsCorruption() {
-        reuse();
+        appendIntoAReusedFile();
         FaultyDisk crashed = disk.crash(Crash.KEEP_ALL, new Random(0));
-        byte[] bytes = crashed.bytes(active());
+        byte[] bytes = crashed.bytes(activeSegment());
         bytes[SegmentHeader.BYTES + RecordHeader.BYTES + 50] ^= 1;
-        crashed.replace(active(), bytes);
+        crashed.replace(activeSegment(), bytes);
 
         assertThatThrownBy(() -> openStorage(crashed))
                 .isInstanceOf(CorruptionException.class)
@@ -204,37 +204,37 @@ class ReusedSegmentsTest {
         assertThat(storage.hasRoom()).isTrue();
         long spares = spares().size();
         disk.limitFreeSpace(0);
-        long lastBefore = last;
+        long lastBefore = lastIndex;
 
         assertThatThrownBy(() -> append(1000)).isInstanceOf(StorageFullException.class);
 
         assertThat(spares).isPositive();
-        assertThat(last - lastBefore).isGreaterThan((spares + 1) * (RUNS_IN_A_SEGMENT - 1));
+        assertThat(lastIndex - lastBefore).isGreaterThan((spares + 1) * (RUNS_IN_A_SEGMENT - 1));
         assertThat(spares()).isEmpty();
         assertThat(storage.hasRoom()).isFalse();
         disk.removeSpaceLimit();
-        storage.append(run(last, 1, "space is free again"));
+        storage.append(run(lastIndex, 1, "space is free again"));
         storage.close();
-        assertThat(entries(openStorage(disk), last, last)).hasSize(1);
+        assertThat(entries(openStorage(disk), lastIndex, lastIndex)).hasSize(1);
     }
 
     @Test
     @DisplayName("releases its spares for a snapshot when the disk is full")
     void releasesSparesForASnapshot() {
         fill(6);
-        storage.append(run(++last, 1, "not covered yet"));
+        storage.append(run(++lastIndex, 1, "not covered yet"));
         storage.sync();
         assertThat(spares()).isNotEmpty();
-        disk.limitFreeSpace(SEGMENT / 2);
+        disk.limitFreeSpace(SEGMENT_BYTES / 2);
 
         int before = spares().size();
-        takeSnapshot(storage, new LogPosition(last, 1), SEGMENT);
+        takeSnapshot(storage, new LogPosition(lastIndex, 1), SEGMENT_BYTES);
         assertThat(spares()).hasSizeLessThan(before);
 
-        storage.compact(last);
+        storage.compact(lastIndex);
         storage.close();
         assertThat(open(FileStorage.on(disk)).snapshot())
-                .hasValueSatisfying(newest -> assertThat(newest.index()).isEqualTo(last));
+                .hasValueSatisfying(newest -> assertThat(newest.index()).isEqualTo(lastIndex));
     }
 
     @Test

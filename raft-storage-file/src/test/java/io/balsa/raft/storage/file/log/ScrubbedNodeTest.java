@@ -89,7 +89,7 @@ class ScrubbedNodeTest {
     @Tag("long")
     @Test
     @DisplayName("finds a corrupt segment, takes a snapshot and compacts past it")
-    void segment() throws IOException {
+    void corruptSegment() throws IOException {
         Counter counter = new Counter();
         try (LocalNetwork network = new LocalNetwork(1);
                 RaftNode node = node(network, counter)) {
@@ -122,7 +122,7 @@ class ScrubbedNodeTest {
 
     @Test
     @DisplayName("finds a corrupt snapshot, and replaces it although nothing was applied since")
-    void snapshot() throws IOException {
+    void corruptSnapshot() throws IOException {
         Counter counter = new Counter();
         try (LocalNetwork network = new LocalNetwork(1);
                 RaftNode node = node(network, counter)) {
@@ -133,11 +133,11 @@ class ScrubbedNodeTest {
             node.propose(new byte[10]).join();
             node.snapshots().trigger().join();
             Path corrupt = files(FileNames::isSnapshot).get(0);
-            Object corruptFile = fileKey(corrupt);
+            Object corruptFileKey = fileKey(corrupt);
             flip(corrupt, Files.size(corrupt) - 1);
 
             await().atMost(TIMEOUT)
-                    .until(() -> !fileKey(corrupt).equals(corruptFile)
+                    .until(() -> !fileKey(corrupt).equals(corruptFileKey)
                             && node.health().problems().isEmpty());
         }
         Counter restored = new Counter();

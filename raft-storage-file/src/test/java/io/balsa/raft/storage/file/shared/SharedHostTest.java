@@ -80,13 +80,13 @@ class SharedHostTest {
     }
 
     @Test
-    void importsAStandaloneNodesSnapshotAsAGroup(@TempDir Path old) {
+    void importsAStandaloneNodesSnapshotAsAGroup(@TempDir Path standaloneDirectory) {
         try (RaftNode node = RaftNode.builder()
                 .cluster("orders")
                 .id(1)
                 .member(1, "local:1")
                 .stateMachine(new Counter())
-                .storage(FileStorage.open(old))
+                .storage(FileStorage.open(standaloneDirectory))
                 .transport(network.transport())
                 .config(CONFIG)
                 .build()) {
@@ -95,7 +95,7 @@ class SharedHostTest {
             node.snapshots().trigger().join();
         }
 
-        try (StoreInspection store = StoreInspection.of(old);
+        try (StoreInspection store = StoreInspection.of(standaloneDirectory);
                 SnapshotSource source = store.openSnapshot(store.snapshots().get(0))) {
             byte[] bytes = new byte[(int) source.info().sizeBytes()];
             source.read(0, ByteBuffer.wrap(bytes));
@@ -113,7 +113,7 @@ class SharedHostTest {
     }
 
     @Test
-    void aGroupSnapshotsPastCorruptionThatTheScrubberFinds() throws IOException {
+    void aGroupTakesASnapshotThatCoversTheCorruptionThatTheScrubberFinds() throws IOException {
         try (RaftHost host = start()) {
             RaftNode node = host.create(7, SOLE_MEMBER).join();
             for (int i = 0; i < 10; i++) {

@@ -40,7 +40,7 @@ final class WalRunsTest {
     }
 
     @Test
-    void hidesARemovedRun() {
+    void refusesToReturnARemovedRun() {
         runs.add(randomRun());
 
         runs.clear();

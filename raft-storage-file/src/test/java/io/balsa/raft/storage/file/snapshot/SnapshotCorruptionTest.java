@@ -47,7 +47,7 @@ class SnapshotCorruptionTest {
     private static final int HEADER_BYTES = 512;
 
     /** Six entries in six segments, with snapshots at entries 2 and 4, compacted up to the given index. */
-    private static FaultyDisk store(int compacted, int bytes) {
+    private static FaultyDisk store(int compactedIndex, int bytes) {
         FaultyDisk disk = new FaultyDisk();
         FileStorage storage = storageWithoutRepair(disk);
         open(storage);
@@ -57,7 +57,7 @@ class SnapshotCorruptionTest {
         storage.sync();
         takeSnapshot(storage, OLDER, bytes);
         takeSnapshot(storage, NEWER, bytes);
-        storage.compact(compacted);
+        storage.compact(compactedIndex);
         storage.close();
         return disk;
     }
@@ -241,8 +241,9 @@ class SnapshotCorruptionTest {
         open(storage);
 
         try (SnapshotSink sink = storage.receiveSnapshot(announced)) {
-            int whole = position < HEADER_BYTES ? 0 : Math.min(2, (position - HEADER_BYTES) / SnapshotBlock.BYTES);
-            assertThat(sink.position()).isEqualTo((long) whole * SnapshotBlock.PAYLOAD_BYTES);
+            int intactBlocks =
+                    position < HEADER_BYTES ? 0 : Math.min(2, (position - HEADER_BYTES) / SnapshotBlock.BYTES);
+            assertThat(sink.position()).isEqualTo((long) intactBlocks * SnapshotBlock.PAYLOAD_BYTES);
             sink.write(contents(NEWER, LARGE).position((int) sink.position()));
             assertThat(sink.commit()).isEqualTo(announced);
         }

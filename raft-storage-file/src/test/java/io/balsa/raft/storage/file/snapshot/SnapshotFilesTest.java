@@ -118,7 +118,7 @@ class SnapshotFilesTest {
     void failedWrite() {
         FaultyDisk disk = new FaultyDisk();
         FileStorage storage = opened(disk);
-        int next = disk.trace().size();
+        int operationsBefore = disk.trace().size();
         for (int operation = 0; operation < 6; operation++) {
             disk.failAt(disk.trace().size() + operation);
             long index = 3;
@@ -127,7 +127,7 @@ class SnapshotFilesTest {
                     .isInstanceOf(StorageException.class);
             assertThat(snapshotsOn(disk)).isEmpty();
         }
-        assertThat(disk.trace()).hasSizeGreaterThan(next);
+        assertThat(disk.trace()).hasSizeGreaterThan(operationsBefore);
 
         storage.append(run(9, 1, "i"));
         storage.sync();
@@ -178,10 +178,11 @@ class SnapshotFilesTest {
         SnapshotInfo announced = announced(last, Workload.LARGE_SNAPSHOT_BYTES);
         try (SnapshotSink sink = storage.receiveSnapshot(announced)) {
             sink.write(contents(last, Workload.LARGE_SNAPSHOT_BYTES));
-            int next = disk.trace().size();
-            disk.failAt(next + 1).failAt(next + 2); // the sync, and the deletion of the unsynced file
+            int operationsBefore = disk.trace().size();
+            disk.failAt(operationsBefore + 1)
+                    .failAt(operationsBefore + 2); // the sync, and the deletion of the unsynced file
             assertThatThrownBy(sink::commit).isInstanceOf(StorageException.class);
-            assertThat(disk.trace().subList(next + 1, next + 3))
+            assertThat(disk.trace().subList(operationsBefore + 1, operationsBefore + 3))
                     .containsExactly(
                             "force " + FileNames.snapshot(last) + ".part",
                             "delete " + FileNames.snapshot(last) + ".part");

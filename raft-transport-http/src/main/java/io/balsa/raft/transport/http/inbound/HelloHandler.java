@@ -21,7 +21,7 @@ public final class HelloHandler {
     private static final String NO_ACTIVE_STREAM = "this session has no active stream";
 
     /** The JDK thread that serves all requests if the server has no executor. A single stream would block it. */
-    private static final String DISPATCHER = "HTTP-Dispatcher";
+    private static final String DISPATCHER_THREAD = "HTTP-Dispatcher";
 
     private final NodeIdentity self;
     private final ProtocolRange protocols;
@@ -80,7 +80,7 @@ public final class HelloHandler {
         if (unauthorized.isPresent()) {
             return unauthorized.map(text -> new Refusal(Hello.FORBIDDEN, text));
         }
-        if (Thread.currentThread().getName().equals(DISPATCHER)) {
+        if (Thread.currentThread().getName().equals(DISPATCHER_THREAD)) {
             return Optional.of(new Refusal(Hello.UNAVAILABLE, "the host HTTP server has no executor; set one"));
         }
         if (!sender.cluster().equals(self.cluster())) {

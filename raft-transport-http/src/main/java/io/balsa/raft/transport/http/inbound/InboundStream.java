@@ -26,7 +26,7 @@ import java.util.function.BooleanSupplier;
 final class InboundStream {
 
     /** The last keep-alive's send time on the peer's clock, and its arrival time on this node's clock. */
-    private record Echo(long sentNanos, long receivedNanos) {}
+    private record LastKeepAlive(long sentNanos, long receivedNanos) {}
 
     /**
      * How long {@link #end} waits for a delivery. Only a receiver that blocks, in violation of its contract, takes
@@ -38,12 +38,12 @@ final class InboundStream {
     private final long session;
     private final BooleanSupplier authorized;
     private final Thread reader = Thread.currentThread();
-    private final ReentrantLock delivering = new ReentrantLock();
+    private final ReentrantLock deliveryLock = new ReentrantLock();
     private boolean readReturned;
     private long unreportedBytes; // used only by the reader thread
     private volatile boolean ended;
     private volatile long lastActivityNanos = System.nanoTime();
-    private volatile Echo echo = new Echo(0, 0);
+    private volatile LastKeepAlive lastKeepAlive = new LastKeepAlive(0, 0);
 
     /**
      * Creates a stream that the calling thread must {@link #read}. {@code authorized} rechecks the peer's credentials.
@@ -72,7 +72,7 @@ final class InboundStream {
 
     /** The acknowledgement of this stream, for the next keep-alive to the peer. */
     KeepAlive.Ack ack() {
-        Echo last = echo;
+        LastKeepAlive last = lastKeepAlive;
         return new KeepAlive.Ack(session, last.sentNanos, System.nanoTime() - last.receivedNanos);
     }
 
@@ -105,7 +105,7 @@ final class InboundStream {
     private void deliver(WireFrame first, FrameReader frames, StreamListener listener, Receiver receiver)
             throws IOException {
         int count = 0;
-        delivering.lock();
+        deliveryLock.lock();
         try {
             for (WireFrame next = first; next != null; next = frames.nextBuffered()) {
                 if (ended) {
@@ -115,7 +115,7 @@ final class InboundStream {
                 count += next.type() == FrameType.KEEP_ALIVE ? 0 : 1;
             }
         } finally {
-            delivering.unlock();
+            deliveryLock.unlock();
             listener.onFrames(peer(), count, unreportedBytes);
             unreportedBytes = 0;
         }
@@ -127,7 +127,7 @@ final class InboundStream {
         }
         if (frame.type() == FrameType.KEEP_ALIVE) {
             KeepAlive keepAlive = KeepAlive.decode(ByteBuffer.wrap(frame.payload()));
-            echo = new Echo(keepAlive.sentNanos(), System.nanoTime());
+            lastKeepAlive = new LastKeepAlive(keepAlive.sentNanos(), System.nanoTime());
             listener.onKeepAlive(peer(), keepAlive);
         } else {
             receiver.onFrame(peer(), frame.group(), ByteBuffer.wrap(frame.payload()));
@@ -135,13 +135,13 @@ final class InboundStream {
     }
 
     private void onReadReturned() {
-        delivering.lock();
+        deliveryLock.lock();
         try {
             readReturned = true;
             // Clear an interrupt from end(), so that it does not hit this thread's next request.
             Thread.interrupted();
         } finally {
-            delivering.unlock();
+            deliveryLock.unlock();
         }
     }
 
@@ -160,7 +160,7 @@ final class InboundStream {
         ended = true;
         boolean locked = false;
         try {
-            locked = delivering.tryLock(MAX_DELIVERY_MILLIS, TimeUnit.MILLISECONDS);
+            locked = deliveryLock.tryLock(MAX_DELIVERY_MILLIS, TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -170,7 +170,7 @@ final class InboundStream {
             }
         } finally {
             if (locked) {
-                delivering.unlock();
+                deliveryLock.unlock();
             }
         }
     }

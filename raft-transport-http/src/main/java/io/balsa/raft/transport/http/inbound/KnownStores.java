@@ -11,16 +11,16 @@ import java.util.Map;
  */
 final class KnownStores {
 
-    private static final int MAX_SERVERS = 1024;
+    private static final int MAX_PEERS = 1024;
 
     private final Map<NodeId, Long> stores = new LinkedHashMap<>();
 
     /** Records a peer's store id, and returns whether it differs from the previous one. */
-    synchronized boolean recordAndDetectChange(NodeIdentity server) {
-        if (stores.size() >= MAX_SERVERS && !stores.containsKey(server.node())) {
+    synchronized boolean recordAndDetectChange(NodeIdentity peer) {
+        if (stores.size() >= MAX_PEERS && !stores.containsKey(peer.node())) {
             return false;
         }
-        Long known = stores.put(server.node(), server.storeId());
-        return known != null && known != server.storeId();
+        Long known = stores.put(peer.node(), peer.storeId());
+        return known != null && known != peer.storeId();
     }
 }

@@ -52,7 +52,7 @@ public final class StandaloneServer {
                     "Cannot listen at " + wanted + ": the host name is unknown; use an address of this machine");
         }
         if (tls.isEmpty() && !resolved.getAddress().isLoopbackAddress()) {
-            checkPlain(wanted, plainAllowed);
+            requirePlainHttpAllowed(wanted, plainAllowed);
         }
         try {
             HttpServer server = tls.isPresent() ? create(tls.get()) : HttpServer.create();
@@ -90,7 +90,7 @@ public final class StandaloneServer {
         return server;
     }
 
-    private static void checkPlain(Address wanted, boolean allowed) {
+    private static void requirePlainHttpAllowed(Address wanted, boolean allowed) {
         if (!allowed) {
             throw new TransportException(
                     "Cannot listen at " + wanted

@@ -12,24 +12,24 @@ import java.util.random.RandomGenerator;
  */
 final class Backoff {
 
-    private final Reconnect bounds;
+    private final Reconnect limits;
     private final RandomGenerator random;
     private Duration bound;
 
-    Backoff(Reconnect bounds, RandomGenerator random) {
-        this.bounds = bounds;
+    Backoff(Reconnect limits, RandomGenerator random) {
+        this.limits = limits;
         this.random = random;
-        this.bound = bounds.min();
+        this.bound = limits.min();
     }
 
     long nextNanos() {
         long nanos = random.nextLong(bound.toNanos()) + 1;
         Duration doubled = bound.multipliedBy(2);
-        bound = doubled.compareTo(bounds.max()) < 0 ? doubled : bounds.max();
+        bound = doubled.compareTo(limits.max()) < 0 ? doubled : limits.max();
         return nanos;
     }
 
     void reset() {
-        bound = bounds.min();
+        bound = limits.min();
     }
 }

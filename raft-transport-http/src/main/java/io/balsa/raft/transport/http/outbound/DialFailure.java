@@ -15,7 +15,7 @@ final class DialFailure {
     static final String CLOSED = "the connection was closed";
 
     /** A peer that rejects a certificate sends an alert and closes; either may be noticed first. */
-    static final String NOT_ACCEPTED =
+    static final String CERTIFICATE_REJECTED =
             "the peer aborted the TLS handshake, probably rejecting this node's certificate; see the peer's log";
 
     static final String TIMED_OUT = "the peer did not respond in time";
@@ -62,7 +62,7 @@ final class DialFailure {
 
     private static String ofTls(String message) {
         if (message.contains("fatal alert") && !message.contains("protocol_version")) {
-            return NOT_ACCEPTED;
+            return CERTIFICATE_REJECTED;
         }
         return message.contains("unrecognized SSL message") ? "the peer has no TLS" : "TLS failed: " + message;
     }

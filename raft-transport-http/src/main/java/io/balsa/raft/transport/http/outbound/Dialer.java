@@ -100,8 +100,8 @@ public final class Dialer {
     }
 
     /** Sends this address with every hello and probe from now on. */
-    public void advertise(Address own) {
-        advertised = Optional.of(own);
+    public void advertise(Address address) {
+        advertised = Optional.of(address);
     }
 
     HttpClient client() {
@@ -191,7 +191,7 @@ public final class Dialer {
         String description = DialFailure.describe(failure);
         if (description.equals(DialFailure.CLOSED)) {
             return tls.isPresent()
-                    ? DialFailure.NOT_ACCEPTED
+                    ? DialFailure.CERTIFICATE_REJECTED
                     : "the peer closed the connection without a response; it may require TLS";
         }
         return description.equals(DialFailure.TIMED_OUT) && tls.isPresent()

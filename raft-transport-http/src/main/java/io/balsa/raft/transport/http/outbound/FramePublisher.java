@@ -46,7 +46,7 @@ final class FramePublisher implements Flow.Publisher<ByteBuffer>, Flow.Subscript
     private static final int UNLIMITED = Integer.MAX_VALUE;
 
     /** How many buffers the flushing thread writes itself: waking another thread costs more than a second write. */
-    private static final int FLUSHED_BUFFERS = 2;
+    private static final int MAX_BUFFERS_PER_FLUSH = 2;
 
     private final FrameQueue queue;
     private final SendBuffers buffers;
@@ -59,7 +59,7 @@ final class FramePublisher implements Flow.Publisher<ByteBuffer>, Flow.Subscript
     private final AtomicLong demand = new AtomicLong();
     private final AtomicInteger drainRequests = new AtomicInteger();
     private final AtomicBoolean closed = new AtomicBoolean();
-    private volatile boolean finishing;
+    private volatile boolean ending;
     private int framesInBuffer; // since the last buffer; used only by the draining thread
 
     FramePublisher(FrameQueue queue, SendBuffers buffers, LinkCounters counters, Executor executor, Listener listener) {
@@ -79,7 +79,7 @@ final class FramePublisher implements Flow.Publisher<ByteBuffer>, Flow.Subscript
         if (Thread.currentThread().isInterrupted()) {
             runOnExecutor(() -> drain(UNLIMITED));
         } else {
-            drain(FLUSHED_BUFFERS);
+            drain(MAX_BUFFERS_PER_FLUSH);
         }
     }
 
@@ -90,8 +90,8 @@ final class FramePublisher implements Flow.Publisher<ByteBuffer>, Flow.Subscript
     }
 
     /** Ends the stream after the current frame, and leaves the queue for the next stream. Does not wait. */
-    void finish() {
-        finishing = true;
+    void endAfterCurrentFrame() {
+        ending = true;
         runOnExecutor(() -> drain(UNLIMITED));
     }
 
@@ -163,14 +163,14 @@ final class FramePublisher implements Flow.Publisher<ByteBuffer>, Flow.Subscript
                 demand.decrementAndGet();
                 publish(buffer);
             }
-            if (finishing && encoder.remainingBytes() == 0 && closed.compareAndSet(false, true)) {
-                complete();
+            if (ending && encoder.remainingBytes() == 0 && closed.compareAndSet(false, true)) {
+                signalEndOfBody();
             }
             seen = drainRequests.addAndGet(-seen);
         } while (seen != 0);
     }
 
-    private void complete() {
+    private void signalEndOfBody() {
         Flow.Subscriber<? super ByteBuffer> client = subscriber.get();
         if (client != null) {
             client.onComplete();
@@ -178,7 +178,7 @@ final class FramePublisher implements Flow.Publisher<ByteBuffer>, Flow.Subscript
     }
 
     private void publish(ByteBuffer buffer) {
-        counters.sent(framesInBuffer, buffer.remaining());
+        counters.onSent(framesInBuffer, buffer.remaining());
         framesInBuffer = 0;
         // There is demand, so there is a subscriber.
         Flow.Subscriber<? super ByteBuffer> client = Objects.requireNonNull(subscriber.get(), "subscriber");
@@ -192,14 +192,14 @@ final class FramePublisher implements Flow.Publisher<ByteBuffer>, Flow.Subscript
     /** Fills a buffer with as much pending data as fits; returns null if there is none. */
     private @Nullable ByteBuffer nextBuffer() {
         synchronized (queue) {
-            boolean takesNewFrames = !finishing;
+            boolean takesNewFrames = !ending;
             long bytes = encoder.remainingBytes() + (takesNewFrames ? pendingBytes() : 0);
             if (bytes == 0) {
                 return null;
             }
             ByteBuffer out = buffers.next(bytes);
-            boolean complete = encoder.remainingBytes() == 0 || encoder.writeRest(out);
-            if (complete && takesNewFrames && writeKeepAlive(out)) {
+            boolean frameComplete = encoder.remainingBytes() == 0 || encoder.writeRest(out);
+            if (frameComplete && takesNewFrames && writeKeepAlive(out)) {
                 while (writeNext(out)) {}
             }
             encoder.finishRun(out);

@@ -27,7 +27,7 @@ final class LinkCounters {
         connections.increment();
     }
 
-    void sent(int frames, int bytes) {
+    void onSent(int frames, int bytes) {
         sentFrames.add(frames);
         sentBytes.add(bytes);
     }
@@ -38,23 +38,23 @@ final class LinkCounters {
     }
 
     /** Adds a sample to the round-trip time, an exponential moving average as in TCP. */
-    void roundTrip(long nanos) {
+    void onRoundTrip(long nanos) {
         roundTripNanos.updateAndGet(before -> before == 0 ? nanos : before + (nanos - before) / ROUND_TRIP_WEIGHT);
     }
 
-    void droppedQueueFull() {
+    void onDroppedQueueFull() {
         droppedQueueFull.increment();
     }
 
-    void droppedNoLink() {
+    void onDroppedNoLink() {
         droppedNoLink.increment();
     }
 
-    void droppedLinkLost(int frames) {
+    void onDroppedLinkLost(int frames) {
         droppedLinkLost.add(frames);
     }
 
-    void droppedTooLarge() {
+    void onDroppedTooLarge() {
         droppedTooLarge.increment();
     }
 

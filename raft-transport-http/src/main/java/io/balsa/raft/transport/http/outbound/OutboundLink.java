@@ -46,7 +46,7 @@ public final class OutboundLink {
         private @Nullable CompletableFuture<HttpResponse<Void>> request;
         private Optional<Long> nextSession = Optional.empty(); // the session of the stream that replaces this one
         private boolean probing;
-        private @Nullable Address verified; // another address that leads to the same peer
+        private @Nullable Address verifiedAddress; // another address that leads to the same peer
         private long nextVerifyNanos = System.nanoTime();
         private final Address target;
         private final long startedNanos = System.nanoTime();
@@ -85,10 +85,10 @@ public final class OutboundLink {
 
     private volatile Address address;
     private volatile Phase phase;
-    private volatile @Nullable FramePublisher open;
+    private volatile @Nullable FramePublisher openPublisher;
     private volatile long session;
     private volatile long lastActivityNanos;
-    private volatile boolean confirmed;
+    private volatile boolean acknowledged;
     private volatile Optional<String> problem = Optional.empty();
     private volatile Optional<String> newAddressProblem = Optional.empty(); // why the next dial would fail
 
@@ -118,18 +118,18 @@ public final class OutboundLink {
     }
 
     void send(Frame frame) {
-        Phase now = phase;
-        if (now == Phase.BACKING_OFF || now == Phase.ENDED) {
-            counters.droppedNoLink();
+        Phase current = phase;
+        if (current == Phase.BACKING_OFF || current == Phase.ENDED) {
+            counters.onDroppedNoLink();
         } else if (!queue.offer(frame)) {
-            counters.droppedQueueFull();
-        } else if (now == Phase.IDLE && dialRequested.compareAndSet(false, true)) {
+            counters.onDroppedQueueFull();
+        } else if (current == Phase.IDLE && dialRequested.compareAndSet(false, true)) {
             timer.execute(this::dialIfIdle);
         }
     }
 
     void flush() {
-        FramePublisher publisher = open;
+        FramePublisher publisher = openPublisher;
         if (publisher != null) {
             publisher.flush();
         }
@@ -169,7 +169,7 @@ public final class OutboundLink {
     }
 
     /** Drops a connection to an address that the peer no longer advertises: it may lead to another process. */
-    void abandon(Address withdrawn) {
+    void disconnectFrom(Address withdrawn) {
         timer.execute(() -> {
             Attempt current = attempt;
             if (current != null && current.target.equals(withdrawn)) {
@@ -194,13 +194,13 @@ public final class OutboundLink {
             return false;
         }
         lastActivityNanos = System.nanoTime();
-        confirmed = true;
+        acknowledged = true;
         return true;
     }
 
     /** Checks whether the peer's process is dead, after it closed an inbound stream. */
-    void inboundClosed() {
-        timer.execute(() -> lossDetector.inboundClosed(lastKnownAddress()));
+    void onInboundClosed() {
+        timer.execute(() -> lossDetector.onInboundClosed(lastKnownAddress()));
     }
 
     /** Sends a keep-alive and checks the dial and silence timeouts. Called once per keep-alive interval. */
@@ -221,11 +221,11 @@ public final class OutboundLink {
         long silentNanos = System.nanoTime() - lastActivityNanos;
         long limitNanos = services.silenceTimeout().toNanos();
         if (silentNanos > limitNanos) {
-            onFailed(current, lossDetector.timedOut());
+            onFailed(current, lossDetector.onSilenceTimeout());
         } else if (silentNanos > limitNanos / 2) {
             probe(current);
-        } else if (confirmed) {
-            onConfirmed();
+        } else if (acknowledged) {
+            onAcknowledged();
         }
     }
 
@@ -253,7 +253,7 @@ public final class OutboundLink {
                     throw new HelloRefusedException(services.dialer().describe(failure));
                 }
                 old.nextSession = Optional.of(services.dialer().grantedSession(response, peer));
-                old.publisher.finish();
+                old.publisher.endAfterCurrentFrame();
             } catch (HelloRefusedException e) {
                 warn("keeping the old connection to", "cannot connect with the new certificate: " + e.getMessage());
             }
@@ -334,7 +334,7 @@ public final class OutboundLink {
         }
         session = current.nextSession.get();
         phase = Phase.DIALLING; // keeps the queued frames for the new stream
-        open = null;
+        openPublisher = null;
         attempt = new Attempt(current.target);
         openStream(attempt);
     }
@@ -351,11 +351,11 @@ public final class OutboundLink {
             return;
         }
         lastActivityNanos = System.nanoTime();
-        confirmed = false;
+        acknowledged = false;
         lastReachedAddress = current.target;
         newAddressProblem = Optional.empty();
         phase = Phase.OPEN;
-        open = current.publisher;
+        openPublisher = current.publisher;
         if (kind == StreamKind.MAIN) {
             counters.onConnected();
             lossDetector.onOpened();
@@ -387,7 +387,7 @@ public final class OutboundLink {
      */
     private void verifyAddress(Attempt current) {
         Address next = address;
-        if (kind != StreamKind.MAIN || next.equals(current.target) || next.equals(current.verified)) {
+        if (kind != StreamKind.MAIN || next.equals(current.target) || next.equals(current.verifiedAddress)) {
             newAddressProblem = Optional.empty();
             return;
         }
@@ -397,7 +397,7 @@ public final class OutboundLink {
         current.nextVerifyNanos = System.nanoTime() + services.silenceTimeout().toNanos();
         onTimer(services.dialer().probe(next, peer, kind, session), (response, failure) -> {
             if (failure == null && Dialer.isActive(response)) {
-                current.verified = next;
+                current.verifiedAddress = next;
             } else if (attempt == current && next.equals(address)) {
                 newAddressProblem =
                         Optional.of("it is still connected at its former address " + current.target + ", but "
@@ -409,9 +409,9 @@ public final class OutboundLink {
         });
     }
 
-    private void onConfirmed() {
+    private void onAcknowledged() {
         backoff.reset();
-        if (services.logged().hasChanged(subject(), "")) {
+        if (services.logged().hasChanged(logSubject(), "")) {
             LOG.info("{}: connected to {} at {} ({} stream)", services.self().node(), peer, address, kind.label());
         }
     }
@@ -420,7 +420,7 @@ public final class OutboundLink {
         if (attempt != current || phase == Phase.ENDED) {
             return;
         }
-        if (phase != Phase.OPEN || !confirmed) {
+        if (phase != Phase.OPEN || !acknowledged) {
             services.addresses().failed(peer, current.target.toString());
         }
         drop(current);
@@ -428,7 +428,7 @@ public final class OutboundLink {
         problem = Optional.of(reason);
         warn("cannot send to", reason);
         redialLater();
-        lossDetector.lost(lastKnownAddress());
+        lossDetector.onOutboundLost(lastKnownAddress());
     }
 
     /**
@@ -440,7 +440,7 @@ public final class OutboundLink {
     }
 
     private void warn(String what, String reason) {
-        if (services.logged().hasChanged(subject(), reason)) {
+        if (services.logged().hasChanged(logSubject(), reason)) {
             LOG.warn(
                     "{}: {} {} at {} ({} stream): {}",
                     services.self().node(),
@@ -468,12 +468,12 @@ public final class OutboundLink {
 
     private void drop(Attempt current) {
         attempt = null;
-        open = null;
+        openPublisher = null;
         current.cancel();
-        counters.droppedLinkLost(queue.clear());
+        counters.onDroppedLinkLost(queue.clear());
     }
 
-    private String subject() {
+    private String logSubject() {
         return peer + " " + kind + " " + address;
     }
 }

@@ -37,7 +37,7 @@ final class PeerClient {
     private final List<Thread> selectors;
     private final Executor threads;
     private final Set<CompletableFuture<?>> requests = ConcurrentHashMap.newKeySet();
-    private volatile @Nullable LinkageError unusable;
+    private volatile @Nullable LinkageError fatalError;
     private volatile boolean retired;
     private volatile boolean closed;
 
@@ -89,7 +89,7 @@ final class PeerClient {
 
     private void fail(CompletableFuture<?> response, Throwable cause) {
         if (cause instanceof LinkageError error) {
-            unusable = error; // a class whose initializer ran out of memory never loads again
+            fatalError = error; // a class whose initializer ran out of memory never loads again
         }
         response.completeExceptionally(cause);
     }
@@ -103,7 +103,7 @@ final class PeerClient {
     /** Why no request can succeed any more. */
     Optional<String> failure() {
         Optional<String> failure = JdkThreads.failureOf(selectors)
-                .or(() -> Optional.ofNullable(unusable).map(error -> "the JDK's HTTP client failed with " + error));
+                .or(() -> Optional.ofNullable(fatalError).map(error -> "the JDK's HTTP client failed with " + error));
         return retired ? Optional.empty() : failure;
     }
 

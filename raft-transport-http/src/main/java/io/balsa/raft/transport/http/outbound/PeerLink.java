@@ -33,7 +33,7 @@ final class PeerLink {
 
     void send(Frame frame) {
         if (frame.sizeBytes() > maxFrameBytes) {
-            counters.droppedTooLarge();
+            counters.onDroppedTooLarge();
         } else {
             streamOf(frame.lane()).send(frame);
         }
@@ -53,7 +53,7 @@ final class PeerLink {
     }
 
     /** On the timer thread: whether a frame was sent or dropped since the last call. */
-    boolean wasUsed() {
+    boolean wasUsedSinceLastCheck() {
         long before = framesAtLastCheck;
         framesAtLastCheck = counters.sent().frames() + counters.dropped().total();
         return framesAtLastCheck != before;
@@ -65,16 +65,16 @@ final class PeerLink {
 
     /** Applies the acknowledgements in the peer's keep-alive, and samples the round-trip time. */
     void acknowledge(KeepAlive keepAlive) {
-        for (KeepAlive.Ack stream : keepAlive.acks()) {
-            if (main.acknowledge(stream.session()) && stream.echoNanos() != 0) {
-                counters.roundTrip(System.nanoTime() - stream.echoNanos() - stream.heldNanos());
+        for (KeepAlive.Ack ack : keepAlive.acks()) {
+            if (main.acknowledge(ack.session()) && ack.echoNanos() != 0) {
+                counters.onRoundTrip(System.nanoTime() - ack.echoNanos() - ack.heldNanos());
             }
-            bulk.acknowledge(stream.session());
+            bulk.acknowledge(ack.session());
         }
     }
 
-    void inboundClosed() {
-        main.inboundClosed();
+    void onInboundClosed() {
+        main.onInboundClosed();
     }
 
     LinkStatus status() {

@@ -111,7 +111,7 @@ public final class PeerLinks implements StreamListener {
         if (before.isEmpty()) {
             removeIf(this::hasNoAddress);
         } else if (!before.equals(services.addressOf(peer))) {
-            ifLinked(peer, link -> link.forEachStream(stream -> stream.abandon(before.get())));
+            ifLinked(peer, link -> link.forEachStream(stream -> stream.disconnectFrom(before.get())));
         }
     }
 
@@ -122,7 +122,7 @@ public final class PeerLinks implements StreamListener {
     /** On the timer thread: ends the links to non-members that were not used since the last call. */
     public void endUnused() {
         removeIf(peer -> !addresses.isMember(peer)
-                && !Objects.requireNonNull(links.get(peer)).wasUsed());
+                && !Objects.requireNonNull(links.get(peer)).wasUsedSinceLastCheck());
     }
 
     private synchronized void removeIf(Predicate<NodeId> condition) {
@@ -206,7 +206,7 @@ public final class PeerLinks implements StreamListener {
 
     @Override
     public void onStreamClosed(NodeId from) {
-        ifLinked(from, PeerLink::inboundClosed);
+        ifLinked(from, PeerLink::onInboundClosed);
     }
 
     private void ifLinked(NodeId peer, Consumer<PeerLink> action) {

@@ -26,7 +26,7 @@ final class PeerLossDetector {
 
     private final NodeId peer;
     private final LinkServices services;
-    private boolean lost; // the outbound stream has ended or could not be opened
+    private boolean outboundLost; // the outbound stream has ended or could not be opened
     private boolean wasAlive; // the peer was connected, and has not timed out or been reported since
 
     PeerLossDetector(NodeId peer, LinkServices services) {
@@ -36,25 +36,25 @@ final class PeerLossDetector {
 
     /** Records that the main outbound stream is open. */
     void onOpened() {
-        lost = false;
+        outboundLost = false;
         wasAlive = true;
     }
 
     /** Records a silence timeout, which does not show that the process is dead, and returns the reason to log. */
-    String timedOut() {
+    String onSilenceTimeout() {
         wasAlive = false;
         return "the peer has been silent for " + services.silenceTimeout().toMillis() + " ms";
     }
 
     /** Reports that an outbound stream has ended or could not be opened. */
-    void lost(Address address) {
-        lost = true;
+    void onOutboundLost(Address address) {
+        outboundLost = true;
         services.receiver().onUnreachable(peer);
         checkIfDead(address);
     }
 
     /** Records that the peer closed an inbound stream. That proves it was alive, even if this node never reached it. */
-    void inboundClosed(Address address) {
+    void onInboundClosed(Address address) {
         wasAlive = true;
         checkIfDead(address);
     }
@@ -77,7 +77,7 @@ final class PeerLossDetector {
     }
 
     private boolean mayBeDead() {
-        return wasAlive && lost && !services.hasInboundStream().test(peer);
+        return wasAlive && outboundLost && !services.hasInboundStream().test(peer);
     }
 
     /** Uses a plain socket, because the HTTP client does not distinguish a refusal from other connection failures. */

@@ -11,20 +11,20 @@ public final class LogDeduplicator {
 
     private static final int MAX_SUBJECTS = 256;
 
-    private final Map<String, String> last = new LinkedHashMap<>();
+    private final Map<String, String> lastStates = new LinkedHashMap<>();
 
     /** Records the subject's state, and returns whether it differs from the previous one. */
     public synchronized boolean hasChanged(String subject, String state) {
-        boolean changed = !state.equals(last.remove(subject));
-        if (last.size() == MAX_SUBJECTS) {
-            last.remove(last.keySet().iterator().next());
+        boolean changed = !state.equals(lastStates.remove(subject));
+        if (lastStates.size() == MAX_SUBJECTS) {
+            lastStates.remove(lastStates.keySet().iterator().next());
         }
-        last.put(subject, state);
+        lastStates.put(subject, state);
         return changed;
     }
 
     /** Forgets the subject, so that its next state counts as a change. */
     public synchronized void forget(String subject) {
-        last.remove(subject);
+        lastStates.remove(subject);
     }
 }

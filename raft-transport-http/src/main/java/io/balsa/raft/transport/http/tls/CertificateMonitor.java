@@ -13,7 +13,7 @@ import java.util.Optional;
 /** Loads renewed certificates and warns before the current ones expire. Not thread-safe. */
 public final class CertificateMonitor {
 
-    private static final long DAYS_OF_WARNING = 14;
+    private static final long WARNING_DAYS_BEFORE_EXPIRY = 14;
 
     private final NodeId self;
     private final TlsLayer tls;
@@ -66,7 +66,7 @@ public final class CertificateMonitor {
         long days = Duration.between(Instant.now(), certificate.getNotAfter().toInstant())
                 .toDays();
         // The number of days changes once a day, so the warning repeats daily.
-        if (days < DAYS_OF_WARNING && logged.hasChanged(describe(certificate), Long.toString(days))) {
+        if (days < WARNING_DAYS_BEFORE_EXPIRY && logged.hasChanged(describe(certificate), Long.toString(days))) {
             LOG.warn("{}: replace the certificate soon: {}", self, describe(certificate));
         }
     }

@@ -39,29 +39,29 @@ public final class CertificateText {
 
     /** Explains why a chain was rejected, in a phrase that begins with "its". */
     static String describeRejection(List<X509Certificate> chain, CertificateException reason) {
-        String its = "its certificate (" + subjectOf(chain.get(0)) + ") ";
+        String prefix = "its certificate (" + subjectOf(chain.get(0)) + ") ";
         for (Throwable cause = reason; cause != null; cause = cause.getCause()) {
             if (cause instanceof CertificateExpiredException
                     || cause instanceof CertificateNotYetValidException
                     || cause instanceof java.security.cert.CertPathBuilderException) {
-                return outsideValidity(chain).orElse(its + "is not signed by a trusted CA");
+                return outsideValidity(chain).orElse(prefix + "is not signed by a trusted CA");
             }
         }
-        return its + "is not accepted: " + printable(String.valueOf(reason.getMessage()));
+        return prefix + "is not accepted: " + printable(String.valueOf(reason.getMessage()));
     }
 
     /** Names the first certificate of the chain that has expired or is not valid yet. */
     static Optional<String> outsideValidity(List<X509Certificate> chain) {
         Instant now = Instant.now();
         for (X509Certificate certificate : chain) {
-            String its = (certificate.equals(chain.get(0)) ? "its certificate (" : "its issuer's certificate (")
+            String prefix = (certificate.equals(chain.get(0)) ? "its certificate (" : "its issuer's certificate (")
                     + subjectOf(certificate) + ") ";
             if (now.isAfter(certificate.getNotAfter().toInstant())) {
                 return Optional.of(
-                        its + "expired on " + certificate.getNotAfter().toInstant());
+                        prefix + "expired on " + certificate.getNotAfter().toInstant());
             }
             if (now.isBefore(certificate.getNotBefore().toInstant())) {
-                return Optional.of(its + "is not valid before "
+                return Optional.of(prefix + "is not valid before "
                         + certificate.getNotBefore().toInstant());
             }
         }

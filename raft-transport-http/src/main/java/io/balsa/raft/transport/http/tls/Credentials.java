@@ -44,14 +44,14 @@ record Credentials(
             throw new IOException("no CA certificate found");
         }
         try {
-            for (X509Certificate own : chain) {
-                if (isKeyPair(key, own.getPublicKey())) {
-                    List<X509Certificate> ordered = Stream.concat(pathOf(own, chain).stream(), chain.stream())
+            for (X509Certificate leaf : chain) {
+                if (isKeyPair(key, leaf.getPublicKey())) {
+                    List<X509Certificate> ordered = Stream.concat(pathOf(leaf, chain).stream(), chain.stream())
                             .distinct()
                             .toList();
                     List<X509Certificate> known =
                             Stream.concat(chain.stream(), authorities.stream()).toList();
-                    return new Credentials(key, ordered, pathOf(own, known), verifierFor(authorities));
+                    return new Credentials(key, ordered, pathOf(leaf, known), verifierFor(authorities));
                 }
             }
             throw new IOException(
@@ -62,9 +62,9 @@ record Credentials(
     }
 
     /** Follows the issuers upwards. If an issuer has several certificates, takes the one that expires last. */
-    private static List<X509Certificate> pathOf(X509Certificate own, List<X509Certificate> candidates) {
+    private static List<X509Certificate> pathOf(X509Certificate leaf, List<X509Certificate> candidates) {
         List<X509Certificate> path = new ArrayList<>();
-        Optional<X509Certificate> next = Optional.of(own);
+        Optional<X509Certificate> next = Optional.of(leaf);
         while (next.isPresent() && !path.contains(next.get())) {
             X509Certificate current = next.get();
             path.add(current);

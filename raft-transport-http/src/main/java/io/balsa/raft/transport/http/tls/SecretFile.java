@@ -59,7 +59,7 @@ final class SecretFile {
         List<String> secrets = parse(file, lines);
         List<String> nonEmpty = lines.stream().filter(line -> !line.isEmpty()).toList();
         if (nonEmpty.size() == 1 && secrets.isEmpty()) {
-            secrets.add(checked(file + ": ", nonEmpty.get(0)));
+            secrets.add(requireValid(file + ": ", nonEmpty.get(0)));
             LOG.warn(
                     "The only line of {} looks like a comment but is used as the shared secret; if it is one, anyone can"
                             + " guess it. Replace it with the output of 'openssl rand -hex 32'",
@@ -85,7 +85,7 @@ final class SecretFile {
                     List<String> body = lines.subList(next, end).stream()
                             .filter(part -> !part.startsWith("#") && !part.contains(": "))
                             .toList();
-                    secrets.add(checked(where, String.join("", body)));
+                    secrets.add(requireValid(where, String.join("", body)));
                 }
                 next = end + 1;
             } else if (END.matcher(line).matches()) {
@@ -95,13 +95,13 @@ final class SecretFile {
                     && !BLOCK_ATTRIBUTE.matcher(line).matches()) {
                 boolean wrapped = next < lines.size()
                         && WRAPPED.matcher(line + "\n" + lines.get(next)).matches();
-                secrets.add(checked(where, wrapped ? line + lines.get(next++) : line));
+                secrets.add(requireValid(where, wrapped ? line + lines.get(next++) : line));
             }
         }
         return secrets;
     }
 
-    private static String checked(String where, String secret) throws IOException {
+    private static String requireValid(String where, String secret) throws IOException {
         if (secret.contains("\uFFFD")) {
             throw new IOException(where + "the secret is not UTF-8 text; create it with 'openssl rand -hex 32'");
         }

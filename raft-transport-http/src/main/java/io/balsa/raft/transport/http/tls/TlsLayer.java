@@ -89,8 +89,8 @@ public final class TlsLayer {
         if (source.isEmpty()) {
             return false;
         }
-        byte[] now = digest(source.get());
-        if (now.length > 0 && MessageDigest.isEqual(now, loadedDigest)) {
+        byte[] digest = digest(source.get());
+        if (digest.length > 0 && MessageDigest.isEqual(digest, loadedDigest)) {
             return false;
         }
         Credentials loaded = source.get().load();
@@ -99,7 +99,7 @@ public final class TlsLayer {
             throw new IOException(certificateProblem.get());
         }
         credentials = loaded;
-        loadedDigest = now;
+        loadedDigest = digest;
         return true;
     }
 
@@ -218,10 +218,10 @@ public final class TlsLayer {
      */
     public Optional<String> clientRefusalReason(SSLSession session, String cluster, NodeId node) {
         X509Certificate[] chain = chainOf(session);
-        Credentials now = credentials;
-        if (chain.length > 0 && now != null) {
+        Credentials current = credentials;
+        if (chain.length > 0 && current != null) {
             try {
-                now.verifier().verifyClient(chain, chain[0].getPublicKey().getAlgorithm());
+                current.verifier().verifyClient(chain, chain[0].getPublicKey().getAlgorithm());
             } catch (CertificateException e) {
                 return Optional.of(CertificateText.describeRejection(List.of(chain), e));
             }

@@ -22,7 +22,7 @@ public final class FrameEncoder {
 
     // The unfinished frame, which did not fit its buffer and forms a run of its own.
     private List<ByteBuffer> parts = List.of();
-    private int part;
+    private int partIndex;
     private int partOffset;
     private final ByteBuffer header = ByteBuffer.allocate(WireFrame.HEADER_BYTES + WireFrame.LENGTH_BYTES);
     private int remainingBytes;
@@ -40,21 +40,21 @@ public final class FrameEncoder {
      */
     public boolean write(FrameType type, int group, List<ByteBuffer> newParts, int length, ByteBuffer out) {
         assert remainingBytes == 0 : "the frame before should be complete, but lacks " + remainingBytes + " bytes";
-        boolean joins = runStart != NONE
+        boolean joinsOpenRun = runStart != NONE
                 && type == runType
                 && group == runGroup
                 && out.position() - runStart + WireFrame.LENGTH_BYTES + length + WireFrame.TRAILER_BYTES
                         <= WireFrame.MAX_RUN_BYTES;
-        if (!joins) {
+        if (!joinsOpenRun) {
             finishRun(out);
         }
-        int overhead = joins ? WireFrame.LENGTH_BYTES + WireFrame.TRAILER_BYTES : WireFrame.OVERHEAD_BYTES;
+        int overhead = joinsOpenRun ? WireFrame.LENGTH_BYTES + WireFrame.TRAILER_BYTES : WireFrame.OVERHEAD_BYTES;
         if (out.remaining() < length + overhead) {
             finishRun(out);
-            begin(type, group, newParts, length);
+            beginUnfinishedFrame(type, group, newParts, length);
             return writeRest(out);
         }
-        if (!joins) {
+        if (!joinsOpenRun) {
             runStart = out.position();
             runType = type;
             runGroup = group;
@@ -79,11 +79,11 @@ public final class FrameEncoder {
         }
     }
 
-    private void begin(FrameType type, int group, List<ByteBuffer> newParts, int length) {
+    private void beginUnfinishedFrame(FrameType type, int group, List<ByteBuffer> newParts, int length) {
         putHeader(WireFrame.LENGTH_BYTES + length, type, group, header.clear());
         header.putInt(length).flip();
         parts = newParts;
-        part = 0;
+        partIndex = 0;
         partOffset = 0;
         remainingBytes = length + WireFrame.OVERHEAD_BYTES;
         crc.reset();
@@ -125,8 +125,8 @@ public final class FrameEncoder {
     }
 
     private boolean writeParts(ByteBuffer out) {
-        while (part < parts.size()) {
-            ByteBuffer from = parts.get(part);
+        while (partIndex < parts.size()) {
+            ByteBuffer from = parts.get(partIndex);
             int rest = from.remaining() - partOffset;
             int count = Math.min(out.remaining(), rest);
             copy(from, from.position() + partOffset, count, out);
@@ -134,7 +134,7 @@ public final class FrameEncoder {
                 partOffset += count;
                 return false;
             }
-            part++;
+            partIndex++;
             partOffset = 0;
         }
         return true;

@@ -23,7 +23,7 @@ public final class FrameReader {
     // The current run, whose checksum has been verified.
     private FrameType type = FrameType.KEEP_ALIVE;
     private int group;
-    private int runBytes; // not read yet
+    private int unreadRunBytes;
 
     public FrameReader(InputStream in, int maxFrameBytes) {
         this.in = in;
@@ -37,7 +37,7 @@ public final class FrameReader {
      */
     @Nullable
     public WireFrame next() throws IOException {
-        if (runBytes > 0) {
+        if (unreadRunBytes > 0) {
             return nextInRun();
         }
         return fill(WireFrame.HEADER_BYTES) ? beginRun() : null;
@@ -46,7 +46,7 @@ public final class FrameReader {
     /** Like {@link #next}, but never blocks: returns null unless the frame's whole run is already buffered. */
     @Nullable
     public WireFrame nextBuffered() throws IOException {
-        if (runBytes > 0) {
+        if (unreadRunBytes > 0) {
             return nextInRun();
         }
         int available = buffer.remaining() - WireFrame.HEADER_BYTES - WireFrame.TRAILER_BYTES;
@@ -70,9 +70,9 @@ public final class FrameReader {
         }
         fill(bytes);
         crc.update(buffer.array(), buffer.position(), bytes - WireFrame.TRAILER_BYTES);
-        check(buffer.getInt(buffer.position() + bytes - WireFrame.TRAILER_BYTES));
+        verifyChecksum(buffer.getInt(buffer.position() + bytes - WireFrame.TRAILER_BYTES));
         readHeader();
-        runBytes = length;
+        unreadRunBytes = length;
         return nextInRun();
     }
 
@@ -91,7 +91,7 @@ public final class FrameReader {
         type = known;
     }
 
-    private void check(int checksum) throws FrameException {
+    private void verifyChecksum(int checksum) throws FrameException {
         if (checksum != (int) crc.getValue()) {
             throw new FrameException("corrupt frame: checksum mismatch");
         }
@@ -99,16 +99,16 @@ public final class FrameReader {
 
     /** The next frame of a run that is in the buffer. */
     private WireFrame nextInRun() throws FrameException {
-        int length = runBytes < WireFrame.LENGTH_BYTES ? -1 : buffer.getInt();
-        runBytes -= WireFrame.LENGTH_BYTES + length;
-        if (length < 0 || runBytes < 0 || length > maxFrameBytes) {
+        int length = unreadRunBytes < WireFrame.LENGTH_BYTES ? -1 : buffer.getInt();
+        unreadRunBytes -= WireFrame.LENGTH_BYTES + length;
+        if (length < 0 || unreadRunBytes < 0 || length > maxFrameBytes) {
             throw new FrameException(
                     "a frame does not fit into its run, or is longer than " + maxFrameBytes + " bytes");
         }
         int start = buffer.position();
         int end = start + length;
         byte[] payload = Arrays.copyOfRange(buffer.array(), start, end); // unlike a new array, needs no zeroing
-        buffer.position(runBytes == 0 ? end + WireFrame.TRAILER_BYTES : end);
+        buffer.position(unreadRunBytes == 0 ? end + WireFrame.TRAILER_BYTES : end);
         return new WireFrame(type, group, payload);
     }
 
@@ -127,27 +127,27 @@ public final class FrameReader {
         if (!fill(WireFrame.TRAILER_BYTES)) {
             throw truncated();
         }
-        check(buffer.getInt());
+        verifyChecksum(buffer.getInt());
         return new WireFrame(type, group, payload);
     }
 
     private void readInto(byte[] payload) throws IOException {
-        int done = Math.min(payload.length, buffer.remaining());
-        buffer.get(payload, 0, done);
+        int copied = Math.min(payload.length, buffer.remaining());
+        buffer.get(payload, 0, copied);
         // Read the bulk of a large frame directly into its array, bypassing the buffer.
-        while (payload.length - done >= BUFFER_BYTES) {
-            int count = in.read(payload, done, payload.length - done);
+        while (payload.length - copied >= BUFFER_BYTES) {
+            int count = in.read(payload, copied, payload.length - copied);
             if (count < 0) {
                 throw truncated();
             }
-            done += count;
+            copied += count;
         }
-        int rest = payload.length - done;
+        int rest = payload.length - copied;
         if (rest > 0) {
             if (!fill(rest)) {
                 throw truncated();
             }
-            buffer.get(payload, done, rest);
+            buffer.get(payload, copied, rest);
         }
     }
 

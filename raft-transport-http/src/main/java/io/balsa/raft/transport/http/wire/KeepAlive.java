@@ -25,8 +25,8 @@ public record KeepAlive(long sentNanos, List<Ack> acks) {
     public ByteBuffer encode() {
         ByteBuffer out = ByteBuffer.allocate(Long.BYTES + ACK_BYTES * acks.size());
         out.putLong(sentNanos);
-        for (Ack stream : acks) {
-            out.putLong(stream.session).putLong(stream.echoNanos).putLong(stream.heldNanos);
+        for (Ack ack : acks) {
+            out.putLong(ack.session).putLong(ack.echoNanos).putLong(ack.heldNanos);
         }
         return out.flip();
     }

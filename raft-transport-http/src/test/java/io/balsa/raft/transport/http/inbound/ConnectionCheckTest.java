@@ -26,11 +26,11 @@ class ConnectionCheckTest {
     private static final NodeIdentity SENDER = new NodeIdentity("test", NodeId.of(2), 2);
 
     /** A stub request that arrived at the given local address. */
-    private static final class ArrivedAt extends HttpsExchange {
+    private static final class StubExchange extends HttpsExchange {
 
         private final InetSocketAddress address;
 
-        ArrivedAt(String address) throws UnknownHostException {
+        StubExchange(String address) throws UnknownHostException {
             this.address = new InetSocketAddress(InetAddress.getByName(address), 7001);
         }
 
@@ -134,9 +134,9 @@ class ConnectionCheckTest {
     void rejectsRemoteConnections() throws UnknownHostException {
         ConnectionCheck check = new ConnectionCheck(Optional.empty(), false);
 
-        assertThat(check.refusalReason(new ArrivedAt("192.0.2.1"), SENDER))
+        assertThat(check.refusalReason(new StubExchange("192.0.2.1"), SENDER))
                 .hasValueSatisfying(text -> assertThat(text).contains("rejects remote connections without TLS"));
-        assertThat(check.refusalReason(new ArrivedAt("127.0.0.1"), SENDER)).isEmpty();
+        assertThat(check.refusalReason(new StubExchange("127.0.0.1"), SENDER)).isEmpty();
     }
 
     @Test
@@ -144,6 +144,6 @@ class ConnectionCheckTest {
     void acceptsRemoteConnectionsIfAllowed() throws UnknownHostException {
         ConnectionCheck check = new ConnectionCheck(Optional.empty(), true);
 
-        assertThat(check.refusalReason(new ArrivedAt("192.0.2.1"), SENDER)).isEmpty();
+        assertThat(check.refusalReason(new StubExchange("192.0.2.1"), SENDER)).isEmpty();
     }
 }

@@ -34,12 +34,12 @@ class HostilePeerTest {
             Frames.encoded(FrameType.ENTRIES, 1, ByteBuffer.allocate(4).putInt(0, 42));
 
     /** Long enough that a briefly busy machine causes no silence timeout. */
-    private static final Duration SILENCE = Duration.ofSeconds(1);
+    private static final Duration SILENCE_TIMEOUT = Duration.ofSeconds(1);
 
     private final LogCapture log = new LogCapture();
     private final Server one =
-            Server.start(1, settings -> settings.silenceTimeout(SILENCE).connectTimeout(Duration.ofSeconds(2)));
-    private final Server two = Server.start(2, settings -> settings.silenceTimeout(SILENCE));
+            Server.start(1, settings -> settings.silenceTimeout(SILENCE_TIMEOUT).connectTimeout(Duration.ofSeconds(2)));
+    private final Server two = Server.start(2, settings -> settings.silenceTimeout(SILENCE_TIMEOUT));
 
     @BeforeEach
     void connect() {
@@ -60,7 +60,7 @@ class HostilePeerTest {
 
     @Test
     @DisplayName("is disconnected for a malformed frame, but its earlier frames are delivered")
-    void losesItsConnection() throws IOException {
+    void losesItsConnectionForAMalformedFrame() throws IOException {
         try (RawPeer peer = new RawPeer(one.transport.port())) {
             peer.openStream();
             peer.sendChunk(GOOD_FRAME);

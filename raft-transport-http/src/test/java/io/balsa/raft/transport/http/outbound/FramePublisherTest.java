@@ -145,13 +145,13 @@ class FramePublisherTest {
 
     @Test
     @DisplayName("finishes after the current frame, and leaves the queue for the next stream")
-    void finishesTheCurrentFrame() throws IOException {
+    void endsAfterTheCurrentFrame() throws IOException {
         publisher.request(1);
         queue.offer(Frames.sized(Lane.ENTRIES, 1, 2 * SendBuffers.MAX_BYTES));
         queue.offer(Frames.numbered(Lane.ENTRIES, 2));
         publisher.flush();
 
-        publisher.finish();
+        publisher.endAfterCurrentFrame();
         publisher.request(100);
 
         assertThat(client.numbers()).containsExactly(1);

@@ -57,10 +57,10 @@ class LinkTest {
     @Test
     @DisplayName("keeps its stream when the peer gets a wrong address, and reports that until it is corrected")
     void reportsAMistypedAddress() {
-        Server gone = Server.start(2);
-        Member mistyped = gone.member();
+        Server atWrongAddress = Server.start(2);
+        Member mistyped = atWrongAddress.member();
         try (Server two = Server.start(2)) {
-            gone.close();
+            atWrongAddress.close();
             Server.connect(one, two);
             awaitDelivery(one, two, 1);
 
@@ -111,7 +111,7 @@ class LinkTest {
             one.setPeers(two.member());
             awaitDelivery(one, two, 1);
 
-            await().during(Server.SILENCE.multipliedBy(6))
+            await().during(Server.SILENCE_TIMEOUT.multipliedBy(6))
                     .atMost(Duration.ofSeconds(20))
                     .until(() -> one.link().connected() && one.link().connections() == 1);
 
@@ -163,11 +163,11 @@ class LinkTest {
                 Server small = Server.start(
                         3, settings -> settings.maxQueueBytes(Lane.URGENT, 1024).maxQueueBytes(Lane.BULK, 2048))) {
             small.setPeers(Member.of(2, "127.0.0.1:" + silent.port()));
-            int fits = 1024 - WireFrame.OVERHEAD_BYTES;
+            int largestPayload = 1024 - WireFrame.OVERHEAD_BYTES;
 
             for (int i = 0; i < 5; i++) {
-                small.send(TWO, Frames.sized(Lane.URGENT, 1, fits));
-                small.send(TWO, Frames.sized(Lane.BULK, 1, fits));
+                small.send(TWO, Frames.sized(Lane.URGENT, 1, largestPayload));
+                small.send(TWO, Frames.sized(Lane.BULK, 1, largestPayload));
             }
 
             assertThat(small.link().dropped().queueFull()).isEqualTo(4 + 3);

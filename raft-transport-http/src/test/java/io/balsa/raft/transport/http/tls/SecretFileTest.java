@@ -53,12 +53,12 @@ class SecretFileTest {
     }
 
     @Test
-    void keepsAByteOrderMarkForTheFirstRelease() throws IOException {
+    void authenticatesWithTheByteOrderMarkAsTheFirstReleaseDid() throws IOException {
         assertThat(read(MARK + SECRET)).containsExactly(MARK + SECRET, SECRET);
     }
 
     @Test
-    void hasOneSecretForAllLinesOfAKey() throws IOException {
+    void joinsAllLinesOfAKeyIntoOneSecret() throws IOException {
         String header = "A".repeat(64);
 
         assertThat(read("-----BEGIN KEY-----\n" + header + "\n" + SECRET + "\n-----END KEY-----"))
@@ -93,7 +93,7 @@ class SecretFileTest {
         "@@|abcd, line 2: a secret needs at least 32",
         "@é, not UTF-8"
     })
-    void isRefusedWithoutBeingQuoted(String text, String reason) {
+    void isRefusedWithAMessageThatOmitsTheSecret(String text, String reason) {
         byte[] bytes = text.replace("@", SECRET).replace('|', '\n').getBytes(StandardCharsets.ISO_8859_1);
 
         assertThatThrownBy(() -> read(bytes))

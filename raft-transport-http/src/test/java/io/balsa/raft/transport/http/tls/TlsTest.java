@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(60)
 class TlsTest {
 
-    private static final String NOT_ACCEPTED = "rejecting this node's certificate";
+    private static final String CERTIFICATE_REJECTED = "rejecting this node's certificate";
 
     private final LogCapture log = new LogCapture();
 
@@ -103,7 +103,7 @@ class TlsTest {
         assertBothSidesLogRefusal(
                 Tls.pem(foreign.certificateFile(), foreign.keyFile(), authority.file()),
                 "n1: rejected a server at localhost: its certificate (CN=test/2) is not signed by a trusted CA",
-                NOT_ACCEPTED);
+                CERTIFICATE_REJECTED);
         assertThat(log.linesWith("n1: cannot send to n2"))
                 .anyMatch(line -> line.contains(
                         "the peer is not trusted: its certificate (CN=test/2) is not signed by a trusted CA"));
@@ -149,7 +149,7 @@ class TlsTest {
         assertBothSidesLogRefusal(
                 authority.tls(authority.issue("raft://test/2", Duration.ofDays(-1))),
                 "n1: rejected a server at localhost: its certificate (CN=test/2) expired on 20",
-                NOT_ACCEPTED);
+                CERTIFICATE_REJECTED);
         assertThat(log.linesWith("n2: peers will reject this node: its certificate (CN=test/2) expired on 20"))
                 .hasSize(1);
     }
@@ -196,13 +196,13 @@ class TlsTest {
     }
 
     /** Connects both nodes, and expects these log lines and no delivered frames. */
-    private void assertBothSidesLogRefusal(@Nullable Tls tls, String atOne, String atTwo) {
+    private void assertBothSidesLogRefusal(@Nullable Tls tls, String logLineOfOne, String logLineOfTwo) {
         try (Server two = server(2, Optional.ofNullable(tls))) {
             Server.connect(one, two);
 
             await().untilAsserted(() -> {
-                assertThat(log.linesWith(atOne)).isNotEmpty();
-                assertThat(log.linesWith("n2: cannot send to n1 at")).anyMatch(line -> line.contains(atTwo));
+                assertThat(log.linesWith(logLineOfOne)).isNotEmpty();
+                assertThat(log.linesWith("n2: cannot send to n1 at")).anyMatch(line -> line.contains(logLineOfTwo));
             });
             await().until(() -> two.recorder.unreachable().size() >= 2);
             assertThat(two.recorder.frames()).isEmpty();

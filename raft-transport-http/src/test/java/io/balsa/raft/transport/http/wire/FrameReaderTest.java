@@ -170,7 +170,7 @@ class FrameReaderTest {
             byte[] payload = new byte[random.nextInt(200)];
             random.nextBytes(payload);
             FrameType type = TYPES.get(random.nextInt(TYPES.size()));
-            out.writeBytes(Frames.run(type, random.nextInt(), Frames.split(payload, random)));
+            out.writeBytes(Frames.encodedRun(type, random.nextInt(), Frames.split(payload, random)));
         }
         byte[] wire = out.toByteArray();
         for (int i = random.nextInt(4); i > 0; i--) {

@@ -40,14 +40,14 @@ class WireFuzzTest {
     private static final long MAX_ALLOCATED_BYTES = (64 << 10) + MAX_FRAME_BYTES + (64 << 10);
 
     /** An allowance for a few objects per header and one exception. */
-    private static final long MAX_HELLO_BYTES = 64 << 10;
+    private static final long MAX_HELLO_ALLOCATED_BYTES = 64 << 10;
 
     /** Boundary values for a run's length. */
-    private static final int[] LENGTHS = {
+    private static final int[] BOUNDARY_LENGTHS = {
         -1, Integer.MIN_VALUE, Integer.MAX_VALUE, MAX_FRAME_BYTES, MAX_FRAME_BYTES + 1, 8 << 20, 0, 1, 65_536
     };
 
-    private static final String[] VALUES = {
+    private static final String[] BOUNDARY_HEADER_VALUES = {
         "",
         " ",
         "-1",
@@ -70,7 +70,7 @@ class WireFuzzTest {
 
     @Test
     @DisplayName("on a stream are decoded or refused, within the memory limit")
-    void areFramesOrMalformed() {
+    void areDecodedAsFramesOrRefused() {
         while (decoded + malformed < MESSAGES) {
             byte[] wire = mutatedFrames();
             checkAllocation(() -> readAll(wire), MAX_ALLOCATED_BYTES);
@@ -83,10 +83,10 @@ class WireFuzzTest {
 
     @Test
     @DisplayName("in a hello's headers are parsed or refused, with a message that quotes no input")
-    void areHellosOrMalformed() {
+    void areParsedAsHellosOrRefused() {
         while (decoded + malformed < MESSAGES) {
             Map<String, String> headers = mutatedHello();
-            checkAllocation(() -> readHello(headers), MAX_HELLO_BYTES);
+            checkAllocation(() -> readHello(headers), MAX_HELLO_ALLOCATED_BYTES);
         }
 
         report("hellos");
@@ -132,7 +132,7 @@ class WireFuzzTest {
         for (int i = random.nextInt(4); i >= 0; i--) {
             byte[] payload = new byte[random.nextInt(100)];
             FrameType type = TYPES.get(random.nextInt(TYPES.size()));
-            byte[] frame = Frames.run(type, random.nextInt(), Frames.split(payload, random));
+            byte[] frame = Frames.encodedRun(type, random.nextInt(), Frames.split(payload, random));
             if (random.nextInt(3) > 0) {
                 mutate(frame);
                 if (random.nextBoolean()) {
@@ -151,7 +151,7 @@ class WireFuzzTest {
 
     private void mutate(byte[] frame) {
         if (random.nextInt(4) == 0) {
-            ByteBuffer.wrap(frame).putInt(LENGTHS[random.nextInt(LENGTHS.length)]);
+            ByteBuffer.wrap(frame).putInt(BOUNDARY_LENGTHS[random.nextInt(BOUNDARY_LENGTHS.length)]);
         }
         for (int i = random.nextInt(4); i > 0; i--) {
             int at = random.nextInt(random.nextBoolean() ? WireFrame.HEADER_BYTES : frame.length);
@@ -186,7 +186,7 @@ class WireFuzzTest {
         StringBuilder text = new StringBuilder(value);
         int at = random.nextInt(value.length() + 1);
         return switch (random.nextInt(5)) {
-            case 0 -> VALUES[random.nextInt(VALUES.length)];
+            case 0 -> BOUNDARY_HEADER_VALUES[random.nextInt(BOUNDARY_HEADER_VALUES.length)];
             case 1 -> text.insert(at, (char) random.nextInt(256)).toString();
             case 2 -> value.substring(at);
             case 3 -> value.repeat(1 + random.nextInt(300));
