@@ -35,7 +35,7 @@ public interface Disk {
     }
 
     /**
-     * Deletes this {@linkplain #directory subdirectory} if it is empty. The default keeps it.
+     * Deletes this {@linkplain #directory subdirectory} if it is empty. The default does nothing.
      *
      * @throws IOException if an empty directory cannot be deleted
      */
@@ -81,7 +81,7 @@ public interface Disk {
      * Creates {@code name} as a hard link to a file outside this directory. A disk that links must implement
      * {@link #fileKey}.
      *
-     * @return false, the default, if the caller must copy the file, as across file systems
+     * @return false if the caller must copy the file instead, as across file systems. The default always returns false
      * @throws IOException if {@code name} exists
      */
     default boolean linkFrom(Path source, String name) throws IOException {
@@ -91,7 +91,7 @@ public interface Disk {
     /**
      * Creates {@code target}, outside this directory, as a hard link to a file.
      *
-     * @return false, the default, if the caller must copy the file, or the file is missing
+     * @return false if the file is missing, or the caller must copy it instead. The default always returns false
      * @throws IOException if {@code target} exists
      */
     default boolean linkTo(String name, Path target) throws IOException {
@@ -113,8 +113,9 @@ public interface Disk {
     void syncDirectory() throws IOException;
 
     /**
-     * Identifies the file that has this name now, without opening it. While a file is open, its key stays equal and differs
-     * from the key of every other file. {@link FileStorage#checkIntact} uses it to detect deleted and replaced files.
+     * Identifies the file that has this name now, without opening it. While a file is open, its key stays equal and
+     * differs from the key of every other file. {@link FileStorage#checkIntact} uses it to detect deleted and replaced
+     * files.
      *
      * @return empty if this disk cannot identify files, which is the default
      * @throws IOException if the file is missing or cannot be examined

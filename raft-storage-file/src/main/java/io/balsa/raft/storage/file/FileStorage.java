@@ -35,8 +35,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A crash may lose, tear or reorder unsynced writes; recovery truncates that tail. Corruption of synced data is
  * detected and reported as a {@link CorruptionException}, with one exception: after an unclean shutdown, corruption
- * confined to the last synced batch looks like a torn write. A block that cannot be read counts as corrupt. A corrupt log or
- * snapshot is {@linkplain Builder#repairFromPeers repaired from peers}.
+ * confined to the last synced batch looks like a torn write. A block that cannot be read counts as corrupt. A corrupt
+ * log or snapshot is {@linkplain Builder#repairFromPeers repaired from peers}.
  *
  * <p><b>Threads.</b> See {@link Storage}. Several threads may call {@link #read}.
  *
@@ -46,9 +46,9 @@ import org.jspecify.annotations.Nullable;
  * a {@link StorageFullException} means that nothing was written. Term and vote are overwritten in place and need no
  * space.
  *
- * <p>{@link #open} verifies the whole newest snapshot unless that is {@linkplain #deferSnapshotVerification deferred},
- * and every snapshot read verifies its blocks. If the newest is corrupt, an older one is used, provided that the log
- * has all later entries; {@link #recovery} reports this.
+ * <p>{@link #open} verifies the whole newest snapshot, unless verification is {@linkplain #deferSnapshotVerification
+ * deferred}. Every later read of a snapshot verifies the blocks that it reads. If the newest snapshot is corrupt, an
+ * older one is used, provided that the log has all later entries; {@link #recovery} reports this.
  */
 public final class FileStorage implements Storage {
 
@@ -268,7 +268,7 @@ public final class FileStorage implements Storage {
     /**
      * {@inheritDoc}
      *
-     * <p>Reads the finished log segments and the newest snapshot.
+     * <p>Reads the newest snapshot and all log segments except the active one.
      */
     @Override
     public Scrub scrub() {
@@ -281,8 +281,8 @@ public final class FileStorage implements Storage {
     }
 
     /**
-     * Releases the store. Unless it has failed, first syncs a clean-shutdown marker, which makes all later corruption
-     * detectable. Idempotent.
+     * Releases the store. Unless the store has failed, this first syncs a clean-shutdown marker, which makes all later
+     * corruption detectable. Idempotent.
      *
      * @throws StorageException if the marker cannot be written; the store is released anyway
      */

@@ -59,7 +59,10 @@ final class HostRestore {
         }
     }
 
-    /** Counts the finished groups. Throws if the store holds data that this restore would not have written. */
+    /**
+     * Counts the groups that are fully restored. Throws if the store holds data that this restore would not have
+     * written.
+     */
     private int countRestored(SharedStore store) {
         int restored = 0;
         for (int group : store.catalog.groups(any -> true)) {

@@ -53,8 +53,9 @@ public final class OfflineStore {
     }
 
     /**
-     * One group of the {@link SharedFileStorage} on this disk. {@link #seed} then takes the host's cluster name, creates the shared
-     * store if needed, and refuses a group id that is or was in it. Does no I/O.
+     * One group of the {@link SharedFileStorage} on this disk. {@link #seed} then expects an identity with the name of
+     * the host's cluster. It creates the shared store if needed, and refuses the id of an existing or deleted group.
+     * Does no I/O.
      */
     public static OfflineStore on(Disk disk, int group) {
         return new OfflineStore(
@@ -62,11 +63,13 @@ public final class OfflineStore {
     }
 
     /**
-     * Creates a store from a snapshot. The log starts after the snapshot, which also supplies the term and the current
-     * and initial membership; there is no vote. A crash leaves either a complete store or none.
+     * Creates a store from a snapshot. The log starts after the snapshot. The snapshot also supplies the current term
+     * and both the current and the initial membership. The store holds no vote. A crash leaves either a complete store
+     * or none.
      *
-     * <p>The store has none of the votes and later entries of the node that exported the snapshot. Its node must
-     * therefore join under an id that the cluster has never used, or be the only member of a new cluster.
+     * <p>The store has none of the votes and later entries of the node that exported the snapshot. The node that uses
+     * the store must therefore join under an id that the cluster has never used, or be the only member of a new
+     * cluster.
      *
      * @param identity the owner of the new store
      * @param snapshot the metadata returned by the export
@@ -123,7 +126,8 @@ public final class OfflineStore {
      * @param address the host's peer address
      * @param snapshots the metadata returned by the exports, by group id
      * @throws IllegalStateException if this object was created for a single group
-     * @throws StorageException if the disk holds any other store, some contents do not match their snapshot, or I/O fails
+     * @throws StorageException if the disk holds any other store, some contents do not match their snapshot, or I/O
+     *     fails
      */
     public void restoreGroups(
             NodeIdentity host, String address, SortedMap<Integer, SnapshotInfo> snapshots, GroupContents contents) {
@@ -171,8 +175,8 @@ public final class OfflineStore {
      *   <li>All other nodes, whether they survived or were presumed lost, must rejoin with empty directories.
      * </ul>
      *
-     * <p>The entry gives the cluster a new <em>history id</em>, which identifies its line of log entries. Nodes that
-     * continued under the old id are refused.
+     * <p>The entry gives the cluster a new <em>history id</em>, which distinguishes its log from any log that continues
+     * under the old membership. The cluster refuses nodes whose logs continued under the old id.
      *
      * <p>The term and the entry are durable on return. After a crash, the call can be repeated.
      *

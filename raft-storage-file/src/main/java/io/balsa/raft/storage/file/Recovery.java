@@ -43,7 +43,7 @@ public record Recovery(
 
     /**
      * A pending repair: the store has lost acknowledged entries. The leader replicates them again automatically; until
-     * then the node takes no part in elections.
+     * it has done so, the node takes no part in elections.
      *
      * @param last the last remaining entry
      * @param promised the last entry before the loss; if unknown, the index is {@link Long#MAX_VALUE} and the term is

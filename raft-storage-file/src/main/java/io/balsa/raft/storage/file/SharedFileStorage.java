@@ -25,11 +25,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A {@link HostStorage} in a directory: one write-ahead log for all groups, a mirrored catalog of their terms and votes, and a
- * subdirectory for each group that has snapshots. It survives any process or machine crash if the disk honours fsync.
+ * A {@link HostStorage} in a directory: one write-ahead log for all groups, a mirrored catalog of their terms and
+ * votes, and a subdirectory for each group that has snapshots. It survives any process or machine crash if the disk
+ * honours fsync.
  *
- * <p>Corruption and full disks are handled as {@link FileStorage} describes. Only the groups whose entries are corrupt need
- * repair; if those cannot be identified, all do. A failed write or sync of the log or the catalog fails every group.
+ * <p>Corruption and full disks are handled as {@link FileStorage} describes. Only the groups whose entries are corrupt
+ * need repair. If those groups cannot be identified, every group needs repair. A failed write or sync of the log or the
+ * catalog fails every group.
  *
  * <p><b>Threads.</b> See {@link HostStorage}. Look-ups never wait for the disk.
  */
@@ -152,7 +154,7 @@ public final class SharedFileStorage implements HostStorage {
     }
 
     /**
-     * Closes all groups and releases the store. Unless it has failed, first syncs everything. Idempotent.
+     * Closes all groups and releases the store. Unless the store has failed, this first syncs everything. Idempotent.
      *
      * @throws StorageException if that sync fails; the store is released anyway
      */
@@ -205,8 +207,8 @@ public final class SharedFileStorage implements HostStorage {
         }
 
         /**
-         * Sets how much log all groups together may retain before the host snapshots and compacts the largest. The log's files
-         * take about twice the retained bytes, plus four segments.
+         * Sets how much log all groups together may retain before the host snapshots and compacts the groups that
+         * retain the most. The log's files take about twice the retained bytes, plus four segments.
          *
          * @param bytes positive; default four segments
          */
@@ -226,7 +228,7 @@ public final class SharedFileStorage implements HostStorage {
 
         /**
          * Like {@link FileStorage.Builder#repairFromPeers}. If a corrupt log cannot be repaired, the whole store
-         * refuses to open. If a corrupt snapshot cannot, only its group does.
+         * refuses to open. If a corrupt snapshot cannot be repaired, only its group refuses to open.
          */
         public Builder repairFromPeers(boolean repair) {
             common.repairFromPeers(repair);

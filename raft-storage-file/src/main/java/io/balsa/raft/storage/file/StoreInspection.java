@@ -47,8 +47,8 @@ import org.jspecify.annotations.Nullable;
  * the largest run of entries, plus 20 bytes per run in the log.
  *
  * <p>An open inspection prevents a node from starting on the store. A store already {@linkplain #isInUse in use} can be
- * read but not {@linkplain #verify verified}. Its node must run in another process: on most systems, closing a file
- * releases all of the process's locks on it.
+ * read but not {@linkplain #verify verified}. The node that uses it must run in another process: on most systems,
+ * closing a file releases all of the process's locks on it.
  */
 public final class StoreInspection implements AutoCloseable {
 
@@ -95,9 +95,9 @@ public final class StoreInspection implements AutoCloseable {
     }
 
     /**
-     * Opens one group of a {@link SharedFileStorage}, and throws as {@link #of(Path)} does. In its reports, the segments, bytes and
-     * torn runs are those of the shared log, and {@code closed} means that the catalog records the log's end. It needs about 150
-     * bytes of memory per run of any group.
+     * Opens one group of a {@link SharedFileStorage}, and throws as {@link #of(Path)} does. In the reports of such an
+     * inspection, the segments, bytes and torn runs are those of the shared log, and {@code closed} means that the
+     * catalog records the log's end. The inspection needs about 150 bytes of memory for each run in the shared log.
      */
     public static StoreInspection of(Path directory, int group) {
         return on(new ReadOnlyDirectory(Objects.requireNonNull(directory, "directory")), OptionalInt.of(group));

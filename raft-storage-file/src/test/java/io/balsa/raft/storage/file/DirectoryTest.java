@@ -174,7 +174,7 @@ class DirectoryTest {
     @Test
     @Tag("long")
     @DisabledOnOs(OS.WINDOWS)
-    @DisplayName("gets a durable name even if an interrupted start created it")
+    @DisplayName("has its parent synced even if it already exists, because an interrupted start may have created it")
     void syncsTheNameOfAnExistingDirectory() throws IOException {
         Path store = Files.createDirectory(directory.resolve("store"));
         Path syncs = directory.resolve("syncs.jfr");

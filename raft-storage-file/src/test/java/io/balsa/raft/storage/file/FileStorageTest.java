@@ -117,7 +117,7 @@ class FileStorageTest {
     }
 
     @Test
-    @DisplayName("starts a new segment when one is full, and gives an oversized run its own")
+    @DisplayName("starts a new segment when one is full, and gives an oversized run a segment of its own")
     void continuesInNewSegments() {
         FaultyDisk disk = new FaultyDisk();
         FileStorage storage =

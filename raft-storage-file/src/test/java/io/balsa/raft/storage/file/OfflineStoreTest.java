@@ -183,7 +183,9 @@ class OfflineStoreTest {
         ForcedMembership forced = OfflineStore.on(disk).forceMembership(SOLE_VOTER);
 
         assertThat(forced.before()).isEqualTo(INITIAL_MEMBERSHIP);
-        assertThat(forced.entry()).as("a term after that of the log").isEqualTo(new LogPosition(73, 10));
+        assertThat(forced.entry())
+                .as("the forced entry, in a term above the log's last term")
+                .isEqualTo(new LogPosition(73, 10));
     }
 
     @Test

@@ -142,6 +142,7 @@ class StoreInspectionTest {
         assertThat(corrupt).isGreaterThan(500);
     }
 
+    /** Returns 1 if both refuse the store, and 0 if both accept it. */
     private static int expectSameResultAsStartup(FaultyDisk disk, String what) {
         String found = "";
         try {

@@ -7,8 +7,8 @@ import io.balsa.raft.transport.Transport.Receiver;
 import java.nio.ByteBuffer;
 
 /**
- * Forwards calls to a receiver until it is closed. Logs the receiver's exceptions, so that they do not terminate a
- * transport thread.
+ * Forwards calls to a receiver until {@link #close} is called. Logs the receiver's exceptions, so that they do not
+ * terminate a transport thread.
  */
 final class GatedReceiver implements Receiver {
 

@@ -53,11 +53,12 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p><b>Threads.</b> See {@link Transport}. {@link #flush} writes up to 128 KiB per stream on the calling thread
- * without blocking; transport threads write the rest. These are daemons named
+ * without blocking; transport threads write the rest. The transport threads are daemons named
  * {@code raft-http-<node>-<purpose>-<number>}. {@link #close} stops them within about a second.
  *
- * <p><b>Errors.</b> Only {@link #bind} and {@link #start} fail. A later problem is logged once, when it begins, and
- * counted in {@link #links}. If a thread that all links depend on dies, {@link #failure} reports it.
+ * <p><b>Errors.</b> A network problem causes an exception only in {@link #bind} and {@link #start}. A later problem is
+ * logged once, when it begins, and counted in {@link #links}. If a thread that all links depend on dies,
+ * {@link #failure} reports it.
  */
 public final class HttpTransport implements Transport {
 
@@ -183,7 +184,7 @@ public final class HttpTransport implements Transport {
     public int maxFrameBytes(Lane lane) {
         int frameBytes = options.limits().frameBytes();
         if (lane == Lane.HEARTBEAT) {
-            return frameBytes; // its queue holds one frame of each group, whatever the size
+            return frameBytes; // this lane's queue holds one frame of each group, whatever its size
         }
         int queueBytes = Objects.requireNonNull(options.limits().queueBytes().get(lane), "lane");
         return Math.min(frameBytes, queueBytes - WireFrame.OVERHEAD_BYTES);
@@ -339,7 +340,10 @@ public final class HttpTransport implements Transport {
             return this;
         }
 
-        /** Authenticates peers and encrypts all traffic. All nodes must use the same method. */
+        /**
+         * Authenticates peers and encrypts all traffic. All nodes must authenticate in the same way: all with
+         * certificates, or all with a shared secret.
+         */
         public Builder tls(Tls security) {
             tls = Objects.requireNonNull(security, "security");
             return this;

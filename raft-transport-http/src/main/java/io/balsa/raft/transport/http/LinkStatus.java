@@ -11,15 +11,15 @@ import java.util.Optional;
  * @param peer the peer's id
  * @param address the address dialled
  * @param state the state of the main outbound stream
- * @param connections how often that stream was opened; all but the first are reconnects
+ * @param connections the number of times that the main stream was opened; all but the first are reconnects
  * @param sent the traffic passed to the HTTP client, including keep-alive bytes
  * @param received the traffic received intact, including keep-alive bytes
  * @param dropped the frames not sent
  * @param queuedBytes an upper bound on the wire size of the frames queued for both streams
  * @param roundTrip the recent average round-trip time through the network and both transports; empty until measured
- * @param problem why the stream is not open, as logged; empty during the first connection attempt. An open stream has a
- *     problem only if the peer's address has changed and the peer is not reachable at the new one, so that the next
- *     connection will fail
+ * @param problem why the stream is not open, as logged; empty during the first connection attempt. While the stream is
+ *     open, a problem is reported only if the peer's address has changed and the peer is not reachable at the new
+ *     address. The next connection will then fail
  */
 public record LinkStatus(
         NodeId peer,

@@ -184,7 +184,7 @@ final class RunningTransport {
     void close() {
         long deadline = System.nanoTime() + MAX_CLOSE_NANOS;
         receiver.close();
-        // Stop the timer first: then nothing redials, and this thread may change the links.
+        // Stop the timer first. After that no link reconnects, and this thread may change the links' state.
         timer.shutdownNow();
         await(timer, System.nanoTime() + MAX_TIMER_CLOSE_NANOS);
         links.close();

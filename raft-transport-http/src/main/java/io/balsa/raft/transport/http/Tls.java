@@ -23,8 +23,8 @@ import javax.net.ssl.SSLContext;
  *         .tls(Tls.pem(Path.of("n1.pem"), Path.of("n1.key"), Path.of("authorities.pem")))
  * }</pre>
  *
- * <p><b>Certificates.</b> Each node has its own, valid for client and server authentication, with these subject
- * alternative names:
+ * <p><b>Certificates.</b> Each node has its own certificate, which is valid for client and server authentication, with
+ * these subject alternative names:
  *
  * <ul>
  *   <li>a URI such as {@code raft://orders/1} for node 1 of cluster {@code orders}; see {@link #withRule} for other
@@ -36,7 +36,8 @@ import javax.net.ssl.SSLContext;
  * or cluster. Both sides log the reason.
  *
  * <p><b>Renewal.</b> The transport checks the files every ten seconds. If they have changed and are valid, it loads
- * them and reconnects without losing queued frames. If they are invalid, it keeps the old ones and logs the reason.
+ * them and reconnects without losing queued frames. If they are invalid, it keeps the old credentials and logs the
+ * reason.
  */
 public final class Tls {
 
@@ -79,8 +80,8 @@ public final class Tls {
      * <pre>{@code openssl rand -hex 32 > raft.secret}</pre>
      *
      * <p>Secrets on later lines are also accepted. To rotate without downtime, finish each step on all nodes: add the
-     * new secret as the second line, move it first, then remove the old one. Blank lines and comments are skipped, and
-     * a block between {@code BEGIN} and {@code END} lines counts as one secret.
+     * new secret as the second line, move it to the first line, then remove the old secret. Blank lines and comments
+     * are skipped, and a block between {@code BEGIN} and {@code END} lines counts as one secret.
      */
     public static Tls sharedSecret(Path file) {
         return new Tls(Optional.of(new SharedSecret(file)), Optional.empty(), (certificate, cluster, node) -> true);

@@ -39,7 +39,10 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(60)
 class ApplicationJvmTest {
 
-    /** Runs in a child JVM with a larger common pool, because futures do not use that pool on two cores. */
+    /**
+     * Runs in a child JVM with a larger common pool, because on two cores CompletableFuture does not use the default
+     * common pool.
+     */
     static final class BusyCommonPool {
 
         public static void main(String[] args) {
@@ -171,7 +174,8 @@ class ApplicationJvmTest {
         };
 
         try (Server one = Server.start(1, settings -> settings.random(failing))) {
-            one.setPeers(Member.of(2, one.transport.address())); // refused, so the timer draws a backoff
+            one.setPeers(
+                    Member.of(2, one.transport.address())); // the hello is refused, so the timer uses the random source
 
             await().until(() -> one.transport.failure().orElse("").contains("OutOfMemoryError: injected"));
         }

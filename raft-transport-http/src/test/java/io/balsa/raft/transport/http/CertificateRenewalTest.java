@@ -107,8 +107,8 @@ class CertificateRenewalTest {
             TestAuthority.Issued next = oldAuthority.issue(1);
             install(1, next);
             await().until(() -> next.certificate().equals(presented.get(one.id)));
-            // So far only the hello has used the new certificate. Wait for the new stream, so that each renewal opens
-            // its own.
+            // So far only the hello has used the new certificate. Wait until the new stream is open,
+            // so that the next renewal opens another one.
             int before = i + 1;
             await().until(() -> one.link().connections() > before);
         }
@@ -123,7 +123,7 @@ class CertificateRenewalTest {
     }
 
     @Test
-    @DisplayName("may come from a new CA once all nodes trust both; removing the old CA disconnects its nodes")
+    @DisplayName("may come from a new CA once both CAs are trusted; removing the old CA disconnects its users")
     void replaceAnAuthority() throws Exception {
         trust(oldAuthority, newAuthority);
         install(1, newAuthority.issue(1));

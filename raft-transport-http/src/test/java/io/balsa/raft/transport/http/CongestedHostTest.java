@@ -45,7 +45,8 @@ class CongestedHostTest {
     }
 
     @Test
-    @DisplayName("a light group commits ahead of 40 MB of busy groups' entries, and no frame is dropped")
+    @DisplayName(
+            "a group with one small entry commits ahead of 40 MB of other groups' entries, and no frame is dropped")
     void lightGroupOvertakes() {
         for (int group = 0; group <= BUSY_GROUPS; group++) {
             create(group);

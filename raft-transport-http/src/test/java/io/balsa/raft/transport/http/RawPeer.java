@@ -92,7 +92,7 @@ public final class RawPeer implements AutoCloseable {
         socket.getOutputStream().write(text.getBytes(StandardCharsets.US_ASCII));
     }
 
-    /** Waits for a response or the end of the connection, and returns true for the end. */
+    /** Waits until the server responds or closes the connection, and returns true if it closed the connection. */
     public boolean isClosedWithoutResponse() throws IOException {
         try {
             return socket.getInputStream().read() < 0;

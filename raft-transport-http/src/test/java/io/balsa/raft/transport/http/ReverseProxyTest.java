@@ -78,7 +78,7 @@ class ReverseProxyTest {
                     awaitDelivery(one, restarted, 0);
                 }
                 assertThat(one.recorder.gone())
-                        .as("the proxy hides the end of the process")
+                        .as("no process is reported as dead, because the proxy still accepts connections")
                         .isEmpty();
             } finally {
                 proxy.destroyForcibly().waitFor();

@@ -58,7 +58,7 @@ public final class Server implements AutoCloseable {
         two.setPeers(one.member());
     }
 
-    /** Sends a numbered frame until it arrives: frames are dropped while a link is down. */
+    /** Resends a numbered frame until it arrives, because frames are dropped while a link is down. */
     public static void awaitDelivery(Server from, Server to, int number) {
         await().untilAsserted(() -> {
             from.send(to, number);

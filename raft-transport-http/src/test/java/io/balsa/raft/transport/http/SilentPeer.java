@@ -23,7 +23,7 @@ public final class SilentPeer implements AutoCloseable {
         return new SilentPeer("");
     }
 
-    /** Accepts hellos as this node until a stream opens, and never reads the stream. */
+    /** Accepts hellos, with this node id, until a stream opens. Never reads that stream. */
     public static SilentPeer afterHello(long node) throws IOException {
         return new SilentPeer("HTTP/1.1 204 No Content\r\n" + Hello.NODE + ": " + node + "\r\n" + Hello.STORE
                 + ": 1\r\n" + Hello.SESSION + ": 77\r\n\r\n");

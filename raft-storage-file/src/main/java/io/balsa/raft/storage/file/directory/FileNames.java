@@ -14,8 +14,8 @@ public final class FileNames {
     public static final String HARD_STATE = "hard-state";
 
     /**
-     * The name of a shared store's identity until all its groups are restored. Every release refuses a store without an
-     * identity file, so none can open a partial restore.
+     * The name of a shared store's identity file until all its groups are restored. Every release refuses a store
+     * without an identity file, so none can open a partial restore.
      */
     public static final String RESTORING = IDENTITY + ".restoring";
 

@@ -14,7 +14,8 @@ import java.util.zip.CRC32C;
  * <pre>
  *   0  u32  magic
  *   4  u32  CRC32C of everything that follows, to the end of the block
- *   8  u32  format version: 1; 2 in a file set and its store's identity; 3 in a shared store's identity
+ *   8  u32  format version: 2 in a file-set snapshot and in its store's identity file;
+ *          3 in a shared store's identity file; otherwise 1
  *  12  u32  length of the cluster's name
  *  16  u64  node id
  *  24  u64  store id

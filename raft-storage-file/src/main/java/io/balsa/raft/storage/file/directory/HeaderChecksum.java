@@ -3,7 +3,10 @@ package io.balsa.raft.storage.file.directory;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
-/** The CRC32C of a store id followed by other bytes. A writer reuses one instance, which allocates nothing. Not thread-safe. */
+/**
+ * The CRC32C of a store id followed by other bytes. A writer reuses one instance, which allocates nothing. Not
+ * thread-safe.
+ */
 public final class HeaderChecksum {
     private final CRC32C crc = new CRC32C();
     private final byte[] salt;

@@ -37,7 +37,7 @@ public final class InspectedDisk implements ReadOnlyDisk {
         this.inUse = inUse;
     }
 
-    /** Reports the progress of later reads, which are expected to total this many bytes. */
+    /** Reports the progress of later reads, which are expected to read {@code total} bytes in all. */
     public void reportTo(Progress progress, long total) {
         long[] read = new long[1];
         counter = bytes -> {

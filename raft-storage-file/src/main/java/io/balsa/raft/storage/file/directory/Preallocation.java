@@ -70,7 +70,8 @@ public final class Preallocation {
 
     private long step(long allocated) {
         if (meanBatchBytes < SMALL_BATCH_BYTES) {
-            return Math.min(Math.max(allocated, INITIAL_BYTES), MAX_STEP_BYTES); // a long stall, but a rare one
+            return Math.min(
+                    Math.max(allocated, INITIAL_BYTES), MAX_STEP_BYTES); // large steps stall the writer, but rarely
         }
         return meanBatchBytes < LARGE_BATCH_BYTES ? INITIAL_BYTES : MIN_STEP_BYTES;
     }

@@ -19,7 +19,7 @@ public final class StoreDirectory {
                         + " is in use by another server; stop that one, or give this one a directory of its own"));
     }
 
-    /** Throws if the directory has store files but no identity. */
+    /** Throws if the directory has store files but no identity file. */
     public static void requireIdentity(Disk disk, List<String> files) {
         requireNotRestoring(disk, files);
         if (!files.contains(FileNames.IDENTITY) && files.stream().anyMatch(FileNames::isStored)) {

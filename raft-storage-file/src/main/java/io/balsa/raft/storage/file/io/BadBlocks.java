@@ -86,7 +86,10 @@ public final class BadBlocks {
         }
     }
 
-    /** Writes back the bytes that {@link #readAll} returned, except the bad blocks, which are not in the page cache. */
+    /**
+     * Writes back the bytes that {@link #readAll} returned, but skips the bad blocks. They were returned as filler, and
+     * are not in the page cache.
+     */
     public void writeReadable(DiskFile file, ByteBuffer bytes, long position) throws IOException {
         long end = position + bytes.limit();
         long at = position;

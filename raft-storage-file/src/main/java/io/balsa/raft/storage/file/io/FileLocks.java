@@ -35,7 +35,8 @@ public final class FileLocks {
     private static final Map<Object, FileChannel> HELD = new HashMap<>();
 
     /**
-     * Channels that found the file locked by another class loader or by the application. The next attempt reuses them.
+     * Channels that found the file locked by another class loader or by the application. Closing one would drop that
+     * lock, so they stay open, and the next attempt reuses them.
      */
     private static final Map<Attempt, FileChannel> KEPT_OPEN = new HashMap<>();
 

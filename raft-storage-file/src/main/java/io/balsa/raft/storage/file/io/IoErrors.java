@@ -16,7 +16,9 @@ public final class IoErrors {
 
     private IoErrors() {}
 
-    /** Whether this failure or a cause reports a full disk. Java has no exception type for that, so the message decides. */
+    /**
+     * Whether this failure or a cause reports a full disk. Java has no exception type for that, so the message decides.
+     */
     public static boolean isDiskFull(Throwable failure) {
         @Nullable Throwable reason = failure;
         while (reason != null) {

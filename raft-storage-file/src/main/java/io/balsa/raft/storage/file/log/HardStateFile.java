@@ -29,8 +29,8 @@ import java.util.Optional;
  * 120  u64  log offset up to which the log was durable when this was written
  * </pre>
  *
- * <p>Both slots are written when the store is created. Every log record carries the version that was durable before it,
- * so recovery detects the loss of the newer slot.
+ * <p>Both slots are written when the store is created. Every log record carries the hard-state version that was durable
+ * when the record was written, so recovery detects the loss of the newer slot.
  */
 final class HardStateFile implements Closeable {
 
@@ -145,7 +145,10 @@ final class HardStateFile implements Closeable {
         replaceOlder(newest.version + 1, state, syncedOffset);
     }
 
-    /** Records the end of the log, so that a truncated log is detected, and copies term and vote to the other slot. */
+    /**
+     * Copies term and vote to the older slot, together with the end of the log, so that recovery detects a truncated
+     * log.
+     */
     void writeClosed(long syncedOffset) throws IOException {
         replaceOlder(newest.version, newest.state, syncedOffset);
     }

@@ -161,8 +161,8 @@ final class LogRecovery {
     }
 
     /**
-     * Enters the next segment. If it does not follow the last entry, a snapshot has replaced the log, which restarts
-     * here.
+     * Enters the next segment. If its header does not name the last entry as its predecessor, a snapshot has replaced
+     * the log, and the log restarts with this segment.
      */
     private void enter(SegmentHeader segment) {
         replayedSegments.add(segment);
@@ -177,7 +177,7 @@ final class LogRecovery {
         index.restartAfter(position.index());
     }
 
-    /** Reads the header of the segment that a CONTINUED record leads to, which must exist. */
+    /** Reads the header of the segment that a CONTINUED record points to. Throws if that segment is missing. */
     private SegmentHeader requireSegmentAt(long base, List<String> names) throws IOException {
         String name = FileNames.segment(base);
         if (!names.contains(name)) {
@@ -252,7 +252,8 @@ final class LogRecovery {
     }
 
     /**
-     * Records which log offset and hard-state version a header shows to be durable, even if its record is then dropped.
+     * Notes the log offset and hard-state version that a header shows to be durable. They hold even if the header's
+     * record is dropped.
      */
     private void noteDurable(RecordHeader header) {
         syncedOffset = Math.max(syncedOffset, header.synced());

@@ -175,15 +175,15 @@ final class LogWriter implements Closeable {
     }
 
     /**
-     * Starts the next segment. The segment is made durable, then the CONTINUED record that points to it, and only then
-     * is it written to. Recovery can therefore treat a CONTINUED record without its segment as corruption, and likewise
-     * records in a segment that no CONTINUED record points to.
+     * Starts the next segment. First the new segment is made durable, then the CONTINUED record that points to it. Only
+     * after that are records written to the new segment. Recovery can therefore treat a CONTINUED record without its
+     * segment as corruption, and likewise records in a segment that no CONTINUED record points to.
      *
      * @throws DiskFullException if the disk is too full for the segment and the record; the log is unchanged
      */
     private void continueInNextSegment(LogPosition before, long hardStateVersion) throws IOException {
         sync();
-        ensureCapacity(0); // a CLOSED record may have used the space kept for this one
+        ensureCapacity(0); // a CLOSED record may have used the space kept for the CONTINUED record
         RecordHeader emptyRecord = emptyRecord(RecordKind.CONTINUED, hardStateVersion);
         int nextChain = RecordHeader.chainValueOf(emptyRecord.encode(headerBytes, checksum));
         SegmentHeader header = new SegmentHeader(identity, end() + emptyRecord.recordBytes(), before, nextChain);
@@ -242,7 +242,7 @@ final class LogWriter implements Closeable {
         }
     }
 
-    /** Releases a spare segment or, if none is left, the reserve. Returns whether there was either. */
+    /** Releases a spare segment or, if none is left, the reserve. Returns false if there was nothing to release. */
     private boolean releaseSpace() throws IOException {
         return spares.release() || reserve.release();
     }

@@ -13,7 +13,7 @@ import java.util.Optional;
 final class LostTail implements SegmentScan.Visitor {
 
     private Optional<LogPosition> last = Optional.empty();
-    private long knownUpTo; // no run follows "last" before this log offset
+    private long knownUpTo; // up to this log offset, it is certain that no run follows "last"
     private long synced;
     private long hardStateVersion;
 

@@ -14,7 +14,8 @@ import java.util.ArrayList;
 import java.util.Deque;
 
 /**
- * A single-group store that is locked and recovered. Its methods are the writes that involve both the log and the hard state.
+ * A single-group store that is locked and recovered. Its methods are the writes that involve both the log and the hard
+ * state.
  *
  * @param state the state that recovery found
  * @param open the resources to close, in order

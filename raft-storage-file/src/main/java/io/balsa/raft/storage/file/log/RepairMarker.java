@@ -27,7 +27,7 @@ import java.util.Optional;
  * @param promised the last entry before the loss
  */
 public record RepairMarker(LogPosition promised, Phase phase) {
-    /** The step that the repair has reached. Only a {@code WRITABLE} log may be appended to. */
+    /** The step that the repair has reached. Entries may be appended only in the {@code WRITABLE} phase. */
     enum Phase {
         WRITABLE,
         TRUNCATING,
@@ -38,7 +38,10 @@ public record RepairMarker(LogPosition promised, Phase phase) {
 
     static final int BYTES = 128;
 
-    /** Whether the log is being truncated or discarded. Then nothing was appended since {@link #promised} was recorded. */
+    /**
+     * Whether the log is being truncated or discarded. If so, nothing was appended since {@link #promised} was
+     * recorded.
+     */
     boolean isInProgress() {
         return phase != Phase.WRITABLE;
     }

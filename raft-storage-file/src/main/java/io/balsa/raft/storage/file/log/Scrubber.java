@@ -19,8 +19,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rereads the finished log segments and the newest snapshot in small steps, to find latent corruption. A finding is
- * reported at every step until its file is deleted or replaced. One thread calls it, concurrently with the writers.
+ * Rereads the newest snapshot and all log segments except the active one, in small steps, to find latent corruption. A
+ * finding is reported at every step until its file is deleted or replaced. One thread calls it, concurrently with the
+ * writers.
  */
 public final class Scrubber implements Closeable {
 
@@ -37,11 +38,11 @@ public final class Scrubber implements Closeable {
     private final Deque<Long> remainingSegments = new ArrayDeque<>(); // still to be read in this round
     private @Nullable SegmentScan segment; // the one being read, if any
     private long segmentBase;
-    private long nextRecordOffset; // log offset of the next record in it
+    private long nextRecordOffset; // in the segment being read
     private int chain;
     private @Nullable SnapshotSource snapshot; // the one being read, if any
     private long snapshotPosition;
-    private long generation; // the snapshots' generation when this one was opened
+    private long generation; // the snapshots' generation when the snapshot being read was opened
     private boolean snapshotReached; // whether this round has reached the snapshot
     private Optional<Finding> finding = Optional.empty();
 

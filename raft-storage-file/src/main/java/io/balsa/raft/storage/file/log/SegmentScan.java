@@ -113,7 +113,9 @@ final class SegmentScan implements Closeable {
         return Math.max(segment.reused() ? endOfRecords[0] : endOfNonZero, endOfUnreadable());
     }
 
-    /** The run in this record, if it is intact; valid until the next call. */
+    /**
+     * The run in this record, if it is intact. The run shares the read buffer, so it is valid only until the next call.
+     */
     Optional<EntryRun> runOf(RecordHeader header) throws IOException {
         long at = positionOf(header.offset());
         if (header.kind() != RecordKind.RUN || at + header.recordBytes() > size) {
@@ -123,7 +125,8 @@ final class SegmentScan implements Closeable {
     }
 
     /**
-     * Passes every intact record header from this log offset on to {@code onHeader}, trying each aligned position.
+     * Tries each aligned position, starting at this log offset, and passes every intact record header to
+     * {@code onHeader}.
      *
      * @return the log offset after the last window that is not all zeros
      */
@@ -159,7 +162,10 @@ final class SegmentScan implements Closeable {
         return at;
     }
 
-    /** A separate method, so that the JIT compiles this hot loop without the code that decodes a header. */
+    /**
+     * Finds the next position that holds a record's magic number. This is a separate method, so that the JIT compiles
+     * this hot loop without the code that decodes a header.
+     */
     private static int nextMagic(ByteBuffer bytes, int from) {
         int at = from;
         while (at + RecordHeader.BYTES <= bytes.limit() && bytes.getInt(at) != RecordHeader.MAGIC) {

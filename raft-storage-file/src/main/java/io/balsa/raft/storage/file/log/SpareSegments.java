@@ -14,7 +14,9 @@ import java.util.Deque;
  */
 final class SpareSegments {
 
-    /** One spare is enough with one snapshot per segment. The second is for when a snapshot is late. */
+    /**
+     * One spare is enough if the node takes one snapshot per segment. The second spare is used when a snapshot is late.
+     */
     private static final int MAX_SPARES = 2;
 
     /**
@@ -64,8 +66,8 @@ final class SpareSegments {
     }
 
     /**
-     * Renames a spare to this segment's temporary name, durably. Otherwise a crash could restore the old name of an
-     * overwritten file, which would then look like a corrupt segment.
+     * Renames a spare to this segment's temporary name, and syncs the directory. Without that sync, a crash could
+     * restore the old name of an overwritten file, which would then look like a corrupt segment.
      *
      * @return false if there is no spare
      */

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 /**
  * Creates a single-group store atomically. All files are first written and synced under temporary names. Renaming the
  * identity file then commits the creation, and the other files are renamed after it. A crash before that rename leaves
- * no store; after it, the next startup {@linkplain #finish finishes} the creation.
+ * no store; after a later crash, the next startup {@linkplain #finish finishes} the creation.
  */
 public final class StoreCreation {
 
@@ -76,8 +76,8 @@ public final class StoreCreation {
     }
 
     /**
-     * Renames the files that still have temporary names. The identity's name is made durable first, because store files
-     * without an identity count as corruption.
+     * Renames the files that still have temporary names. The rename of the identity file is made durable first, because
+     * store files without an identity file count as corruption.
      */
     void finish(List<String> files) throws IOException {
         List<String> unpublished = unpublished(files);

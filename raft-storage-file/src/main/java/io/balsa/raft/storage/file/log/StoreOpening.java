@@ -237,8 +237,8 @@ public final class StoreOpening {
     }
 
     /**
-     * Installs the newest snapshot if the log lacks its last entry. Either a crash interrupted its installation, or it
-     * covers committed entries that this node had not synced. In both cases the snapshot takes precedence.
+     * Installs the newest snapshot if the log lacks its last entry. Either a crash interrupted the installation, or the
+     * snapshot covers committed entries that this node had not synced. In both cases the snapshot takes precedence.
      *
      * @return whether the log was dropped
      */

@@ -18,11 +18,12 @@ import java.util.Optional;
 
 /**
  * Prepares a store with a corrupt log or snapshot for repair by a leader. The log is truncated at the corruption, or
- * restarted after the newest intact snapshot, and a {@linkplain RepairMarker marker} records how far it reached. Until
- * it has caught up, the node {@linkplain io.balsa.raft.storage.StoredState#promised takes no part in elections}.
- * Removed data is <em>set aside</em> in files that recovery ignores, and deleted only when the repair has ended.
+ * restarted after the newest intact snapshot, and a {@linkplain RepairMarker marker} records where the log ended
+ * before. Until the log has caught up, the node {@linkplain io.balsa.raft.storage.StoredState#promised takes no part in
+ * elections}. Removed data is <em>set aside</em> in files that recovery ignores, and deleted only when the repair has
+ * ended.
  *
- * <p>It can be repeated after a crash at any point, because the marker is durable before the log is changed.
+ * <p>These steps can be repeated after a crash at any point, because the marker is durable before the log is changed.
  */
 final class StoreRepair {
 
@@ -64,8 +65,8 @@ final class StoreRepair {
      * @param remains the usable part of the log
      * @param newest the newest intact snapshot
      * @return the files that were set aside
-     * @throws CorruptionException the given one, if no other voter could supply the lost entries, or the latest term
-     *     and vote are lost too
+     * @throws CorruptionException {@code corruption} itself, if no other voter could supply the lost entries, or if the
+     *     latest term and vote are lost too
      */
     List<String> removeCorruption(CorruptionException corruption, LogRemains remains, Optional<SnapshotInfo> newest)
             throws IOException {

@@ -92,7 +92,10 @@ public final class StoredLog implements Closeable {
         return reader.hasSegment(segment);
     }
 
-    /** The last index in this segment or an earlier one. A snapshot up to it makes the segment obsolete. */
+    /**
+     * The index of the last entry in this segment or an earlier one. A snapshot up to that index makes the segment
+     * obsolete.
+     */
     long lastIndexOf(long segment) {
         return reader.segmentAfter(segment).map(index::lastIndexBefore).orElse(0L);
     }
@@ -113,7 +116,7 @@ public final class StoredLog implements Closeable {
     }
 
     /**
-     * Replaces the log up to the position of a durable snapshot. If the log contains that entry, later entries stay.
+     * Replaces the log up to the last entry of a durable snapshot. If the log contains that entry, later entries stay.
      * Otherwise the whole log is dropped, durably.
      */
     void install(LogPosition snapshot, long hardStateVersion) throws IOException {

@@ -110,7 +110,6 @@ final class TailCleanup {
         return cutBytes > 0;
     }
 
-    /** The length without trailing zeros. */
     private static int lengthWithoutTrailingZeros(ByteBuffer contents) {
         int length = contents.limit();
         while (length > 0 && contents.get(length - 1) == 0) {

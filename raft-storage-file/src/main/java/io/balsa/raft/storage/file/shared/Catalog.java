@@ -40,7 +40,7 @@ public final class Catalog implements Closeable {
     private volatile WalMark logSynced;
     private volatile long durableVersion;
 
-    /** Creates the catalog from a recovered image. Call {@link #rewrite} before the first commit. */
+    /** Creates the catalog from a recovered image. The caller must call {@link #rewrite} before the first commit. */
     Catalog(StoreContext context, CatalogImage image) {
         storeId = context.host().storeId();
         slackBytes = Preallocation.first(context.settings().segmentBytes()) / 4;

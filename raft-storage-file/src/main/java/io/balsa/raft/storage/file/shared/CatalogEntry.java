@@ -16,11 +16,11 @@ import java.util.Optional;
 /**
  * The catalog's record of one group.
  *
- * @param epoch log records with another epoch are ignored. It increases whenever the whole log is dropped, across
- *     deletions too
+ * @param epoch a counter that increases whenever the group's whole log is dropped, which includes a deletion. Log
+ *     records with another epoch are ignored
  * @param base the log begins after this position
  * @param promised the log's last position before corruption destroyed entries; zero if none were lost
- * @param syncedSnapshot the index of a snapshot whose name is known to be durable, or {@link #DISCARDING}
+ * @param syncedSnapshot the index of a snapshot whose directory entry is known to be durable, or {@link #DISCARDING}
  * @param replica the group's identity and initial membership on this host; empty if the group was deleted
  */
 public record CatalogEntry(
@@ -118,7 +118,10 @@ public record CatalogEntry(
                 .array();
     }
 
-    /** Encodes the entry without the replica's identity and initial membership, which an earlier entry holds. */
+    /**
+     * Encodes the entry without the replica's identity and initial membership, which an earlier batch of the catalog
+     * already holds.
+     */
     byte[] encodeChange() {
         ByteBuffer out = ByteBuffer.allocate(FIXED_BYTES).putInt(id).put((byte) STATE_CODES.indexOf(state));
         out.putLong(hardState.currentTerm())

@@ -58,7 +58,10 @@ final class CatalogFiles implements Closeable {
         mirrors.forEach(mirror -> steps.add(() -> mirror.file().force()));
     }
 
-    /** Replaces one copy after the other. On a full disk they are overwritten instead, so that votes need no space. */
+    /**
+     * Plans to replace the two copies with new files, one after the other. On a full disk the copies are overwritten in
+     * place instead, so that votes need no space.
+     */
     void planReplace(ByteBuffer image, long size) {
         position = image.limit();
         for (Mirror mirror : mirrors) {
@@ -108,7 +111,7 @@ final class CatalogFiles implements Closeable {
 
         void write(ByteBuffer image, long wantedSize) throws IOException {
             if (file != null) {
-                watch.check(); // replacing the file would hide that the directory was swapped
+                watch.check(); // check first: a new file would hide that the directory was replaced from outside
             }
             watch.forget(name);
             close();

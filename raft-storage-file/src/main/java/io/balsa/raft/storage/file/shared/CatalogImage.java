@@ -94,7 +94,10 @@ public record CatalogImage(
             return batches;
         }
 
-        /** The version that the file reaches without a gap; 0 if its first batch is corrupt. */
+        /**
+         * The version of the last batch in the file's unbroken sequence of intact batches; 0 if its first batch is
+         * corrupt.
+         */
         long version() {
             int count = batches().size();
             return count == 0 ? 0 : bytes.getLong(VERSION_AT) + count - 1;

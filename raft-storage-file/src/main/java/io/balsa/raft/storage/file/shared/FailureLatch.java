@@ -9,7 +9,10 @@ import io.balsa.raft.storage.file.io.IoStep;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** Fails every operation on shared files after the first failure, because a repeated sync could falsely succeed. Thread-safe. */
+/**
+ * Fails every operation on shared files after the first failure, because a repeated sync could falsely succeed.
+ * Thread-safe.
+ */
 public final class FailureLatch {
 
     private final Disk disk;

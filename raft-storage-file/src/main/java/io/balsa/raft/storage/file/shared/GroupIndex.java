@@ -75,7 +75,8 @@ public final class GroupIndex {
     }
 
     /**
-     * The offset of the group's last record. Its writes are durable once that record and {@link #catalogVersion} are.
+     * The offset of the group's last record. The group's writes are durable once that record and
+     * {@link #catalogVersion} are.
      */
     synchronized long lastOffset() {
         return lastOffset;
@@ -113,9 +114,9 @@ public final class GroupIndex {
     }
 
     /**
-     * Drops the run with this entry and all later ones, and records in the catalog how far the log reached. No log
-     * record is needed: until the next append truncates these runs, recovery stops at the same corruption, or at the
-     * gap that remains once the corrupt record is collected.
+     * Drops the run that holds this entry, and all later runs. Records in the catalog where the log ended before. No
+     * log record is needed: until the next append truncates these runs, recovery stops at the same corruption, or at
+     * the gap that remains once the corrupt record is collected.
      */
     synchronized void truncateCorrupt(long index) {
         LogPosition last = runs.get(runs.size() - 1).lastPosition();
@@ -141,8 +142,8 @@ public final class GroupIndex {
     }
 
     /**
-     * Copies the base to the catalog. The log must be synced first, or a crash could pair this base with replaced
-     * entries.
+     * Copies the base to the catalog. The log must be synced first. Otherwise, after a crash, recovery could find this
+     * base followed by entries that had been overwritten.
      */
     synchronized void recordBase() {
         LogPosition current = base;

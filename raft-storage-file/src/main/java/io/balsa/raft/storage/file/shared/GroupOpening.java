@@ -78,8 +78,8 @@ final class GroupOpening {
     }
 
     /**
-     * Repairs corruption. Drops the whole log if no snapshot reaches its start, and otherwise truncates it at a corrupt
-     * run that was found since the host started.
+     * Repairs corruption. If no snapshot covers the entries before the log's start, drops the whole log. Otherwise, if
+     * a corrupt run was found since the host started, truncates the log at the first corrupt run.
      */
     private void repair() throws IOException {
         if (index.corrupt().isPresent() && index.has(snapshotPosition())) {
@@ -121,7 +121,10 @@ final class GroupOpening {
                         + baseIndex + ", and no intact snapshot covers that entry"));
     }
 
-    /** Searches for the first corrupt run, because the index records only the last one that a reader found. */
+    /**
+     * Returns the first log index that cannot be read. This needs a search, because {@link GroupIndex} records only the
+     * corrupt run with the highest index.
+     */
     private long firstUnreadable() {
         long known = index.corrupt().map(WalRun::first).orElseGet(index::lastIndex);
         long next = index.baseIndex() + 1;
@@ -202,8 +205,8 @@ final class GroupOpening {
     }
 
     /**
-     * Whether this node is the only voter. False during a repair: one starts only if there are other voters, but the
-     * entry that names them may be among those lost.
+     * Whether this node is the only voter. Always false during a repair, which starts only if there are other voters:
+     * the membership entry that names them may be among the lost entries.
      */
     private boolean isSoleVoter() throws IOException {
         return !isRepairing() && index.log().isSoleVoter(store.segments, entry().owner(), snapshots.newest());

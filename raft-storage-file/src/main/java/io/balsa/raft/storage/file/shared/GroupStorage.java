@@ -27,7 +27,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/** One group's view of a shared store. It holds no file or buffer of its own while no snapshot is open. */
+/** One group's view of a shared store. It holds a file or buffer of its own only while a snapshot is open. */
 public final class GroupStorage implements Storage, Snapshots.Owner {
 
     private static final long REPORT_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);

@@ -79,7 +79,9 @@ record ReplayedLog(LogPosition base, List<WalRun> runs) {
         return entries;
     }
 
-    /** Whether the latest readable membership has no other voter that could supply lost entries. */
+    /**
+     * Whether the owner is the only voter in the latest readable membership, so that no peer could supply lost entries.
+     */
     boolean isSoleVoter(WalSegments segments, IdentityFile owner, Optional<SnapshotInfo> snapshot) throws IOException {
         return owner.isSoleVoter(memberships(segments, corrupt -> {}), snapshot);
     }

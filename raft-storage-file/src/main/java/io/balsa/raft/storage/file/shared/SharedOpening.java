@@ -59,7 +59,9 @@ public final class SharedOpening {
         return open(disk, settings, requested, FileNames.IDENTITY);
     }
 
-    /** Like {@link #open}, but a store that this creates has its identity in {@link FileNames#RESTORING}. */
+    /**
+     * Like {@link #open}, but if this call creates the store, it names the identity file {@link FileNames#RESTORING}.
+     */
     public static SharedStore openToRestore(Disk disk, Settings settings, NodeIdentity requested) throws IOException {
         return open(disk, settings, requested, FileNames.RESTORING);
     }
@@ -93,8 +95,8 @@ public final class SharedOpening {
     }
 
     /**
-     * Creates the store. The identity is written first under its temporary name, which marks the other files as
-     * leftovers if a crash interrupts the creation.
+     * Creates the store. The identity file is written first, under its temporary name. That name marks the other files
+     * as leftovers if a crash interrupts the creation.
      */
     private static void create(StoreContext context, String identityFile) throws IOException {
         Disk disk = context.disk();
@@ -165,7 +167,7 @@ public final class SharedOpening {
     }
 
     /**
-     * Returns the usable part of a group's log, and, if entries were lost, records the log's former end in the catalog.
+     * Returns the usable part of a group's log. If entries were lost, also records the log's former end in the catalog.
      */
     private ReplayedLog recoverLog(CatalogEntry group) throws IOException {
         ReplayedLog replayed = replay.logOf(group);
@@ -259,8 +261,8 @@ public final class SharedOpening {
     }
 
     /**
-     * Deletes the segments before the log's start, or keeps them under another name while a group is repairing a loss
-     * of unknown extent.
+     * Deletes the segments before the log's start. If a group is under repair and the former end of its log is unknown,
+     * they are set aside under another name instead.
      */
     private void removeSegmentsBefore(int first) throws IOException {
         boolean repairing = !catalog.groups(group -> group.promised().index() == Long.MAX_VALUE

@@ -33,7 +33,7 @@ public final class SharedScrubber implements Closeable {
     private @Nullable SnapshotSource snapshot;
     private @Nullable GroupStorage snapshotOwner;
     private long position;
-    private long generation; // the snapshots' generation when this one was opened
+    private long generation; // the snapshots' generation when the snapshot being read was opened
     private long catalogDueNanos; // the time until the catalog is read again
 
     SharedScrubber(SharedStore store) {
@@ -42,8 +42,8 @@ public final class SharedScrubber implements Closeable {
     }
 
     /**
-     * Verifies the next portion, and returns the nanoseconds until the next step. Each step is charged a minimum number
-     * of bytes, so that small files are not opened too often.
+     * Verifies the next portion, and returns the nanoseconds until the next step. The pause is computed for at least a
+     * minimum number of bytes, so that small files are not opened too often.
      */
     public long step() throws IOException {
         long bytesPerSecond = store.context.settings().scrubBytesPerSecond();

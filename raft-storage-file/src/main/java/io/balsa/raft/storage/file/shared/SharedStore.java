@@ -160,8 +160,8 @@ public final class SharedStore implements Closeable {
     }
 
     /**
-     * The largest open groups, if all open groups together exceed the limit. Closed groups cannot compact, so they do
-     * not count.
+     * The open groups with the most live bytes, if the live bytes of all open groups together exceed the limit. Closed
+     * groups cannot compact, so they do not count.
      */
     public List<Integer> groupsToCompact(long maxLiveBytes) {
         long limit = writer.isFull() ? Math.min(maxLiveBytes, context.settings().segmentBytes() / 2) : maxLiveBytes;

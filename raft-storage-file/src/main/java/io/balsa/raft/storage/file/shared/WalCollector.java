@@ -29,7 +29,7 @@ public final class WalCollector {
     }
 
     /**
-     * Schedules the collection of all segments through this one. Copying their runs shows which groups have corrupt
+     * Schedules the collection of this segment and all earlier ones. Copying their runs shows which groups have corrupt
      * entries. Any thread may call it.
      */
     void onCorruptSegment(int segment) {
@@ -41,7 +41,7 @@ public final class WalCollector {
         catalogCorrupt.set(true);
     }
 
-    /** Does a bounded amount of collection, and returns whether more is needed at once. */
+    /** Does a bounded amount of collection, and returns whether the caller should call it again at once. */
     public boolean step() {
         store.writer.allowSpaceCheck();
         if (catalogCorrupt.getAndSet(false)) {

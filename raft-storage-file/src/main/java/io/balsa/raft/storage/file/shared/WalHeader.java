@@ -62,7 +62,9 @@ record WalHeader(WalMark at, long synced, long catalogVersion, int length, int b
         return bytes.getInt(index) == MAGIC && bytes.getLong(index + CHECKED_FROM) == offset;
     }
 
-    /** Where the next record begins, given this header's encoding. */
+    /**
+     * The mark at which the next record begins. {@code encoded} is this header's encoding, which holds its checksum.
+     */
     WalMark next(ByteBuffer encoded) {
         long offset =
                 label.kind() == WalLabel.END ? WalMark.offsetOf(at.segment() + 1) : at.offset() + recordBytes(length);

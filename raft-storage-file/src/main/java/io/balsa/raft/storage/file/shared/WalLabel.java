@@ -12,7 +12,7 @@ record WalLabel(int kind, int group, int epoch, long first, int count, long term
 
     static final int BYTES = 32;
 
-    /** A run that replaces its group's entries from its first index on. */
+    /** An appended run. It replaces its group's entries from the run's first index on. */
     static final int RUN = 1;
 
     /** The collector's copy of a run, which truncates nothing. It has no body if the original was corrupt. */

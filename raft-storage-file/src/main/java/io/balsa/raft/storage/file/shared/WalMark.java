@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
  * A point between two records of the shared log.
  *
  * @param offset the segment number in the high 32 bits, the position in its file in the low ones
- * @param sequence the number of runs before it; wraps around
+ * @param sequence the number of runs before this point; it wraps around on overflow
  * @param chain the checksum of the preceding record's header
  */
 record WalMark(long offset, int sequence, int chain) {

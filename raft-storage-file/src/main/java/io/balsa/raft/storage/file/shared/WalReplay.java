@@ -21,9 +21,10 @@ import java.util.stream.Stream;
 /**
  * One pass over the shared log, which finds each group's runs and the log's end. Writes nothing.
  *
- * <p>An invalid record is a torn write and ends the log, unless the catalog or a later header shows that it was synced.
- * In that case it is corrupt, and is replayed without a body, using the label from its header or from a summary. If
- * both labels are lost, a gap in the sequence numbers shows that a run is missing, but not from which group.
+ * <p>An invalid record is a torn write and ends the log, unless the catalog or a later header shows that the record was
+ * synced. In that case the record is corrupt. It is replayed without a body, using the label from its header or from a
+ * summary. If both labels are lost, a gap in the sequence numbers shows that a run is missing, but not from which
+ * group.
  */
 final class WalReplay {
 
@@ -90,7 +91,10 @@ final class WalReplay {
         }
     }
 
-    /** Whether the invalid record at the end is corrupt. An unreadable one may have been acknowledged, so it is never a torn write. */
+    /**
+     * Whether the invalid record at the current end of the replay is corrupt. An unreadable record may have been
+     * acknowledged, so it is never a torn write.
+     */
     private boolean isCorrupt(Optional<WalScan.IntactHeader> found) throws IOException {
         long length = (long) WalHeader.BYTES
                 + found.map(record -> record.header().length()).orElse(0);
@@ -214,7 +218,7 @@ final class WalReplay {
         return unattributedCorruption;
     }
 
-    /** The first corruption in each segment, including that of obsolete records. */
+    /** The first corruption in each segment, even if it affects only obsolete records. */
     SortedMap<Integer, CorruptionException> corruption() {
         return corruption;
     }

@@ -5,7 +5,10 @@ import java.util.Arrays;
 import java.util.Objects;
 import java.util.RandomAccess;
 
-/** A list of runs, packed into one array. A busy host has millions of them, which the garbage collector need not trace or copy one by one. */
+/**
+ * A list of runs, packed into one array. A busy host has millions of runs, and packing saves the JVM's garbage
+ * collector from tracing and copying each one.
+ */
 final class WalRuns extends AbstractList<WalRun> implements RandomAccess {
 
     private static final int CELLS_PER_RUN = 4;

@@ -16,7 +16,7 @@ final class WalScan implements Closeable {
 
     private static final int WINDOW_BYTES = 256 * 1024;
 
-    /** A record with an intact header. */
+    /** A record's header, and the mark at which the next record begins. */
     record IntactHeader(WalHeader header, WalMark next) {}
 
     private final Disk disk;

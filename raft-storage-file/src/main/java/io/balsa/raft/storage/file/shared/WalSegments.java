@@ -24,7 +24,7 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 final class WalSegments implements Closeable {
 
-    /** A finished segment, and the start of the one after it. */
+    /** A segment that is no longer written to, and the mark at which the next segment begins. */
     record Sealed(int number, long bytes, WalMark next) {}
 
     private final long storeId;
@@ -44,7 +44,7 @@ final class WalSegments implements Closeable {
         sealed.put(segment.number, segment);
     }
 
-    /** The finished segments, oldest first. */
+    /** The sealed segments, oldest first. */
     List<Sealed> sealed() {
         return List.copyOf(sealed.values());
     }
@@ -88,7 +88,9 @@ final class WalSegments implements Closeable {
         staged.clear();
     }
 
-    /** The whole run of a record; empty if it is corrupt or its segment was retired. */
+    /**
+     * All entries of a run's record, including truncated ones; empty if the record is corrupt or its segment was freed.
+     */
     Optional<EntryRun> read(WalRun run) throws IOException {
         EntryRun unwritten = staged.get(run.offset());
         if (unwritten != null || run.length() == 0) {

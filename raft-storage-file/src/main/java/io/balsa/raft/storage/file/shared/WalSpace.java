@@ -40,7 +40,7 @@ final class WalSpace {
                 new Reserve(disk, SharedNames.COLLECTION_RESERVE, segmentBytes + Preallocation.reserve(segmentBytes));
     }
 
-    /** Whether {@link #isFull} is up to date. Neither method needs the lock. */
+    /** Whether {@link #isFull} is up to date. This method and {@code isFull} need no lock. */
     boolean isSpaceChecked() {
         return spaceChecked;
     }
@@ -50,8 +50,8 @@ final class WalSpace {
     }
 
     /**
-     * Makes the next check look for free space again. Until this call a full disk is cached, because thousands of
-     * groups may check.
+     * Makes the next check look for free space again. Until this is called, checks keep reporting a full disk without
+     * I/O, because thousands of groups may ask.
      */
     void allowSpaceCheck() {
         if (full) {

@@ -20,7 +20,7 @@ import java.util.concurrent.atomic.AtomicLong;
 /**
  * Appends all groups' records to the shared log through one buffer. The log thread appends; a thread that reopens a
  * group may sync. The single-threaded simulator may call this class again from within a sync, so the state must be
- * consistent before each one.
+ * consistent before each sync.
  */
 final class WalWriter implements Closeable {
 
@@ -145,7 +145,8 @@ final class WalWriter implements Closeable {
     }
 
     /**
-     * The segment size needed for this body, a summary and the end record, so that sealing and closing need no space.
+     * The segment size needed for a record with a body of this length. It includes a summary and the end record, so
+     * that sealing and closing need no more space.
      */
     private long sizeNeededFor(int length) {
         return end.position()

@@ -31,7 +31,8 @@ record BorrowingDisk(Disk disk, Lender lender) implements Disk {
                     throw e;
                 }
                 if (!lender.freeSpace()) {
-                    return allocation.run(); // the log thread's check for free space may have filled the disk briefly
+                    return allocation
+                            .run(); // retry once: the log thread's space check may have filled the disk briefly
                 }
             }
         }

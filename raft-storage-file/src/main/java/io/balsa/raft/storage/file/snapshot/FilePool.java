@@ -15,8 +15,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * The contents of all file sets in a directory, each stored once under its SHA-256. A file gets that name only when it is
- * complete and synced, and is never written again, because it may be a link to a live database file. Thread-safe.
+ * The contents of all file sets in a directory, each stored once under its SHA-256. A file gets that name only when it
+ * is complete and synced, and is never written again, because it may be a link to a live database file. Thread-safe.
  */
 final class FilePool {
 
@@ -26,7 +26,7 @@ final class FilePool {
     private volatile boolean prepared;
     private boolean anySetAside;
 
-    /** A pool whose store needs no format upgrade and is not used again after a failure. */
+    /** A pool for recovery or an import. It upgrades no format, and does not record a failed directory sync. */
     FilePool(Disk disk) {
         this(disk, () -> {}, disk::syncDirectory);
     }
@@ -62,12 +62,15 @@ final class FilePool {
         return entry.matches(offset, BadBlocks.read(file, into.clear().limit(entry.blockBytesAt(offset)), offset));
     }
 
-    /** Gives a complete, synced file its content name, replacing any other copy. */
+    /** Renames a complete, synced file to its name in the pool, replacing any other copy. */
     synchronized void add(String temporary, FileManifest.Entry entry) throws IOException {
         disk.rename(temporary, FileNames.poolFile(entry));
     }
 
-    /** The entries of all manifests, by stored name. Partial transfers count only above {@code coveredIndex}. */
+    /**
+     * The entries of all manifests, by pool file name. A partly received snapshot counts only if it ends after
+     * {@code coveredIndex}.
+     */
     Map<String, FileManifest.Entry> referenced(List<String> files, long coveredIndex) throws IOException {
         Map<String, FileManifest.Entry> entries = new TreeMap<>();
         for (String name : files) {
@@ -106,7 +109,9 @@ final class FilePool {
         }
     }
 
-    /** Deletes the files that are not {@link #referenced}. No local file set may be in progress. */
+    /**
+     * Deletes the files that are not {@link #referenced}. Must not be called while a local file set is being written.
+     */
     synchronized void collect(List<String> files, long coveredIndex) throws IOException {
         List<String> pooled = files.stream().filter(FileNames::isPooled).toList();
         if (pooled.isEmpty()) {
@@ -125,8 +130,8 @@ final class FilePool {
     }
 
     /**
-     * Renames a corrupt file so that no snapshot uses it. It is kept so that {@link FileSetWriter} can recognise a
-     * database file that is a link to it. The next snapshot would otherwise store the corrupt content with valid
+     * Renames a corrupt file so that no snapshot uses it. The file is kept so that {@link FileSetWriter} can recognise
+     * a database file that is a link to it. The next snapshot would otherwise store the corrupt content with valid
      * checksums.
      */
     synchronized void setAside(String name, long offset) throws IOException {

@@ -10,12 +10,15 @@ import java.util.Iterator;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Receives the files that follow a manifest, moving the position past verified content that is already on disk. */
+/**
+ * Receives the files that follow a manifest in a snapshot's stream. It skips content that is already on disk and
+ * intact, so its position can advance beyond the bytes that were sent.
+ */
 final class FileSetReceiver implements DraftWriter {
 
     /**
-     * Limits how much existing content one write verifies and skips, so that this node replies regularly. A leader that
-     * sees no progress compacts the entries that this node needs next.
+     * Limits how much existing content one write verifies and skips, so that this node replies regularly. Otherwise the
+     * leader would see no progress, and would compact the entries that this node needs next.
      */
     static final long MAX_SKIP_BYTES = 64L << 20;
 

@@ -54,7 +54,7 @@ final class FileSetWriter {
         return manifest;
     }
 
-    /** Indexes the pool and returns the files that were set aside. */
+    /** Indexes the pool, and returns the pool files that were found corrupt earlier. */
     private List<String> indexPool() throws IOException {
         List<String> names = disk.list();
         Map<String, FileManifest.Entry> known = pool.referenced(names, 0);

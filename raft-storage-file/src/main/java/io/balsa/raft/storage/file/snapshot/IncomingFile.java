@@ -67,7 +67,10 @@ final class IncomingFile implements Closeable {
         return source == Source.SENDER;
     }
 
-    /** Tries to take the next block from disk, and returns the bytes read. A corrupt pool file resets the offset. */
+    /**
+     * Tries to take the next block from disk, and returns the bytes read. If the pool's copy is corrupt, the file is
+     * received again from its start.
+     */
     int reuseBlock() throws IOException {
         boolean intact = FilePool.readBlock(file, entry, offset, block);
         if (source == Source.EARLIER_TRANSFER) {

@@ -11,8 +11,8 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
- * A snapshot that arrives as a stream, from a leader or an export. Its first bytes decide whether it is stored as one file or
- * as a file set; a manifest is held in memory until it is complete.
+ * A snapshot that arrives as a stream, from a leader or an export. Its first bytes decide whether it is stored as one
+ * file or as a file set; a manifest is held in memory until it is complete.
  */
 final class IncomingSnapshot implements DraftWriter {
 
@@ -21,9 +21,9 @@ final class IncomingSnapshot implements DraftWriter {
     private final String name;
     private final SnapshotHeader header;
     private DraftWriter writer;
-    private ByteBuffer head; // has no capacity once the kind of snapshot is decided
+    private ByteBuffer head; // the stream's first bytes; empty once the kind of snapshot is decided
 
-    /** Continues with {@code writer}, which writes to the file of this name. */
+    /** Wraps {@code writer}, which writes to the file called {@code name} and may already hold part of the stream. */
     IncomingSnapshot(Disk disk, FilePool pool, String name, SnapshotHeader header, SnapshotWriter writer) {
         this.disk = disk;
         this.pool = pool;

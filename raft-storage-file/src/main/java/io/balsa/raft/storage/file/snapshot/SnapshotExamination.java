@@ -12,7 +12,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Reads a directory's snapshots for an inspection, and collects their corruption. Not thread-safe. */
+/**
+ * Reads a directory's snapshots for an inspection, and collects the corruption that it finds in them. Not thread-safe.
+ */
 public final class SnapshotExamination {
 
     private final InspectedDisk disk;

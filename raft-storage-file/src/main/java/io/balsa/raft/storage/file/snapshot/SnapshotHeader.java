@@ -25,7 +25,8 @@ import java.util.Optional;
  * 136       the membership, then zeros up to a multiple of 512
  * </pre>
  *
- * <p>The {@linkplain SnapshotBlock blocks} follow or, in format 2, a {@linkplain ManifestFile manifest}.
+ * <p>In format 1 the {@linkplain SnapshotBlock blocks} follow the header. In format 2 a {@linkplain ManifestFile
+ * manifest} follows it.
  *
  * @param identity the owner of the store
  * @param info the snapshot's metadata

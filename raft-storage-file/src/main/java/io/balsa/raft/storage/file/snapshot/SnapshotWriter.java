@@ -33,7 +33,7 @@ final class SnapshotWriter implements DraftWriter {
     /**
      * Creates the file and writes the header.
      *
-     * @param header its size and checksum are 0 unless they are already known
+     * @param header the header to write. For a local snapshot, its size and checksum are 0 until {@link #finish}
      */
     static SnapshotWriter create(Disk disk, String name, SnapshotHeader header) throws IOException {
         SnapshotWriter writer = new SnapshotWriter(disk.create(name), header);
@@ -135,7 +135,9 @@ final class SnapshotWriter implements DraftWriter {
         }
     }
 
-    /** Grows the buffer towards a whole block, which a small snapshot never needs. */
+    /**
+     * Grows the buffer as needed, up to a whole block. It starts small because a small snapshot never fills a block.
+     */
     private void growBuffer(long bytes) {
         if (bytes > block.remaining() && block.capacity() < SnapshotBlock.BYTES) {
             long wanted = Math.max(block.position() + bytes, 2L * block.capacity());

@@ -51,7 +51,7 @@ public final class Snapshots implements Closeable {
     private boolean closed;
     private long generation;
     private boolean hasPoolFiles;
-    private boolean foundCorrupt; // since the newest one was published
+    private boolean foundCorrupt; // whether corruption was found since the last snapshot was published
     private volatile @Nullable IOException directoryFailure;
 
     /**
@@ -80,7 +80,10 @@ public final class Snapshots implements Closeable {
         return published.isEmpty() ? Optional.empty() : Optional.of(published.last());
     }
 
-    /** Changes whenever a snapshot is published, which may replace one at the same position. */
+    /**
+     * A counter that increases whenever a snapshot is published. The position alone would not show that, because a
+     * snapshot may replace one at the same position.
+     */
     public synchronized long generation() {
         return generation;
     }
@@ -161,7 +164,10 @@ public final class Snapshots implements Closeable {
         return true;
     }
 
-    /** Releases space for the next attempt, after a failure that cannot be retried, such as that of a sync. */
+    /**
+     * If a full disk caused this failure, releases some space for the next snapshot. The failed operation, such as a
+     * sync, could not be retried.
+     */
     void freeSpaceAfter(IOException failure) {
         if (disk.isFull(failure)) {
             try {
@@ -232,7 +238,7 @@ public final class Snapshots implements Closeable {
                 pool.collect(disk.list(), coveredIndex());
             }
         } catch (IOException e) {
-            // The next snapshot or start deletes them: an unused file does no harm.
+            // An unused pool file does no harm, and the next snapshot or startup deletes it.
         }
     }
 
@@ -248,7 +254,7 @@ public final class Snapshots implements Closeable {
 
     /**
      * Whether no directory sync has failed. After a failure, a later sync may falsely succeed, so the log must not rely
-     * on one.
+     * on a snapshot's name being durable.
      */
     public boolean isDirectoryDurable() {
         return directoryFailure == null;
@@ -287,8 +293,8 @@ public final class Snapshots implements Closeable {
     }
 
     /**
-     * Records on disk that corruption was found. The next startup might otherwise verify only the first blocks and miss
-     * it.
+     * Records on disk that corruption was found. The next startup might otherwise verify only the snapshot's first
+     * blocks, and miss the corruption.
      */
     private synchronized void recordCorruption(CorruptionException corruption) {
         if (closed) {

@@ -50,7 +50,7 @@ class CorruptionTest {
     }
 
     @Test
-    @DisplayName("reports a zeroed or random sector after a clean close, unless it changes nothing")
+    @DisplayName("reports a zeroed or random sector after a clean close, unless the recovered contents are unchanged")
     void everySectorOverwritten() {
         FaultyDisk intact = closedStore();
         Contents expected = contentsOf(intact.copy());

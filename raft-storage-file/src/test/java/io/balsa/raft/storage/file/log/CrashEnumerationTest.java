@@ -212,7 +212,7 @@ class CrashEnumerationTest {
                 } catch (RuntimeException | AssertionError e) {
                     List<String> trace = disk.trace();
                     throw new AssertionError(
-                            mode + " at operation " + operation + ", draw " + sample + ", after "
+                            mode + " at operation " + operation + ", sample " + sample + ", after "
                                     + trace.subList(Math.max(0, trace.size() - 12), trace.size()),
                             e);
                 }
@@ -227,7 +227,7 @@ class CrashEnumerationTest {
         recoveries += 4;
         Contents found = contentsOf(crashed);
         assertThat(workload.permits(found))
-                .as(() -> "found " + found + " of " + workload)
+                .as(() -> "found " + found + ", but the model has " + workload)
                 .isTrue();
         assertThat(found.state().termStarts()).isEqualTo(termStartsOf(found.entries()));
         assertThat(found.state().memberships())

@@ -185,8 +185,8 @@ class ExhaustiveCorruptionTest {
     }
 
     /**
-     * Opens a refused store with repair enabled. It must be refused again or record its loss, and reopen with the same
-     * state.
+     * Enables repair, and opens a store that was refused without repair. The store must either be refused again, or
+     * record its loss and have the same state at the next opening.
      */
     private static void withRepair(Sample sample, Counts counts, FaultyDisk disk, String what) {
         FileStorage storage = storageWithRepair(disk);

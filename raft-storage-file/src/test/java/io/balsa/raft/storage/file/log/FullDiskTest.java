@@ -121,7 +121,7 @@ class FullDiskTest {
     /** Fills a segment, then reopens the storage, so that the CLOSED record takes the segment's last bytes. */
     private void fillSegmentExactly() {
         int runBytes =
-                SEGMENT_BYTES - SegmentHeader.BYTES - 2 * RecordHeader.BYTES; // for the run, and for one more record
+                SEGMENT_BYTES - SegmentHeader.BYTES - 2 * RecordHeader.BYTES; // two headers: the run's and one more
         int header = runOfSize(1, 1, 0).sizeBytes();
         storage.append(runOfSize(1, 1, runBytes - header));
         storage.sync();

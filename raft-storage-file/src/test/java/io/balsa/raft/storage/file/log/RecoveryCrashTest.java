@@ -115,7 +115,7 @@ class RecoveryCrashTest {
         do {
             FaultyDisk next = start.crash(Crash.PROCESS_ONLY, seededRandom(0)).cutPowerAt(number);
             assertThat(endsInPowerCut(() -> process.accept(next)))
-                    .as("%s of %s", operation, next.trace())
+                    .as("the process reaches '%s'; its operations: %s", operation, next.trace())
                     .isTrue();
             disk = next;
         } while (!disk.trace().get(number++).equals(operation));
@@ -145,7 +145,7 @@ class RecoveryCrashTest {
         recoveries += 2;
         Contents found = contentsOf(disk);
         assertThat(workload.permits(found))
-                .as(() -> what + ": found " + found + " of " + workload)
+                .as(() -> what + ": found " + found + ", but the model has " + workload)
                 .isTrue();
         assertThat(contentsOf(disk.crash(Crash.LOSE_ALL, new Random(0))))
                 .as("%s, after a second recovery", what)

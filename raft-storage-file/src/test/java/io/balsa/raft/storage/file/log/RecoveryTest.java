@@ -49,7 +49,7 @@ class RecoveryTest {
         return recovery;
     }
 
-    /** A store with a vote and two batches, of one and of two runs, that is still open. */
+    /** A store that is still open. It has a vote, a batch of one run, and a batch of two runs. */
     private static FaultyDisk twoBatches() {
         FaultyDisk disk = new FaultyDisk();
         FileStorage storage = storageWithoutRepair(disk);
@@ -189,7 +189,7 @@ class RecoveryTest {
     }
 
     @Test
-    @DisplayName("shows every possible outcome of a crash at least once over two scripts")
+    @DisplayName("shows every possible outcome at least once when two scripts crash at each operation")
     void everyOutcomeOccurs() {
         Map<String, Integer> seen = new TreeMap<>();
         for (Crash mode : Crash.values()) {

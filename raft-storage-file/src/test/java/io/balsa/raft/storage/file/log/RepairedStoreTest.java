@@ -261,7 +261,7 @@ class RepairedStoreTest {
     }
 
     @Test
-    @DisplayName("keeps the later position after a second loss")
+    @DisplayName("still records its original end after a second loss")
     void twoLosses() {
         FaultyDisk disk = store();
         flip(disk, secondSegment(disk), positionAfter() + 100);

@@ -146,7 +146,7 @@ class ReusedSegmentsTest {
     }
 
     @Test
-    @DisplayName("never revives a truncated record, even if its predecessor is written again")
+    @DisplayName("never recovers a record of a truncated torn tail, even if its predecessor is written again")
     void neverRecoversATruncatedTornTail() {
         appendIntoAReusedFile();
         EntryRun lost = run(lastIndex + 1, 1, "lost");

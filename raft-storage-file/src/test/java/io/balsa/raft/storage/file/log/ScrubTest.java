@@ -32,7 +32,7 @@ class ScrubTest {
             .scrubBytesPerSecond(1_000_000)
             .build();
 
-    /** Writes entries 1 to 3 to two finished segments, and 4 to 6 to the active one. */
+    /** Writes entries 1 to 3 to the first two segments, and 4 to 6 to the active one. */
     ScrubTest() {
         open(storage);
         storage.writeHardState(voted(1, 1));
@@ -71,7 +71,7 @@ class ScrubTest {
     }
 
     @Test
-    @DisplayName("reads all finished files in a round, at no more than the configured rate")
+    @DisplayName("reads the snapshot and all inactive segments in a round, at no more than the configured rate")
     void rate() {
         takeSnapshot(storage, COVERED, 100_000);
         long nanos = 0;
@@ -90,7 +90,7 @@ class ScrubTest {
     }
 
     @Test
-    @DisplayName("finds a corrupt record in a finished segment, and reports the index that a snapshot must cover")
+    @DisplayName("finds a corrupt record in an inactive segment, and reports the index that a snapshot must cover")
     void corruptRecord() {
         flip(FIRST_SEGMENT, SegmentHeader.BYTES + 200);
 

@@ -137,7 +137,7 @@ class SnapshotFilesTest {
     }
 
     @Test
-    @DisplayName("stop the storage if their directory sync fails, because no later one can be trusted")
+    @DisplayName("stop the storage if their directory sync fails, because no later sync can be trusted")
     void failedDirectorySync() {
         FaultyDisk disk = new FaultyDisk();
         FileStorage storage = opened(disk);

@@ -33,7 +33,10 @@ public final class CredentialFile {
         return new String(bytes, charsetOf(bytes)).replace(BYTE_ORDER_MARK, "");
     }
 
-    /** Whether decoded text shows that its file has another encoding, such as Latin-1, or UTF-16 without a byte order mark. */
+    /**
+     * Whether decoded text shows that its file has another encoding, such as Latin-1, or UTF-16 without a byte order
+     * mark.
+     */
     public static boolean isMisdecoded(String text) {
         return text.chars().anyMatch(character -> character == 0xFFFD || character == 0);
     }

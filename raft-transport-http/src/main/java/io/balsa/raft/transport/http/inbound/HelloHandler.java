@@ -11,7 +11,9 @@ import java.io.IOException;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Accepts or refuses hellos and probes. Thread-safe. */
+/**
+ * Accepts or refuses hellos (handshakes) and probes, which are hellos that ask about an existing stream. Thread-safe.
+ */
 public final class HelloHandler {
 
     /** An HTTP status, and a one-sentence reason for the response header. */

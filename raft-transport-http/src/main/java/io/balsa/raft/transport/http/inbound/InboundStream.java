@@ -88,7 +88,8 @@ final class InboundStream {
     /**
      * Delivers frames until either side ends the stream.
      *
-     * @throws IOException unless the peer ended the stream between two {@linkplain WireFrame runs of frames}
+     * @throws IOException if the stream ends in any other way than by the peer closing it between two
+     *     {@linkplain WireFrame runs of frames}
      */
     void read(InputStream body, int maxFrameBytes, StreamListener listener, Receiver receiver) throws IOException {
         FrameReader frames = new FrameReader(new CountingInputStream(body), maxFrameBytes);

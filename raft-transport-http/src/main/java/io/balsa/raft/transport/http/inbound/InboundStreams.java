@@ -82,7 +82,7 @@ public final class InboundStreams {
     /** Ends all streams and refuses new ones. */
     public void close() {
         closed = true;
-        current.values().forEach(InboundStream::stopDelivery); // all at once, because end() may wait for each
+        current.values().forEach(InboundStream::stopDelivery); // first stop all, because each end() may block
         current.values().forEach(InboundStream::end);
     }
 

@@ -9,9 +9,11 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Logs refused clients. Any client that reaches the port can cause a refusal under any name, so the log is
- * rate-limited: each client and reason once in ten minutes and, after a burst, one line in ten seconds overall.
+ * rate-limited. Each pair of client and reason is logged once in ten minutes. After an initial burst, the whole log
+ * writes at most one line in ten seconds.
  *
- * <p>Thread-safe. This log must not reference the transport, because the HTTP client keeps the log reachable.
+ * <p>Thread-safe. This class must not reference the transport. The HTTP client keeps this object reachable, and would
+ * then keep the transport from being garbage-collected.
  */
 public final class RefusalLog {
 

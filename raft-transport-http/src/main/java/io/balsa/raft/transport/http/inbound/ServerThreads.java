@@ -10,8 +10,8 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The thread pool of the standalone server: one thread per request, and so per open stream. When it is full, the server
- * closes new connections. It uses platform threads, because virtual ones triple a stream's latency.
+ * The thread pool of the standalone server: one thread per request, and so per open stream. When the pool is full, the
+ * server closes new connections. It uses platform threads, because virtual ones triple a stream's latency.
  *
  * <p>The JDK's server has no timeout for a client that stalls in mid-request. A thread is therefore interrupted, which
  * closes its connection, unless its request finishes in time or is {@linkplain #admit admitted} as an authenticated
@@ -70,7 +70,7 @@ public final class ServerThreads extends ThreadPoolExecutor {
     }
 
     private void endRequest(Thread thread, long since) {
-        // If the thread has just taken another request, this ends that one instead; its client reconnects.
+        // If the thread has just moved on to a new request, the interrupt ends that request; its client reconnects.
         if (notAdmittedSinceNanos.remove(thread, since)) {
             thread.interrupt();
         }

@@ -17,7 +17,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 
-/** The HTTP server of a transport that is not mounted. It holds its port once bound, and serves once started. */
+/**
+ * The HTTP server of a transport that is not mounted. It holds its port from {@link #bind} on, and serves requests from
+ * {@link #start} on.
+ */
 public final class StandaloneServer {
 
     /** Time limits of the JDK's server that suit only short requests, and would end streams. */
@@ -43,7 +46,7 @@ public final class StandaloneServer {
     /**
      * Binds the port.
      *
-     * @throws TransportException with a message for operators, if that fails or would expose the port without TLS
+     * @throws TransportException with a message for operators, if binding fails or would expose the port without TLS
      */
     public static StandaloneServer bind(Address wanted, Optional<TlsLayer> tls, boolean plainAllowed) {
         InetSocketAddress resolved = wanted.resolved();

@@ -11,8 +11,8 @@ import java.util.Optional;
 /**
  * Reads each inbound stream on the thread that serves its request, until the stream ends. Thread-safe.
  *
- * <p>The handler always ends by throwing. The client would not read a response before it has sent the whole body, but
- * an exception makes the server close the connection, which the client notices at once.
+ * <p>The handler always ends by throwing. A response would not help, because the client reads it only after sending the
+ * whole body. An exception makes the server close the connection, which the client notices at once.
  */
 public final class StreamHandler {
 

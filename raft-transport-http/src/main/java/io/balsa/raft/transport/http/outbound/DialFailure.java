@@ -14,7 +14,10 @@ final class DialFailure {
 
     static final String CLOSED = "the connection was closed";
 
-    /** A peer that rejects a certificate sends an alert and closes; either may be noticed first. */
+    /**
+     * A peer that rejects a certificate sends a TLS alert and closes the connection. This text describes both, because
+     * the client may notice either first.
+     */
     static final String CERTIFICATE_REJECTED =
             "the peer aborted the TLS handshake, probably rejecting this node's certificate; see the peer's log";
 

@@ -48,8 +48,7 @@ public final class Dialer {
 
     private PeerClient newClient() {
         HttpClient.Builder settings = HttpClient.newBuilder()
-                // By default the client tries to upgrade to HTTP/2, which never completes for a request that does not
-                // end.
+                // The default upgrade to HTTP/2 would never complete, because a stream's request does not end.
                 .version(HttpClient.Version.HTTP_1_1)
                 .proxy(HttpClient.Builder.NO_PROXY)
                 .followRedirects(HttpClient.Redirect.NEVER)
@@ -123,7 +122,7 @@ public final class Dialer {
     /** Opens a stream; the future completes when it has ended. */
     CompletableFuture<HttpResponse<Void>> stream(Address address, NodeId peer, long session, FramePublisher frames) {
         tls.ifPresent(layer -> layer.expect(address, peer));
-        // A request timeout would end even a busy stream.
+        // No request timeout is set, because it would end even a busy stream.
         return client.send(
                 () -> HttpRequest.newBuilder(uri(address, Hello.STREAM_PATH + "?session=" + Hello.hex(session)))
                         .POST(BodyPublishers.fromPublisher(frames))

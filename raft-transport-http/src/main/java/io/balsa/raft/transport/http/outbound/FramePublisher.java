@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  * The body of a stream's long-lived request: publishes queued frames whenever the HTTP client requests more. The client
  * requests one buffer at a time, so each buffer takes all queued frames, up to {@link SendBuffers#MAX_BYTES}.
  *
- * <p>Thread-safe. One calling thread at a time drains the queue, also on behalf of threads that call meanwhile.
+ * <p>Thread-safe. Only one thread at a time drains the queue. If other threads call meanwhile, that thread does their
+ * work too.
  */
 final class FramePublisher implements Flow.Publisher<ByteBuffer>, Flow.Subscription {
 
@@ -60,7 +61,7 @@ final class FramePublisher implements Flow.Publisher<ByteBuffer>, Flow.Subscript
     private final AtomicInteger drainRequests = new AtomicInteger();
     private final AtomicBoolean closed = new AtomicBoolean();
     private volatile boolean ending;
-    private int framesInBuffer; // since the last buffer; used only by the draining thread
+    private int framesInBuffer; // in the buffer being filled; used only by the draining thread
 
     FramePublisher(FrameQueue queue, SendBuffers buffers, LinkCounters counters, Executor executor, Listener listener) {
         this.queue = queue;

@@ -51,8 +51,8 @@ final class FrameQueue {
         }
 
         /**
-         * A reversed stack. Each batch is a new object, so that polling updates a young object: storing a young node in
-         * the long-lived queue would cost a GC barrier each time.
+         * A reversed stack. Each batch is a new object, so that polling updates an object in the young generation.
+         * Storing a new node in the long-lived queue would cost a GC write barrier each time.
          */
         private static final class Batch {
             private @Nullable Node oldest;
@@ -74,7 +74,8 @@ final class FrameQueue {
             Node top;
             do {
                 top = top();
-                // Read after the top. If the top has changed since, this underestimates, but then the CAS fails.
+                // polledEnd is read after the top. If the top has changed since, "queued" is too low, but the CAS
+                // fails.
                 int queued = top.end - polledEnd.get();
                 if (queued > maxBytes - bytes) {
                     return false;

@@ -27,6 +27,7 @@ import java.util.function.Predicate;
  * @param timer the single thread that changes the links' state
  * @param receiver is notified of lost links
  * @param logged the last logged state of each link
+ * @param keepAlives creates the next keep-alive for a peer
  * @param hasInboundStream whether frames from a peer may still arrive
  * @param addresses where to dial each peer; holds only addresses that {@link Address#ofPeer} accepted
  */

@@ -188,7 +188,10 @@ public final class OutboundLink {
         });
     }
 
-    /** Records the peer's acknowledgement of a session, and returns whether it is this link's open one. */
+    /**
+     * Records the peer's acknowledgement of a session, and returns whether that is the session of this link's open
+     * stream.
+     */
     boolean acknowledge(long ackedSession) {
         if (ackedSession != session || phase != Phase.OPEN) {
             return false;
@@ -432,8 +435,8 @@ public final class OutboundLink {
     }
 
     /**
-     * The address at which the peer was last reached. Its other address may be stale, so a refusal there does not show
-     * that its process is dead.
+     * The address at which the peer was last reached, or the address to dial if it was never reached. Any other address
+     * may be stale, so a refused connection there would not show that the peer's process is dead.
      */
     private Address lastKnownAddress() {
         return Objects.requireNonNullElse(lastReachedAddress, address);

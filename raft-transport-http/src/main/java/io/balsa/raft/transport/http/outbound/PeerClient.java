@@ -100,7 +100,7 @@ final class PeerClient {
         stopIfUnused();
     }
 
-    /** Why no request can succeed any more. */
+    /** Why no request can succeed any more; empty if the client works, or was retired. */
     Optional<String> failure() {
         Optional<String> failure = JdkThreads.failureOf(selectors)
                 .or(() -> Optional.ofNullable(fatalError).map(error -> "the JDK's HTTP client failed with " + error));
@@ -133,8 +133,8 @@ final class PeerClient {
     }
 
     /**
-     * Calls {@code HttpClient.shutdownNow}, added in JDK 21. Its {@code close} would wait for the streams, which never
-     * end.
+     * Calls {@code HttpClient.shutdownNow}, added in JDK 21. {@code HttpClient.close} would wait for the streams, which
+     * never end.
      */
     private void shutdownNow() {
         try {

@@ -27,8 +27,8 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * The outbound links of a transport. Every member has one. A link to a non-member that advertised its address is
- * created for the first frame, and closed when idle.
+ * The outbound links of a transport. Every member has one. A non-member that advertised its address gets a link when
+ * the first frame is sent to it, and that link is closed when idle.
  *
  * <p>Thread-safe. Sending over an existing link takes no lock.
  */

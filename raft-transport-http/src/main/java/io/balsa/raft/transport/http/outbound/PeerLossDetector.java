@@ -19,15 +19,15 @@ import java.net.Socket;
 final class PeerLossDetector {
 
     /**
-     * Shorter than the kernel's first SYN retransmission, after one second. Before that, a {@link ConnectException} can
-     * only mean that the connection was refused.
+     * The kernel first retransmits a SYN after one second, and this timeout is shorter. Within that time, a
+     * {@link ConnectException} can only mean that the connection was refused.
      */
     private static final int CONNECT_TIMEOUT_MILLIS = 500;
 
     private final NodeId peer;
     private final LinkServices services;
     private boolean outboundLost; // the outbound stream has ended or could not be opened
-    private boolean wasAlive; // the peer was connected, and has not timed out or been reported since
+    private boolean wasAlive; // the peer was connected, and has not timed out or been reported as dead since
 
     PeerLossDetector(NodeId peer, LinkServices services) {
         this.peer = peer;

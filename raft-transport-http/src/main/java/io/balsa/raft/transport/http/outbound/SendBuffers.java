@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
  * Provides the buffers from which one stream is sent. Not thread-safe.
  *
  * <p>Without TLS, two buffers alternate, because allocating one for each write would double the cost of sending. That
- * is safe: the HTTP client requests a buffer when it starts writing the previous one, so the one before that has been
- * written. The buffers are direct, which saves the socket a copy.
+ * is safe: the HTTP client requests a buffer when it starts writing the previous one, so it has finished with the
+ * buffer before the previous one. The buffers are direct, which saves the socket a copy.
  *
  * <p>With TLS, each buffer is new: the client requests several at once, and accesses a buffer again after encrypting
  * it.

@@ -52,7 +52,10 @@ public record HttpTransportOptions(
         return silenceTimeout.multipliedBy(INBOUND_SILENCE_FACTOR);
     }
 
-    /** How long a hello and the opening of its stream may take, in case the client never reports their outcome. */
+    /**
+     * How long a hello and the opening of its stream may take together. This limit applies in case the HTTP client
+     * never reports their outcome.
+     */
     public Duration dialTimeout() {
         return requestTimeout().multipliedBy(3);
     }

@@ -9,15 +9,18 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /**
- * Finds the threads on which the JDK's HTTP client and server do their I/O. Each has one, never restarts it, and offers
- * no way to ask whether it is alive. A thread inherits the group of its creator, so this class starts clients and
- * servers on a thread of a dedicated group.
+ * Finds the threads on which the JDK's HTTP client and server do their I/O. Each client and server has one such thread,
+ * never restarts it, and offers no way to ask whether it is alive. A thread inherits the group of its creator, so this
+ * class starts clients and servers on a thread of a dedicated group.
  *
  * <p>Thread-safe.
  */
 public final class JdkThreads {
 
-    /** The result of an action and the I/O threads that it started; none if this JDK names them differently. */
+    /**
+     * The result of an action and the I/O threads that it started. The list is empty if this JDK names those threads
+     * differently.
+     */
     public record Started<T>(T value, List<Thread> threads) {}
 
     private static final ThreadGroup GROUP = new ThreadGroup("raft-http");

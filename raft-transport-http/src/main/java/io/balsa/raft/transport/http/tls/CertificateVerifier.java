@@ -4,7 +4,9 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import javax.net.ssl.SSLEngine;
 
-/** Decides whether a peer's certificate chain, which begins with its own certificate, is trusted. Thread-safe. */
+/**
+ * Decides whether a peer's certificate chain is trusted. A chain begins with the peer's own certificate. Thread-safe.
+ */
 interface CertificateVerifier {
 
     /** Verifies a peer that this node dialled. The engine holds the host name that was dialled. */

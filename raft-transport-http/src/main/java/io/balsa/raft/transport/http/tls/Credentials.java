@@ -31,7 +31,7 @@ record Credentials(
         PrivateKey key, List<X509Certificate> chain, List<X509Certificate> path, CertificateVerifier verifier) {
 
     /**
-     * Finds the certificate for the key, and orders the chain from it upwards.
+     * Finds the certificate for the key, and orders the chain from that certificate towards the root CA.
      *
      * @throws IOException with a message for operators, if a part is missing or the key matches no certificate
      */

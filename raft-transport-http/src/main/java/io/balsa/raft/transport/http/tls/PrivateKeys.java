@@ -12,7 +12,10 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 
-/** Decodes unencrypted private keys. The JDK reads only PKCS #8, so PKCS #1 and SEC 1 keys are wrapped in it. */
+/**
+ * Decodes unencrypted private keys. The JDK reads only PKCS #8, so PKCS #1 and SEC 1 keys are wrapped in a PKCS #8
+ * structure.
+ */
 final class PrivateKeys {
 
     private static final List<String> ALGORITHMS = List.of("EC", "RSA", "EdDSA");
@@ -39,7 +42,10 @@ final class PrivateKeys {
         return Optional.empty();
     }
 
-    /** The three forms differ in the type of the field after the version. */
+    /**
+     * Converts a key to PKCS #8. The type of the field after the version shows whether the key is PKCS #1, SEC 1 or
+     * already PKCS #8.
+     */
     private static byte[] toPkcs8(byte[] key) throws InvalidKeySpecException {
         ByteBuffer fields = ByteBuffer.wrap(read(ByteBuffer.wrap(key), SEQUENCE));
         read(fields, INTEGER);

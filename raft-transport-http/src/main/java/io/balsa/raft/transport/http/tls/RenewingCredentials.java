@@ -7,7 +7,10 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Credentials that a handshake reloads once they are older than an interval, so renewal needs no thread. */
+/**
+ * Credentials that are reloaded during a TLS handshake once they are older than an interval, so that renewal needs no
+ * thread.
+ */
 final class RenewingCredentials implements Supplier<Credentials> {
 
     private static final Logger LOG = LoggerFactory.getLogger("io.balsa.raft.transport.http.Tls");

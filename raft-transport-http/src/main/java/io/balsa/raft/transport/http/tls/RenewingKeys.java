@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A key manager that always presents the current certificate, even to a peer that does not trust its CA, so that the
- * peer can log the reason for the rejection. The JDK's key manager would present none.
+ * peer can log the reason for the rejection. The JDK's key manager would present no certificate to such a peer.
  */
 final class RenewingKeys extends X509ExtendedKeyManager {
 

@@ -92,7 +92,8 @@ final class RenewingTrust extends X509ExtendedTrustManager {
     }
 
     /**
-     * Returns no CAs. Otherwise a client with another CA's certificate might send none, and the reason would be lost.
+     * Returns no CAs. Otherwise a client with another CA's certificate might send no certificate, and this node could
+     * not log the real reason for rejecting it.
      */
     @Override
     public X509Certificate[] getAcceptedIssuers() {

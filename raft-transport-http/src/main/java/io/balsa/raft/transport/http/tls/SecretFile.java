@@ -14,7 +14,7 @@ import java.util.stream.IntStream;
 /**
  * Parses a file of shared secrets: one per line, or one per block between {@code BEGIN} and {@code END} lines. Text
  * that unrelated files have in common must never count as a secret. That rules out comments, the {@code BEGIN} and
- * {@code END} lines, and single lines of a key, the first of which is often a constant header.
+ * {@code END} lines, and the individual lines of a key, because a key's first line is often a constant header.
  */
 final class SecretFile {
 

@@ -29,7 +29,10 @@ public record SharedSecret(Path file) implements CredentialSource {
 
     private static final String HASH = "HmacSHA256";
 
-    /** Serial numbers have at most 20 bytes and are positive. */
+    /**
+     * The bits of the 256-bit HMAC that are dropped, because a serial number must be positive and have at most 20
+     * bytes.
+     */
     private static final int UNUSED_BITS = 256 - 159;
 
     /** The certificate never expires, so differing clocks do not matter. */

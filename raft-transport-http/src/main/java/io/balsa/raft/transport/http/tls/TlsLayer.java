@@ -204,8 +204,8 @@ public final class TlsLayer {
             public void configure(HttpsParameters parameters) {
                 SSLParameters wanted = getSSLContext().getDefaultSSLParameters();
                 wanted.setProtocols(PROTOCOLS);
-                // With setNeedClientAuth, a client without a certificate would get no reason, and this node would log
-                // none.
+                // With setNeedClientAuth, a client without a certificate would fail in the TLS handshake, and neither
+                // side could log the reason.
                 wanted.setWantClientAuth(true);
                 parameters.setSSLParameters(wanted);
             }

@@ -103,8 +103,8 @@ public final class FrameEncoder {
     }
 
     /**
-     * Adds everything since {@code start} in one call, because a call's overhead equals that of checksumming several
-     * hundred bytes.
+     * Adds all bytes from {@code start} on to the checksum. It uses a single call, because each call costs as much as
+     * checksumming several hundred bytes.
      */
     private void addToChecksum(int start, ByteBuffer out) {
         int end = out.limit();

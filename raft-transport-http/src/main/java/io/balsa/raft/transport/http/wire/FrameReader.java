@@ -8,8 +8,8 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decodes frames from an untrusted stream. Any input yields a frame, the end of the stream or an {@link IOException},
- * and allocates no more than the largest frame allowed. Not thread-safe.
+ * Decodes frames from an untrusted stream. Whatever the input, a read returns a frame, reports the end of the stream or
+ * throws an {@link IOException}. It allocates no more than the largest frame allowed. Not thread-safe.
  */
 public final class FrameReader {
 

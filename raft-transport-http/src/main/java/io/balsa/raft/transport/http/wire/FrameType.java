@@ -3,7 +3,10 @@ package io.balsa.raft.transport.http.wire;
 import io.balsa.raft.transport.Lane;
 import org.jspecify.annotations.Nullable;
 
-/** The type of a frame on the wire: its lane, with heartbeats sent as urgent, or a keep-alive. */
+/**
+ * The type of a frame on the wire. There is one type for keep-alives and one for each lane, except that heartbeats are
+ * sent as {@code URGENT}.
+ */
 public enum FrameType {
     URGENT(1),
     ENTRIES(2),
@@ -41,7 +44,7 @@ public enum FrameType {
         };
     }
 
-    /** Whether a stream of this kind may carry it. */
+    /** Whether a stream of this kind may carry frames of this type. */
     public boolean isAllowedOn(StreamKind kind) {
         return this == KEEP_ALIVE || (this == BULK) == (kind == StreamKind.BULK);
     }

@@ -106,7 +106,10 @@ public record Hello(
         }
     }
 
-    /** Names the faulty header. A type of its own, so that an enclosing {@code read} does not replace the message. */
+    /**
+     * An exception whose message names the faulty header. It has its own type, so that an enclosing {@code read} does
+     * not replace the message.
+     */
     private static final class MalformedHeaderException extends IllegalArgumentException {
 
         private static final long serialVersionUID = 1L;

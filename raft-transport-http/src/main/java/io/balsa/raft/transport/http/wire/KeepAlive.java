@@ -6,7 +6,7 @@ import java.util.List;
 
 /**
  * A message sent on each stream several times per silence timeout. It shows that the sender is alive, and acknowledges
- * the streams that it receives from the peer. HTTP itself confirms nothing until a request's body has ended.
+ * the streams that the sender receives from the peer. HTTP itself confirms nothing until a request's body has ended.
  *
  * @param sentNanos the sender's clock; the peer only echoes it
  */

@@ -4,7 +4,7 @@ package io.balsa.raft.transport.http.wire;
  * A decoded frame. The consumer owns the payload, which is not copied.
  *
  * <p>Frames travel in <b>runs</b>: consecutive frames of one type and group share a header and a checksum, because
- * checksumming many small frames separately is slow.
+ * checksumming many small frames separately is slow. These runs are unrelated to the log's runs of entries.
  *
  * @param group the Raft group; 0 in a keep-alive
  */

@@ -144,7 +144,7 @@ class FramePublisherTest {
     }
 
     @Test
-    @DisplayName("finishes after the current frame, and leaves the queue for the next stream")
+    @DisplayName("ends after the current frame, and leaves the queue for the next stream")
     void endsAfterTheCurrentFrame() throws IOException {
         publisher.request(1);
         queue.offer(Frames.sized(Lane.ENTRIES, 1, 2 * SendBuffers.MAX_BYTES));
@@ -165,7 +165,7 @@ class FramePublisherTest {
     }
 
     @Test
-    @DisplayName("reuses no buffer with TLS, whose client accesses a consumed buffer again")
+    @DisplayName("reuses no buffer with TLS, because the client then accesses a buffer again after consuming it")
     void reusesNoBufferWithTls() {
         FramePublisher encrypted = publisher(true);
         encrypted.subscribe(client);

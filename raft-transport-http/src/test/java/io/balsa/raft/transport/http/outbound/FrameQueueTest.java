@@ -29,7 +29,7 @@ class FrameQueueTest {
 
     /** More than 4 GiB pass through the lane, so its byte offsets wrap around. */
     @Test
-    @DisplayName("keeps every frame, each producer's order and its bound under concurrent use")
+    @DisplayName("loses no frame, keeps each producer's order and stays within its capacity under concurrent use")
     void keepsOrderAndBound() throws Exception {
         FrameQueue queue = new FrameQueue(Map.of(Lane.ENTRIES, MAX_BYTES));
         ExecutorService threads = Executors.newFixedThreadPool(THREADS);

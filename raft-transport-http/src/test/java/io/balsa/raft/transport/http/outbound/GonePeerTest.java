@@ -125,7 +125,8 @@ class GonePeerTest {
     }
 
     @Test
-    @DisplayName("only if it was not silent first, because a network partition may also refuse connections")
+    @DisplayName(
+            "only if it did not time out first, because connections may also be refused during a network partition")
     void isNotReportedAfterSilence() throws IOException {
         SilentPeer two = SilentPeer.afterHello(2);
         one.setPeers(Member.of(2, "127.0.0.1:" + two.port()));

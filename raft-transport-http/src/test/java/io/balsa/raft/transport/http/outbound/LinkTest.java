@@ -138,7 +138,7 @@ class LinkTest {
     }
 
     @Test
-    @DisplayName("drops the overflow and redials if the peer stops reading")
+    @DisplayName("drops the frames that overflow its queue, and redials if the peer stops reading")
     void detectsAHalfOpenPeer() throws IOException {
         try (SilentPeer silent = SilentPeer.afterHello(2)) {
             one.setPeers(Member.of(2, "127.0.0.1:" + silent.port()));

@@ -194,7 +194,7 @@ class CredentialsTest {
         "1, 100, replace the certificate soon: CN=root",
         "100, -1, certificate (CN=mid) expired on"
     })
-    @DisplayName("are checked for expiry along the whole chain, in any order")
+    @DisplayName("are checked for expiry along the whole chain, whatever the order of its certificates")
     void watchesTheChain(int rootDays, int midDays, String warning) throws GeneralSecurityException, IOException {
         TestAuthority root = new TestAuthority("root", directory, Optional.empty(), Duration.ofDays(rootDays));
         TestAuthority mid = new TestAuthority("mid", directory, Optional.of(root), Duration.ofDays(midDays));

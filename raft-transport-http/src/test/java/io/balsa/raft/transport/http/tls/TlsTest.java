@@ -23,7 +23,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Node 1 has valid credentials, and node 2 varies. The tests assert the log lines that operators see on both. */
+/**
+ * Node 1 has valid credentials, and each test gives node 2 different ones. The tests assert the log lines that
+ * operators see on both nodes.
+ */
 @DisplayName("With TLS, a server")
 @Timeout(60)
 class TlsTest {

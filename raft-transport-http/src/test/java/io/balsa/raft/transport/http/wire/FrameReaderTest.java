@@ -72,7 +72,7 @@ class FrameReaderTest {
         encoder.write(FrameType.URGENT, 2, List.of(payload), 1000, out);
         encoder.finishRun(out);
 
-        int runs = 3 + 2; // of 8, 8 and 4 frames, and one for each of the others
+        int runs = 3 + 2; // three runs of 8, 8 and 4 frames, and one run for each of the last two frames
         assertThat(out.position())
                 .isEqualTo(22 * (WireFrame.LENGTH_BYTES + 1000)
                         + runs * (WireFrame.HEADER_BYTES + WireFrame.TRAILER_BYTES));
