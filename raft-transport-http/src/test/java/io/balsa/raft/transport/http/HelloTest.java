@@ -1,6 +1,5 @@
 package io.balsa.raft.transport.http;
 
-import static io.balsa.raft.transport.http.Server.awaitDelivery;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -172,9 +171,7 @@ class HelloTest {
     void choosesAVersion() throws IOException {
         try (Server newer = Server.start(2, settings -> settings.protocols(1, 3));
                 RawPeer peer = new RawPeer(newer.transport.port())) {
-            Server.connect(server, newer);
-            awaitDelivery(server, newer, 1);
-            awaitDelivery(newer, server, 2);
+            Server.connectAndExchangeFrames(server, newer);
 
             Map<String, String> hello = RawPeer.helloWith(Hello.PROTOCOL, "1-2");
             hello.put(Hello.TO, "2");

@@ -66,6 +66,13 @@ public final class Server implements AutoCloseable {
         });
     }
 
+    /** Connects both servers, and waits until a frame has arrived in each direction. */
+    public static void connectAndExchangeFrames(Server one, Server two) {
+        connect(one, two);
+        awaitDelivery(one, two, 1);
+        awaitDelivery(two, one, 2);
+    }
+
     public Member member() {
         return new Member(id, transport.address());
     }

@@ -53,9 +53,7 @@ public record IdentityFile(NodeIdentity identity, Membership initialMembership, 
         if (format == FileStamp.FILE_SET_FORMAT) {
             return;
         }
-        if (disk.list().contains(FileNames.IDENTITY + FileNames.TEMPORARY)) {
-            disk.delete(FileNames.IDENTITY + FileNames.TEMPORARY);
-        }
+        NewFile.deleteLeftover(disk, FileNames.IDENTITY);
         NewFile.prepare(disk, FileNames.IDENTITY, withFileSets().encode(), 0).close();
         NewFile.publish(disk, FileNames.IDENTITY);
     }

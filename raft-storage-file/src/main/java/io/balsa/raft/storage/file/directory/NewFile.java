@@ -62,6 +62,13 @@ public final class NewFile {
         }
     }
 
+    /** Deletes the temporary file that an interrupted attempt to create this file left behind, if there is one. */
+    public static void deleteLeftover(Disk disk, String name) throws IOException {
+        if (disk.list().contains(name + FileNames.TEMPORARY)) {
+            disk.delete(name + FileNames.TEMPORARY);
+        }
+    }
+
     /** Gives the file its final name, which is durable once the directory is synced. */
     public static void publish(Disk disk, String name) throws IOException {
         disk.rename(name + FileNames.TEMPORARY, name);

@@ -75,10 +75,7 @@ public record RepairMarker(LogPosition promised, Phase phase) {
     void write(Disk disk, NodeIdentity identity) throws IOException {
         ByteBuffer block = FileStamp.begin(FileStamp.REPAIR_MAGIC, BYTES, identity);
         block.putLong(promised.index()).putLong(promised.term()).putInt(PHASE_CODES.indexOf(phase));
-        String temporary = FileNames.REPAIR_MARKER + FileNames.TEMPORARY;
-        if (disk.list().contains(temporary)) {
-            disk.delete(temporary);
-        }
+        NewFile.deleteLeftover(disk, FileNames.REPAIR_MARKER);
         NewFile.prepare(disk, FileNames.REPAIR_MARKER, FileStamp.seal(block), BYTES)
                 .close();
         NewFile.publish(disk, FileNames.REPAIR_MARKER);

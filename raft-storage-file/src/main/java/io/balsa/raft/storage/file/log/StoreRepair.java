@@ -198,9 +198,7 @@ final class StoreRepair {
 
     private void createSegment(SegmentHeader header) throws IOException {
         String name = FileNames.segment(header.base());
-        if (disk.list().contains(name + FileNames.TEMPORARY)) {
-            disk.delete(name + FileNames.TEMPORARY);
-        }
+        NewFile.deleteLeftover(disk, name);
         NewFile.prepare(disk, name, header.encode(), SegmentHeader.BYTES).close();
         NewFile.publish(disk, name);
         disk.syncDirectory();
@@ -221,10 +219,7 @@ final class StoreRepair {
     private void copyAside(String name) throws IOException {
         String copy = name + FileNames.SET_ASIDE;
         if (!isAlreadySetAside(name)) {
-            List<String> files = disk.list();
-            if (files.contains(copy + FileNames.TEMPORARY)) {
-                disk.delete(copy + FileNames.TEMPORARY);
-            }
+            NewFile.deleteLeftover(disk, copy);
             try (DiskFile from = disk.open(name);
                     DiskFile to = disk.create(copy + FileNames.TEMPORARY)) {
                 long size = from.size();

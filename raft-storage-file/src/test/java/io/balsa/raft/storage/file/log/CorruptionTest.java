@@ -72,16 +72,14 @@ class CorruptionTest {
         return noise;
     }
 
-    /** Returns 1 if the corruption was reported, and 0 if the contents are unchanged. */
-    private static int expectSameOrReport(FaultyDisk disk, Contents expected, String what) {
+    private static void expectSameOrReport(FaultyDisk disk, Contents expected, String what) {
         Contents found;
         try {
             found = contentsOf(disk);
         } catch (StorageException e) {
-            return 1;
+            return; // the corruption was reported
         }
         assertThat(found).as(what).isEqualTo(expected);
-        return 0;
     }
 
     @Test

@@ -28,12 +28,11 @@ import io.balsa.raft.storage.file.Recovery;
 import io.balsa.raft.storage.file.directory.FileNames;
 import io.balsa.raft.storage.file.fixture.FaultyDisk;
 import io.balsa.raft.storage.file.fixture.FaultyDisk.Crash;
-import io.balsa.raft.storage.file.fixture.FaultyDisk.PowerCut;
+import io.balsa.raft.storage.file.fixture.Stores;
 import io.balsa.raft.storage.file.fixture.Workload;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
@@ -46,6 +45,8 @@ class RepairedStoreTest {
 
     private static final String FIRST_SEGMENT = FileNames.segment(0);
     private static final LogPosition LAST = new LogPosition(9, 2);
+    private static final long SECOND_RECORD = SegmentHeader.BYTES + Stores.recordBytes(1, "a", "b");
+    private static final Membership SOLE_VOTER = Membership.ofVoters(List.of(Member.of(1, "http://10.0.0.1:7001")));
 
     /** A cleanly closed store with nine entries in two segments, and a vote in term 2. */
     private static FaultyDisk store() {
@@ -68,18 +69,6 @@ class RepairedStoreTest {
         return disk;
     }
 
-    private static long positionAfter(int... sizes) {
-        long at = SegmentHeader.BYTES;
-        for (int size : sizes) {
-            at += RecordHeader.recordBytes(size);
-        }
-        return at;
-    }
-
-    private static int size(long first, String... payloads) {
-        return run(first, 1, payloads).sizeBytes();
-    }
-
     private static List<LogEntry> allEntries() {
         FileStorage storage = storageWithRepair(store());
         open(storage);
@@ -94,7 +83,7 @@ class RepairedStoreTest {
     @DisplayName("ends before the corruption, and records how far its log reached")
     void recordsItsFormerEnd() {
         FaultyDisk disk = store();
-        flip(disk, FIRST_SEGMENT, positionAfter(size(1, "a", "b")) + 100);
+        flip(disk, FIRST_SEGMENT, SECOND_RECORD + 100);
         FileStorage storage = storageWithRepair(disk);
 
         StoredState found = open(storage);
@@ -113,7 +102,7 @@ class RepairedStoreTest {
     @SuppressWarnings("deprecation")
     void isRepairedOrRefusedUnderEitherNameOfTheSetting() {
         FaultyDisk disk = store();
-        flip(disk, FIRST_SEGMENT, positionAfter(size(1, "a", "b")) + 100);
+        flip(disk, FIRST_SEGMENT, SECOND_RECORD + 100);
         FileStorage.Builder builder = FileStorage.builder(disk).segmentBytes(Workload.SEGMENT_BYTES);
 
         FileStorage offByOldName = builder.mendFromPeers(false).build();
@@ -130,7 +119,7 @@ class RepairedStoreTest {
     void isRepaired() {
         FaultyDisk disk = store();
         byte[] before = disk.bytes(FIRST_SEGMENT).clone();
-        flip(disk, FIRST_SEGMENT, positionAfter(size(1, "a", "b")) + 100);
+        flip(disk, FIRST_SEGMENT, SECOND_RECORD + 100);
         FileStorage storage = storageWithRepair(disk);
         open(storage);
         storage.append(runOfSize(3, 1, 2000));
@@ -142,7 +131,7 @@ class RepairedStoreTest {
         assertThat(partlyRepaired.last()).isEqualTo(new LogPosition(3, 1));
         assertThat(partlyRepaired.promised()).isEqualTo(LAST);
         assertThat(setAside(disk)).hasSize(2);
-        before[(int) positionAfter(size(1, "a", "b")) + 100] ^= 0x10;
+        before[(int) SECOND_RECORD + 100] ^= 0x10;
         assertThat(disk.bytes(FIRST_SEGMENT + FileNames.SET_ASIDE)).isEqualTo(before);
         again.append(runOfSize(4, 1, 1000));
         again.append(runOfSize(5, 2, 1500));
@@ -163,7 +152,8 @@ class RepairedStoreTest {
     void recordsAnUnknownEnd() {
         FaultyDisk disk = store();
         String second = secondSegment(disk);
-        disk.replace(second, Arrays.copyOf(disk.bytes(second), (int) positionAfter(1600)));
+        disk.replace(
+                second, Arrays.copyOf(disk.bytes(second), SegmentHeader.BYTES + (int) RecordHeader.recordBytes(1600)));
 
         StoredState found = open(storageWithRepair(disk));
 
@@ -264,8 +254,8 @@ class RepairedStoreTest {
     @DisplayName("still records its original end after a second loss")
     void twoLosses() {
         FaultyDisk disk = store();
-        flip(disk, secondSegment(disk), positionAfter() + 100);
-        flip(disk, FIRST_SEGMENT, positionAfter(size(1, "a", "b")) + 100);
+        flip(disk, secondSegment(disk), SegmentHeader.BYTES + 100);
+        flip(disk, FIRST_SEGMENT, SECOND_RECORD + 100);
         LogPosition first = open(storageWithRepair(disk.copy())).promised();
         FileStorage storage = storageWithRepair(disk);
         open(storage);
@@ -273,7 +263,7 @@ class RepairedStoreTest {
         storage.append(runOfSize(4, 1, 100));
         storage.sync();
         storage.close();
-        flip(disk, FIRST_SEGMENT, positionAfter(size(1, "a", "b")) + 70);
+        flip(disk, FIRST_SEGMENT, SECOND_RECORD + 70);
 
         StoredState found = open(storageWithRepair(disk));
 
@@ -285,7 +275,7 @@ class RepairedStoreTest {
     @DisplayName("records an unknown end in the current term if the repair marker is corrupt too")
     void corruptMarker() {
         FaultyDisk disk = store();
-        flip(disk, FIRST_SEGMENT, positionAfter(size(1, "a", "b")) + 100);
+        flip(disk, FIRST_SEGMENT, SECOND_RECORD + 100);
         open(storageWithRepair(disk));
         FaultyDisk crashed = disk.crash(Crash.PROCESS_ONLY, new Random(0));
         flip(crashed, FileNames.REPAIR_MARKER, 100);
@@ -320,10 +310,9 @@ class RepairedStoreTest {
     @Test
     @DisplayName("is refused if it is the only voter")
     void soleVoter() {
-        Membership alone = Membership.ofVoters(List.of(new Member(IDENTITY.node(), "http://10.0.0.1:7001")));
         FaultyDisk disk = new FaultyDisk();
         FileStorage storage = storageWithRepair(disk);
-        storage.open(IDENTITY, alone);
+        storage.open(IDENTITY, SOLE_VOTER);
         storage.append(run(1, 1, "a"));
         storage.sync();
         storage.append(run(2, 1, "b"));
@@ -332,7 +321,8 @@ class RepairedStoreTest {
         flip(disk, FIRST_SEGMENT, SegmentHeader.BYTES + 60);
         FaultyDisk before = disk.copy();
 
-        assertThatThrownBy(() -> storageWithRepair(disk).open(IDENTITY, alone)).isInstanceOf(CorruptionException.class);
+        assertThatThrownBy(() -> storageWithRepair(disk).open(IDENTITY, SOLE_VOTER))
+                .isInstanceOf(CorruptionException.class);
         assertThat(disk.contents()).isEqualTo(before.contents());
     }
 
@@ -340,7 +330,7 @@ class RepairedStoreTest {
     @DisplayName("is refused if term and vote are lost too")
     void hardStateLost() {
         FaultyDisk disk = store();
-        flip(disk, FIRST_SEGMENT, positionAfter(size(1, "a", "b")) + 100);
+        flip(disk, FIRST_SEGMENT, SECOND_RECORD + 100);
         flip(disk, FileNames.HARD_STATE, 100);
         flip(disk, FileNames.HARD_STATE, HardStateFile.SLOT_DISTANCE + 100L);
 
@@ -352,12 +342,11 @@ class RepairedStoreTest {
     @DisplayName("refuses a forced membership")
     void refusesAForcedMembership() {
         FaultyDisk disk = store();
-        flip(disk, FIRST_SEGMENT, positionAfter(size(1, "a", "b")) + 100);
+        flip(disk, FIRST_SEGMENT, SECOND_RECORD + 100);
         open(storageWithRepair(disk));
         FaultyDisk crashed = disk.crash(Crash.PROCESS_ONLY, new Random(0));
-        Membership alone = Membership.ofVoters(List.of(new Member(IDENTITY.node(), "http://10.0.0.1:7001")));
 
-        assertThatThrownBy(() -> OfflineStore.on(crashed).forceMembership(alone))
+        assertThatThrownBy(() -> OfflineStore.on(crashed).forceMembership(SOLE_VOTER))
                 .hasMessageContaining("choose another survivor");
     }
 
@@ -367,7 +356,7 @@ class RepairedStoreTest {
     @DisplayName("keeps its former end and its vote if the power is cut at any step of the repair")
     void everyOperation(Crash mode) {
         List<FaultyDisk> stores = new ArrayList<>();
-        for (long position : new long[] {20, SegmentHeader.BYTES + 60, positionAfter(size(1, "a", "b")) + 100}) {
+        for (long position : new long[] {20, SegmentHeader.BYTES + 60, SECOND_RECORD + 100}) {
             FaultyDisk disk = store();
             flip(disk, FIRST_SEGMENT, position);
             stores.add(disk);
@@ -391,7 +380,7 @@ class RepairedStoreTest {
         StoredState expected = open(storageWithRepair(corrupt.copy()));
         for (int operation = 0; ; operation++) {
             FaultyDisk disk = corrupt.copy().cutPowerAt(operation);
-            Optional<StoredState> done = openOn(disk);
+            boolean cut = Stores.endsInPowerCut(() -> open(storageWithRepair(disk)));
             FaultyDisk crashed = disk.crash(mode, seededRandom(operation));
             FileStorage storage = storageWithRepair(crashed);
             StoredState found = open(storage);
@@ -406,7 +395,7 @@ class RepairedStoreTest {
             assertThat(open(storageWithRepair(twice)))
                     .as("after a second recovery, " + what)
                     .isEqualTo(found);
-            if (done.isPresent()) {
+            if (!cut) {
                 return operation;
             }
         }
@@ -414,13 +403,5 @@ class RepairedStoreTest {
 
     private static List<LogEntry> expectedEntries(StoredState found) {
         return allEntries().subList(0, (int) found.last().index());
-    }
-
-    private static Optional<StoredState> openOn(FaultyDisk disk) {
-        try {
-            return Optional.of(open(storageWithRepair(disk)));
-        } catch (PowerCut e) {
-            return Optional.empty();
-        }
     }
 }

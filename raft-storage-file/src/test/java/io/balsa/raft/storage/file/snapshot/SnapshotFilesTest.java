@@ -121,8 +121,7 @@ class SnapshotFilesTest {
         int operationsBefore = disk.trace().size();
         for (int operation = 0; operation < 6; operation++) {
             disk.failAt(disk.trace().size() + operation);
-            long index = 3;
-            assertThatThrownBy(() -> takeSnapshot(storage, at(index), 10))
+            assertThatThrownBy(() -> takeSnapshot(storage, at(3), 10))
                     .as("operation %d", operation)
                     .isInstanceOf(StorageException.class);
             assertThat(snapshotsOn(disk)).isEmpty();

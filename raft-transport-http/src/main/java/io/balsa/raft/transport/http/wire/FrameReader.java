@@ -114,9 +114,7 @@ public final class FrameReader {
 
     /** Reads a run that is larger than the buffer. Such a run holds exactly one frame. */
     private WireFrame readLarge(int runLength) throws IOException {
-        if (!fill(WireFrame.LENGTH_BYTES)) {
-            throw truncated();
-        }
+        fillWithinFrame(WireFrame.LENGTH_BYTES);
         crc.update(buffer.array(), buffer.position(), WireFrame.LENGTH_BYTES);
         if (buffer.getInt() != runLength - WireFrame.LENGTH_BYTES) {
             throw new FrameException("a run of " + runLength + " bytes should be one frame");
@@ -124,9 +122,7 @@ public final class FrameReader {
         byte[] payload = new byte[runLength - WireFrame.LENGTH_BYTES];
         readInto(payload);
         crc.update(payload);
-        if (!fill(WireFrame.TRAILER_BYTES)) {
-            throw truncated();
-        }
+        fillWithinFrame(WireFrame.TRAILER_BYTES);
         verifyChecksum(buffer.getInt());
         return new WireFrame(type, group, payload);
     }
@@ -144,9 +140,7 @@ public final class FrameReader {
         }
         int rest = payload.length - copied;
         if (rest > 0) {
-            if (!fill(rest)) {
-                throw truncated();
-            }
+            fillWithinFrame(rest);
             buffer.get(payload, copied, rest);
         }
     }
@@ -171,6 +165,12 @@ public final class FrameReader {
             return true;
         } finally {
             buffer.flip();
+        }
+    }
+
+    private void fillWithinFrame(int wanted) throws IOException {
+        if (!fill(wanted)) {
+            throw truncated();
         }
     }
 

@@ -1,6 +1,5 @@
 package io.balsa.raft.transport.http.tls;
 
-import static io.balsa.raft.transport.http.Server.awaitDelivery;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -51,10 +50,7 @@ class SharedSecretTest {
     @DisplayName("connects to peers that have the same secret")
     void connectsWithTheSameSecret() throws IOException {
         try (Server two = server(2, Optional.of(SECRET + "\n"))) {
-            Server.connect(one, two);
-
-            awaitDelivery(one, two, 1);
-            awaitDelivery(two, one, 2);
+            Server.connectAndExchangeFrames(one, two);
         }
     }
 
@@ -91,10 +87,7 @@ class SharedSecretTest {
     void acceptsASecondSecret() throws IOException {
         try (Server two = server(2, Optional.of(OTHER + "\n" + SECRET));
                 Server three = server(3, Optional.of(SECRET + "\n" + OTHER))) {
-            Server.connect(two, three);
-
-            awaitDelivery(two, three, 1);
-            awaitDelivery(three, two, 2);
+            Server.connectAndExchangeFrames(two, three);
         }
     }
 

@@ -1,6 +1,5 @@
 package io.balsa.raft.transport.http.tls;
 
-import static io.balsa.raft.transport.http.Server.awaitDelivery;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -57,10 +56,7 @@ class TlsTest {
     @DisplayName("connects in both directions with a valid certificate")
     void connectsWithAValidCertificate() throws Exception {
         try (Server two = server(2, Optional.of(authority.tls(authority.issue(2))))) {
-            Server.connect(one, two);
-
-            awaitDelivery(one, two, 1);
-            awaitDelivery(two, one, 2);
+            Server.connectAndExchangeFrames(one, two);
             assertThat(log.linesWith("")).isEmpty();
         }
     }
@@ -70,10 +66,7 @@ class TlsTest {
     void readsKeyStores() throws Exception {
         Tls tls = Tls.pkcs12(authority.keyStore(authority.issue(2), "secret"), "secret");
         try (Server two = server(2, Optional.of(tls))) {
-            Server.connect(one, two);
-
-            awaitDelivery(one, two, 1);
-            awaitDelivery(two, one, 2);
+            Server.connectAndExchangeFrames(one, two);
         }
     }
 
@@ -82,10 +75,7 @@ class TlsTest {
     void usesTheApplicationsContext() throws Exception {
         Tls tls = Tls.context(authority.context(Optional.of(authority.issue(2))));
         try (Server two = server(2, Optional.of(tls))) {
-            Server.connect(one, two);
-
-            awaitDelivery(one, two, 1);
-            awaitDelivery(two, one, 2);
+            Server.connectAndExchangeFrames(one, two);
         }
     }
 
