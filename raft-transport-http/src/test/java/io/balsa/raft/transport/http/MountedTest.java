@@ -78,8 +78,7 @@ class MountedTest {
     @Test
     @DisplayName("configures the server's TLS")
     void sharesASecuredServer() throws Exception {
-        Path secret = directory.resolve("secret");
-        Files.writeString(secret, "0123456789abcdef0123456789abcdef");
+        Path secret = Files.writeString(directory.resolve("secret"), "0123456789abcdef".repeat(2));
         HttpsServer server = HttpsServer.create(loopback(), 0);
         server.setExecutor(threads);
         try (HttpTransport mounted = HttpTransport.builder()
@@ -102,8 +101,7 @@ class MountedTest {
     @Test
     @DisplayName("rejects peers if it has TLS but the server does not")
     void rejectsPeersWithoutTls() throws Exception {
-        Path secret = directory.resolve("secret");
-        Files.writeString(secret, "0123456789abcdef0123456789abcdef");
+        Path secret = Files.writeString(directory.resolve("secret"), "0123456789abcdef".repeat(2));
         assertRefused(
                 HttpTransport.builder().mounted().tls(Tls.sharedSecret(secret)).build(),
                 threads,

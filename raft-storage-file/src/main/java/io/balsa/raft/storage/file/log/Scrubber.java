@@ -125,7 +125,7 @@ public final class Scrubber implements Closeable {
             finding = Optional.of(new Finding(e, 0, Optional.of(last)));
             return SegmentHeader.BYTES;
         } catch (IOException e) {
-            if (snapshots.isNewest(last)) {
+            if (snapshots.newest().equals(Optional.of(last))) {
                 throw e;
             }
             return 0; // a newer snapshot has replaced it

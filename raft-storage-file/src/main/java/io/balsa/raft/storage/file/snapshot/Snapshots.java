@@ -88,10 +88,6 @@ public final class Snapshots implements Closeable {
         return generation;
     }
 
-    public synchronized boolean isNewest(LogPosition last) {
-        return !published.isEmpty() && published.last().equals(last);
-    }
-
     public synchronized boolean has(LogPosition last) {
         return published.contains(last);
     }
@@ -104,7 +100,8 @@ public final class Snapshots implements Closeable {
             disk.delete(file);
         }
         SnapshotWriter writer = create(file, new SnapshotHeader(identity, unfinished));
-        return register(new SnapshotDraft(this, file, unfinished, false, writer));
+        draft = new SnapshotDraft(this, file, unfinished, false, writer);
+        return draft;
     }
 
     private List<String> list() throws IOException {
@@ -140,7 +137,8 @@ public final class Snapshots implements Closeable {
         if (writer == null) {
             writer = new IncomingSnapshot(draftDisk, pool, file, header, create(file, header));
         }
-        return register(new SnapshotDraft(this, file, announced, true, writer));
+        draft = new SnapshotDraft(this, file, announced, true, writer);
+        return draft;
     }
 
     private SnapshotWriter create(String file, SnapshotHeader header) throws IOException {
@@ -183,11 +181,6 @@ public final class Snapshots implements Closeable {
         if (draft != null) {
             throw new IllegalStateException("another snapshot is being written");
         }
-    }
-
-    private SnapshotSink register(SnapshotDraft next) {
-        draft = next;
-        return next;
     }
 
     synchronized void requireOpen() {

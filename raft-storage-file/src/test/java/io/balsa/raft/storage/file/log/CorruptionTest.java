@@ -66,6 +66,12 @@ class CorruptionTest {
         }
     }
 
+    /** Creation wrote version 1 to both slots, and the only vote wrote version 2 to one of them. */
+    private static void corruptNewestSlot(FaultyDisk disk) {
+        int newest = disk.bytes(FileNames.HARD_STATE)[103] == 2 ? 0 : HardStateFile.SLOT_DISTANCE;
+        flip(disk, FileNames.HARD_STATE, newest + 105L);
+    }
+
     private static byte[] noise(Random random) {
         byte[] noise = new byte[512];
         random.nextBytes(noise);
@@ -157,10 +163,7 @@ class CorruptionTest {
     @DisplayName("is refused if a record refers to a lost hard state")
     void newestSlotLost() {
         FaultyDisk disk = crashedStore(true);
-        // Creation wrote version 1 to both slots, and the vote wrote version 2 to one of them.
-        byte[] bytes = disk.bytes(FileNames.HARD_STATE);
-        int newest = bytes[103] == 2 ? 0 : HardStateFile.SLOT_DISTANCE;
-        flip(disk, FileNames.HARD_STATE, newest + 105L);
+        corruptNewestSlot(disk);
 
         assertThat(corruptionOf(disk)).hasMessageContaining("the newest term and vote are lost");
     }
@@ -175,9 +178,7 @@ class CorruptionTest {
         storage.append(run(1, 1, "a"));
         storage.sync();
         flip(disk, FIRST_SEGMENT, FIRST_RECORD + RecordHeader.BYTES + 10);
-        byte[] bytes = disk.bytes(FileNames.HARD_STATE);
-        int newest = bytes[103] == 2 ? 0 : HardStateFile.SLOT_DISTANCE;
-        flip(disk, FileNames.HARD_STATE, newest + 105L);
+        corruptNewestSlot(disk);
 
         assertThat(corruptionOf(disk.crash(Crash.LOSE_ALL, new Random(0))))
                 .hasMessageContaining("the newest term and vote are lost");

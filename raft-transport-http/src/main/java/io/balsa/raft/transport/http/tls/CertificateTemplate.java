@@ -23,17 +23,17 @@ import java.time.format.DateTimeFormatter;
 public record CertificateTemplate(
         BigInteger serial, String subject, Instant notBefore, Instant notAfter, PublicKey key) {
 
-    private static final int INTEGER = 0x02;
+    static final int INTEGER = 0x02;
     private static final int BIT_STRING = 0x03;
     private static final int OBJECT_IDENTIFIER = 0x06;
     private static final int UTF8_STRING = 0x0c;
     private static final int GENERALIZED_TIME = 0x18;
-    private static final int SEQUENCE = 0x30;
+    static final int SEQUENCE = 0x30;
     private static final int SET = 0x31;
 
     private static final int VERSION = 0xa0; // [0]
     private static final int VERSION_3 = 2;
-    private static final int LONG_LENGTH = 0x80;
+    static final int LONG_LENGTH = 0x80;
 
     private static final byte[] ECDSA_WITH_SHA256 = {0x2a, (byte) 0x86, 0x48, (byte) 0xce, 0x3d, 0x04, 0x03, 0x02};
     private static final byte[] COMMON_NAME = {0x55, 0x04, 0x03};

@@ -1,5 +1,8 @@
 package io.balsa.raft.transport.http.tls;
 
+import static io.balsa.raft.transport.http.tls.CertificateTemplate.INTEGER;
+import static io.balsa.raft.transport.http.tls.CertificateTemplate.LONG_LENGTH;
+import static io.balsa.raft.transport.http.tls.CertificateTemplate.SEQUENCE;
 import static io.balsa.raft.transport.http.tls.CertificateTemplate.der;
 
 import java.nio.ByteBuffer;
@@ -19,11 +22,8 @@ import java.util.Optional;
 final class PrivateKeys {
 
     private static final List<String> ALGORITHMS = List.of("EC", "RSA", "EdDSA");
-    private static final int INTEGER = 0x02;
     private static final int OCTET_STRING = 0x04;
-    private static final int SEQUENCE = 0x30;
     private static final int CURVE = 0xa0; // field [0] of an ECPrivateKey, RFC 5915
-    private static final int LONG_LENGTH = 0x80;
     private static final byte[] RSA_WITHOUT_PARAMETERS = HexFormat.of().parseHex("06092a864886f70d0101010500");
     private static final byte[] EC_PUBLIC_KEY = HexFormat.of().parseHex("06072a8648ce3d0201");
 

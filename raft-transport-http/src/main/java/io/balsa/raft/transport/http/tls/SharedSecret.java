@@ -78,15 +78,12 @@ public record SharedSecret(Path file) implements CredentialSource {
 
         @Override
         public void verifyServer(X509Certificate[] chain, String type, SSLEngine engine) throws CertificateException {
-            check(chain[0]);
+            verifyClient(chain, type); // a server proves the secret in the same way
         }
 
         @Override
         public void verifyClient(X509Certificate[] chain, String type) throws CertificateException {
-            check(chain[0]);
-        }
-
-        private void check(X509Certificate certificate) throws CertificateException {
+            X509Certificate certificate = chain[0];
             byte[] presented = certificate.getSerialNumber().toByteArray();
             try {
                 for (String secret : secrets) {

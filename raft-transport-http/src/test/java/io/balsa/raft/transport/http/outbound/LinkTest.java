@@ -39,8 +39,7 @@ class LinkTest {
     @DisplayName("reconnects after its peer restarts on the same port")
     void reconnectsAfterARestart() {
         Server two = Server.start(2);
-        Server.connect(one, two);
-        awaitDelivery(one, two, 1);
+        connectAndDeliverTo(two);
         String address = two.transport.address();
 
         two.close();
@@ -61,8 +60,7 @@ class LinkTest {
         Member mistyped = atWrongAddress.member();
         try (Server two = Server.start(2)) {
             atWrongAddress.close();
-            Server.connect(one, two);
-            awaitDelivery(one, two, 1);
+            connectAndDeliverTo(two);
 
             one.setPeers(mistyped);
 
@@ -78,8 +76,7 @@ class LinkTest {
     @DisplayName("follows its peer to a new address")
     void followsAChangedAddress() {
         Server two = Server.start(2);
-        Server.connect(one, two);
-        awaitDelivery(one, two, 1);
+        connectAndDeliverTo(two);
 
         two.close();
         try (Server moved = Server.start(2)) {
@@ -94,8 +91,7 @@ class LinkTest {
     @DisplayName("keeps its open stream when its peer's address changes")
     void keepsAnOpenStreamWhenTheAddressChanges() {
         try (Server two = Server.start(2)) {
-            Server.connect(one, two);
-            awaitDelivery(one, two, 1);
+            connectAndDeliverTo(two);
 
             one.setPeers(Member.of(2, Server.closedAddress()));
             awaitDelivery(one, two, 2);
@@ -178,8 +174,7 @@ class LinkTest {
     @DisplayName("drops an oversized frame and keeps working")
     void dropsAnOversizedFrame() {
         try (Server two = Server.start(2)) {
-            Server.connect(one, two);
-            awaitDelivery(one, two, 1);
+            connectAndDeliverTo(two);
 
             one.send(TWO, Frames.sized(Lane.ENTRIES, 2, Frame.MAX_BYTES + 1));
             awaitDelivery(one, two, 3);
@@ -193,8 +188,7 @@ class LinkTest {
     @DisplayName("opens the bulk stream for the first snapshot chunk, and reopens it after a loss")
     void opensTheBulkStreamWhenNeeded() {
         Server two = Server.start(2);
-        Server.connect(one, two);
-        awaitDelivery(one, two, 1);
+        connectAndDeliverTo(two);
 
         one.send(TWO, Frames.sized(Lane.BULK, 2, 1 << 20));
         await().until(() -> two.hasReceived(2));
@@ -213,8 +207,7 @@ class LinkTest {
     @DisplayName("survives a sender that is interrupted")
     void survivesAnInterruptedSender() throws InterruptedException {
         try (Server two = Server.start(2)) {
-            Server.connect(one, two);
-            awaitDelivery(one, two, 1);
+            connectAndDeliverTo(two);
 
             Thread interrupted = new Thread(() -> {
                 Thread.currentThread().interrupt();
@@ -232,9 +225,7 @@ class LinkTest {
     @DisplayName("counts its traffic")
     void countsTraffic() {
         try (Server two = Server.start(2)) {
-            Server.connect(one, two);
-
-            awaitDelivery(one, two, 1);
+            connectAndDeliverTo(two);
 
             await().until(() ->
                     two.link().received().frames() == one.link().sent().frames());
@@ -250,8 +241,7 @@ class LinkTest {
                 SilentPeer silent = SilentPeer.neverResponding();
                 Server sender =
                         Server.start(3, settings -> settings.reconnect(Duration.ofHours(1), Duration.ofHours(1)))) {
-            Server.connect(one, two);
-            awaitDelivery(one, two, 1);
+            connectAndDeliverTo(two);
 
             await().until(() -> one.link().roundTrip().isPresent());
             assertThat(one.link().roundTrip().get()).isPositive().isLessThan(Duration.ofSeconds(1));
@@ -289,6 +279,11 @@ class LinkTest {
             assertThat(sender.link().dropped().queueFull()).isPositive();
             assertThat(usedAfterCollection() - before).isLessThan(bound + (1 << 20));
         }
+    }
+
+    private void connectAndDeliverTo(Server two) {
+        Server.connect(one, two);
+        awaitDelivery(one, two, 1);
     }
 
     private static long usedAfterCollection() {
