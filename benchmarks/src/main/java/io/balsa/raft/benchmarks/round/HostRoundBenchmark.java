@@ -20,12 +20,15 @@ import org.openjdk.jmh.annotations.Warmup;
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.MICROSECONDS)
-@Fork(1)
+@Fork(value = 1, jvmArgsAppend = "-XX:MaxDirectMemorySize=6g") // the three logs
 @Warmup(iterations = 5, time = 5)
-@Measurement(iterations = 5, time = 3)
+@Measurement(iterations = 5, time = 15) // each spans about two segments of the log
 public class HostRoundBenchmark {
 
     private static final int COMMITS = 1000;
+
+    /** By then the collector of an aged log frees segments as fast as they fill. */
+    private static final int SETTLING_COMMITS = 1_000_000;
 
     /** A divisor of {@link #COMMITS}. */
     @Param({"1", "1000"})
@@ -34,13 +37,20 @@ public class HostRoundBenchmark {
     private final byte[] command = new byte[256];
     private @Nullable HostTrio hosts;
 
-    /** Elects a leader in every group. */
+    /** Elects a leader in every group, and brings the log of many groups to the state of a long run. */
     @Setup
-    public void elect() {
+    public void prepare() {
         if (groups < 1 || COMMITS % groups != 0) {
             throw new IllegalArgumentException("groups is " + groups + ", but must divide " + COMMITS);
         }
-        hosts = new HostTrio(groups);
+        HostTrio trio = new HostTrio(groups);
+        if (groups > 1) {
+            trio.ageLog();
+            for (int done = 0; done < SETTLING_COMMITS; done += groups) {
+                trio.commitInEachGroup(command);
+            }
+        }
+        hosts = trio;
     }
 
     /** Each group has one command outstanding. */

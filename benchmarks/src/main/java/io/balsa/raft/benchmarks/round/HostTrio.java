@@ -37,6 +37,8 @@ final class HostTrio {
 
     private static final long IDLE_STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
     private static final long PATIENCE_NANOS = TimeUnit.MINUTES.toNanos(5);
+    private static final long MAX_LIVE_BYTES = 256 << 20; // the default of SharedFileStorage
+    private static final int FILLER_BYTES = 64 << 10;
     private static final String CLUSTER = "benchmark";
     private static final HostParts.Limits LIMITS = new HostParts.Limits(1, 4, 2, 256, 128, group -> false, 8);
 
@@ -125,6 +127,23 @@ final class HostTrio {
             result.join();
         }
         thread.advance(leaders.size() * NANOS_PER_COMMIT);
+    }
+
+    /**
+     * Fills the shared log to its limit, with sizes spread evenly over the groups, as a long run leaves it. From then on the
+     * hosts compact a few groups at a time. Equal groups would reach the limit together, after a long time without any.
+     */
+    void ageLog() {
+        long groups = leaders.size();
+        for (int group = 0; group < groups; group++) {
+            long bytes = MAX_LIVE_BYTES * (2 * group + 1) / (groups * groups);
+            for (; bytes > 0; bytes -= FILLER_BYTES) {
+                CompletableFuture<Applied> result =
+                        leaders.get(group).propose(new byte[(int) Math.min(bytes, FILLER_BYTES)]);
+                runUntil(result::isDone);
+                result.join();
+            }
+        }
     }
 
     /** The duty cycles of all replicas' agents so far. */
