@@ -30,7 +30,8 @@ module io.balsa.raft {
             io.balsa.raft.remote;
     exports io.balsa.raft.runtime.state to
             io.balsa.raft.jackson,
-            io.balsa.raft.sqlite;
+            io.balsa.raft.sqlite,
+            io.balsa.raft.testkit;
     exports io.balsa.raft.session to
             io.balsa.raft.remote,
             io.balsa.raft.testkit;

@@ -13,6 +13,7 @@ import io.balsa.raft.runtime.snapshot.SnapshotContent;
 import io.balsa.raft.runtime.state.GroupState;
 import io.balsa.raft.runtime.state.History;
 import io.balsa.raft.runtime.state.ReplicatedState;
+import io.balsa.raft.session.SessionLimits;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.FileManifest;
@@ -72,7 +73,8 @@ public final class InitialSnapshot {
         ReplicatedState state = new ReplicatedState(
                 command -> new byte[0],
                 new ResultHashes(1, new Quarantine(0), checkpoint -> {}),
-                new SupportedLevels(levels.library(), 1, levels.application()));
+                new SupportedLevels(levels.library(), 1, levels.application()),
+                SessionLimits.STANDARD);
         var unused = state.apply(EntryRun.of(new LogEntry(FIRST, EntryKind.NO_OP, group.encode())), FIRST.index());
         return state.capture();
     }

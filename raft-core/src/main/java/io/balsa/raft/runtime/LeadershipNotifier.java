@@ -4,6 +4,7 @@ import io.balsa.raft.LeadershipListener;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.RaftRole;
 import io.balsa.raft.core.Ready;
+import io.balsa.raft.runtime.agent.NodeLog;
 import io.balsa.raft.runtime.agent.Probe;
 import io.balsa.raft.runtime.request.Waiters;
 import io.balsa.raft.storage.EntryRun;
@@ -13,8 +14,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Calls a node's {@link LeadershipListener}s. A leader is caught up once it has applied an entry of its own term.
@@ -24,7 +23,6 @@ import org.slf4j.LoggerFactory;
  */
 final class LeadershipNotifier implements Probe {
 
-    private static final Logger LOG = LoggerFactory.getLogger("io.balsa.raft");
     private static final long NO_TERM = 0;
 
     private final NodeId self;
@@ -92,7 +90,7 @@ final class LeadershipNotifier implements Probe {
             while (subscribers.stream().anyMatch(each -> each.scheduled)) {
                 long left = deadline - System.nanoTime();
                 if (left <= 0) {
-                    LOG.warn("node={} is closing before a leadership listener has returned", self.value());
+                    NodeLog.LOG.warn("node={} is closing before a leadership listener has returned", self.value());
                     return;
                 }
                 TimeUnit.NANOSECONDS.timedWait(this, left);
@@ -141,7 +139,7 @@ final class LeadershipNotifier implements Probe {
                 try {
                     call.run();
                 } catch (Throwable e) {
-                    LOG.warn("node={} ignored the failure of a leadership listener", self.value(), e);
+                    NodeLog.LOG.warn("node={} ignored the failure of a leadership listener", self.value(), e);
                 }
             }
         }

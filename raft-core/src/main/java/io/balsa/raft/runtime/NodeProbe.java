@@ -10,6 +10,7 @@ import io.balsa.raft.runtime.telemetry.EventProbe;
 import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.SnapshotInfo;
+import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
@@ -103,31 +104,22 @@ record NodeProbe(
 
     @Override
     public void onSnapshotBegun(LogPosition last) {
-        outer.onSnapshotBegun(last);
-        meter.onSnapshotBegun(last);
-        recorder.onSnapshotBegun(last);
-        events.onSnapshotBegun(last);
+        forSnapshots().forEach(probe -> probe.onSnapshotBegun(last));
     }
 
     @Override
     public void onSnapshotFailed(Exception cause) {
-        outer.onSnapshotFailed(cause);
-        events.onSnapshotFailed(cause);
+        forSnapshots().forEach(probe -> probe.onSnapshotFailed(cause));
     }
 
     @Override
     public void onSnapshotTaken(SnapshotInfo snapshot) {
-        outer.onSnapshotTaken(snapshot);
-        meter.onSnapshotTaken(snapshot);
-        recorder.onSnapshotTaken(snapshot);
-        events.onSnapshotTaken(snapshot);
+        forSnapshots().forEach(probe -> probe.onSnapshotTaken(snapshot));
     }
 
     @Override
     public void onSnapshotReceived(SnapshotInfo snapshot) {
-        outer.onSnapshotReceived(snapshot);
-        meter.onSnapshotReceived(snapshot);
-        events.onSnapshotReceived(snapshot);
+        forSnapshots().forEach(probe -> probe.onSnapshotReceived(snapshot));
     }
 
     @Override
@@ -137,18 +129,12 @@ record NodeProbe(
 
     @Override
     public void onRestoring(SnapshotInfo snapshot) {
-        outer.onRestoring(snapshot);
-        meter.onRestoring(snapshot);
-        recorder.onRestoring(snapshot);
-        events.onRestoring(snapshot);
+        forSnapshots().forEach(probe -> probe.onRestoring(snapshot));
     }
 
     @Override
     public void onRestored(SnapshotInfo snapshot) {
-        outer.onRestored(snapshot);
-        meter.onRestored(snapshot);
-        recorder.onRestored(snapshot);
-        events.onRestored(snapshot);
+        forSnapshots().forEach(probe -> probe.onRestored(snapshot));
     }
 
     @Override
@@ -159,5 +145,10 @@ record NodeProbe(
     @Override
     public void onLeaseRead(long index) {
         outer.onLeaseRead(index);
+    }
+
+    /** Snapshots are rare, so their calls need not be direct. */
+    private List<Probe> forSnapshots() {
+        return List.of(outer, meter, recorder, events);
     }
 }

@@ -11,10 +11,10 @@ import io.balsa.raft.Levels;
 import io.balsa.raft.MemberStatus;
 import io.balsa.raft.MembershipAdmin;
 import io.balsa.raft.NodeStoppedException;
-import io.balsa.raft.NotLeaderException;
 import io.balsa.raft.PipelineConfig;
 import io.balsa.raft.ProposalRefusedException;
 import io.balsa.raft.QueryHandler;
+import io.balsa.raft.RaftException;
 import io.balsa.raft.RaftHealth;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.RaftStatus;
@@ -22,7 +22,6 @@ import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.SessionChannel;
 import io.balsa.raft.SnapshotAdmin;
 import io.balsa.raft.StateContents;
-import io.balsa.raft.StateDivergedException;
 import io.balsa.raft.SupportedLevels;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.NodeId;
@@ -95,11 +94,6 @@ public final class NodeRuntime implements RaftNode {
     private volatile @Nullable RunningNode running;
 
     /** A node that does nothing before {@link #start}. */
-    public NodeRuntime(NodeParts parts, Seams seams) {
-        this(parts, seams, SupportedLevels.DEFAULT);
-    }
-
-    /** The same, supporting these feature levels. */
     public NodeRuntime(NodeParts parts, Seams seams, SupportedLevels levels) {
         this.levels = levels;
         this.parts = parts;
@@ -169,7 +163,7 @@ public final class NodeRuntime implements RaftNode {
                 leadership.stop();
                 eventProbe.onStopped();
                 events.started(Optional.of(e));
-                closeParts(node == null ? List.of() : stop(node), e);
+                closeParts(node == null ? List.of() : node.stopInOrder(), e);
                 events.stopped();
                 terminated.complete(Optional.of(e));
                 throw e;
@@ -213,7 +207,7 @@ public final class NodeRuntime implements RaftNode {
         if (first == null || node == null || !agent.equals(first.agent) || state == State.ENDED) {
             return;
         }
-        node.awaitStopped(parts.config().closeTimeout().toNanos() / 2);
+        node.agents.awaitStopped(parts.config().closeTimeout().toNanos() / 2);
         terminated.complete(Optional.of(first.cause));
     }
 
@@ -245,7 +239,7 @@ public final class NodeRuntime implements RaftNode {
             state = State.ENDED;
             if (before != State.ENDED) {
                 eventProbe.onStopped();
-                closeParts(before == State.NEW || node == null ? List.of() : stop(node), null);
+                closeParts(before == State.NEW || node == null ? List.of() : node.stopInOrder(), null);
             }
             events.stopped();
         }
@@ -265,19 +259,6 @@ public final class NodeRuntime implements RaftNode {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-    }
-
-    /** Stops the agents and returns those that still use the storage. */
-    private List<AbstractAgent> stop(RunningNode node) {
-        RunningNode.Ended ended = node.stopInOrder(parts.config().closeTimeout().toNanos());
-        if (!ended.all()) {
-            parts.log()
-                    .warn(
-                            "could not stop all its threads within {}{}",
-                            parts.config().closeTimeout(),
-                            ended.storageUsers().isEmpty() ? "" : "; its storage stays open until they return");
-        }
-        return ended.storageUsers();
     }
 
     /** If blocked agents still use the storage, the last of them closes it. */
@@ -321,7 +302,7 @@ public final class NodeRuntime implements RaftNode {
 
     /** Asks the storage about corruption that the host has found. */
     public void scrub() {
-        started().ifPresent(RunningNode::resumeScrubbing);
+        started().ifPresent(node -> node.load.resumeScrubbing());
     }
 
     /** Takes a snapshot if there are new entries, and compacts the log without keeping trailing entries. */
@@ -350,11 +331,7 @@ public final class NodeRuntime implements RaftNode {
             return CompletableFuture.failedFuture(unfit.get());
         }
         return ask(node -> {
-            Optional<Divergence> divergence = node.blockingDivergence();
-            if (divergence.isPresent()) {
-                return CompletableFuture.failedFuture(new StateDivergedException(divergence.get()));
-            }
-            Optional<NotLeaderException> refusal = node.refusalWhileStalled();
+            Optional<RaftException> refusal = node.earlyRefusal();
             if (refusal.isPresent()) {
                 return CompletableFuture.failedFuture(refusal.get());
             }
@@ -433,7 +410,7 @@ public final class NodeRuntime implements RaftNode {
 
     @Override
     public CompletableFuture<Member> awaitLeader() {
-        return ask(RunningNode::awaitLeader);
+        return ask(node -> node.leaders.await());
     }
 
     @Override
@@ -469,7 +446,7 @@ public final class NodeRuntime implements RaftNode {
     /** Whether a peer has reported this node's removal. */
     public boolean isObsolete() {
         RunningNode node = running;
-        return node != null && node.isObsolete();
+        return node != null && node.removal.isObsolete();
     }
 
     @Override
@@ -510,7 +487,7 @@ public final class NodeRuntime implements RaftNode {
             throw new IllegalArgumentException(
                     "maxDelay is " + config.maxDelay() + " but must be at most the election timeout, " + longest);
         }
-        requireRunning().batching(config);
+        requireRunning().consensus.batching(config);
     }
 
     @Override
@@ -561,7 +538,7 @@ public final class NodeRuntime implements RaftNode {
     @Override
     public NodeIdentity identity() {
         RunningNode node = running;
-        return node == null ? new NodeIdentity(parts.cluster(), parts.self(), 0) : node.identity();
+        return node == null ? new NodeIdentity(parts.cluster(), parts.self(), 0) : node.identity;
     }
 
     @Override
@@ -574,7 +551,7 @@ public final class NodeRuntime implements RaftNode {
     @Override
     public List<Divergence> divergences() {
         RunningNode node = running;
-        return node == null ? List.of() : node.divergences();
+        return node == null ? List.of() : node.divergence.divergences();
     }
 
     @Override
@@ -609,15 +586,15 @@ public final class NodeRuntime implements RaftNode {
     @Override
     public Optional<Levels> levels() {
         RunningNode node = running;
-        return node == null || (node.historyId().isEmpty() && status().commitIndex() == 0)
+        return node == null || (node.gate.historyId().isEmpty() && status().commitIndex() == 0)
                 ? Optional.empty()
-                : node.levels();
+                : node.gate.levels();
     }
 
     @Override
     public Optional<String> historyId() {
         RunningNode node = running;
-        return node == null ? Optional.empty() : node.historyId();
+        return node == null ? Optional.empty() : node.gate.historyId();
     }
 
     @Override

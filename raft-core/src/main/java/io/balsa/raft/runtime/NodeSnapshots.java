@@ -15,35 +15,35 @@ record NodeSnapshots(NodeRuntime runtime) implements SnapshotAdmin {
 
     @Override
     public CompletableFuture<SnapshotInfo> trigger() {
-        return runtime.ask(node -> node.snapshots().take());
+        return runtime.ask(node -> node.snapshotService.take());
     }
 
     @Override
     public CompletableFuture<SnapshotInfo> covering(long index) {
-        return runtime.ask(node -> new SnapshotCall(node.snapshots()).covering(index, runtime::awaitApplied));
+        return runtime.ask(node -> new SnapshotCall(node.snapshotService).covering(index, runtime::awaitApplied));
     }
 
     @Override
     public Optional<SnapshotInfo> latest() {
-        return runtime.started().flatMap(node -> node.snapshots().latest());
+        return runtime.started().flatMap(node -> node.snapshotService.latest());
     }
 
     @Override
     public CompletableFuture<SnapshotInfo> export(OutputStream out) {
         Objects.requireNonNull(out, "out");
-        return runtime.ask(node -> node.snapshots().export(new SnapshotExport.StreamTarget(out)));
+        return runtime.ask(node -> node.snapshotService.export(new SnapshotExport.StreamTarget(out)));
     }
 
     @Override
     public CompletableFuture<SnapshotInfo> export(Path file) {
         Objects.requireNonNull(file, "file");
-        return runtime.ask(node -> node.snapshots().export(new SnapshotExport.FileTarget(file)));
+        return runtime.ask(node -> node.snapshotService.export(new SnapshotExport.FileTarget(file)));
     }
 
     @Override
     public CompletableFuture<SnapshotInfo> backup(long index, Path file) {
         Objects.requireNonNull(file, "file");
-        return runtime.ask(node -> new SnapshotCall(node.snapshots()).backup(covering(index), file));
+        return runtime.ask(node -> new SnapshotCall(node.snapshotService).backup(covering(index), file));
     }
 
     @Override
@@ -53,6 +53,6 @@ record NodeSnapshots(NodeRuntime runtime) implements SnapshotAdmin {
                 .everyBytes(everyBytes)
                 .trailingEntries(trailingEntries)
                 .build();
-        runtime.requireRunning().snapshots().thresholds(config);
+        runtime.requireRunning().snapshotService.thresholds(config);
     }
 }

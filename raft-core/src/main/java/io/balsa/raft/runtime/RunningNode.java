@@ -1,17 +1,17 @@
 package io.balsa.raft.runtime;
 
-import io.balsa.raft.BatchConfig;
 import io.balsa.raft.Divergence;
 import io.balsa.raft.DurableStateMachine;
 import io.balsa.raft.Levels;
 import io.balsa.raft.MemberStatus;
 import io.balsa.raft.NotLeaderException;
 import io.balsa.raft.RaftConfig;
+import io.balsa.raft.RaftException;
 import io.balsa.raft.RaftHealth;
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.ReadPolicy;
+import io.balsa.raft.StateDivergedException;
 import io.balsa.raft.SupportedLevels;
-import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.NodeIdentity;
@@ -27,6 +27,7 @@ import io.balsa.raft.runtime.agent.AgentGroup;
 import io.balsa.raft.runtime.agent.AgentScheduler;
 import io.balsa.raft.runtime.agent.ByteBudget;
 import io.balsa.raft.runtime.agent.Hosting;
+import io.balsa.raft.runtime.agent.NodeLog;
 import io.balsa.raft.runtime.agent.NodeParts;
 import io.balsa.raft.runtime.agent.Seams;
 import io.balsa.raft.runtime.agent.Sender;
@@ -40,6 +41,7 @@ import io.balsa.raft.runtime.apply.Restorer;
 import io.balsa.raft.runtime.apply.SnapshotTrigger;
 import io.balsa.raft.runtime.apply.StateHome;
 import io.balsa.raft.runtime.consensus.AdminRequest;
+import io.balsa.raft.runtime.consensus.ApplyPace;
 import io.balsa.raft.runtime.consensus.ConsensusAgent;
 import io.balsa.raft.runtime.consensus.ConsensusMonitor;
 import io.balsa.raft.runtime.consensus.FeatureCoordinator;
@@ -81,7 +83,6 @@ import io.balsa.raft.runtime.snapshot.SnapshotAgent;
 import io.balsa.raft.runtime.snapshot.SnapshotPublisher;
 import io.balsa.raft.runtime.snapshot.SnapshotReceiver;
 import io.balsa.raft.runtime.state.GroupState;
-import io.balsa.raft.runtime.state.RecordJournal;
 import io.balsa.raft.runtime.state.ReplicatedState;
 import io.balsa.raft.runtime.telemetry.DroppedFrameLog;
 import io.balsa.raft.runtime.telemetry.RoleLog;
@@ -94,7 +95,6 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -102,46 +102,45 @@ import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongFunction;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** One replica of one Raft group: builds the agents and connects them to the transport and the storage. */
 public final class RunningNode implements Transport.Receiver {
 
-    private static final Logger LOG = LoggerFactory.getLogger("io.balsa.raft");
-
     /** One load for the apply agent uses at most the memory budget divided by this. */
     private static final int PARTS_OF_A_LOAD = 64;
 
+    // NodeRuntime passes calls straight to these.
+    final NodeIdentity identity;
+    final HistoryGate gate;
+    final LeaderWatch leaders;
+    final LoadAgent load;
+    final ConsensusAgent consensus;
+    final RemovalWatch removal;
+    final DivergenceWatch divergence;
+    final SnapshotService snapshotService;
+    final AgentGroup agents;
+
     private final NodeParts parts;
     private final Seams seams;
-    private final NodeIdentity identity;
     private final ReadSlots readSlots;
     private final ByteBudget pendingBytes;
     private final ByteBudget unsyncedBytes;
     private final Completer completer;
     private final StatusPublisher status;
     private final MemberPublisher members;
-    private final LeaderWatch leaders;
     private final Peers peers;
     private final FeatureCoordinator features;
     private final DroppedFrameLog droppedFrames;
     private final SnapshotPublisher publisher;
     private final LogAgent log;
-    private final LoadAgent load;
     private final SnapshotAgent snapshots;
     private final ReplicatedState replicated;
     private final Restorer restorer;
     private final LocalSnapshots localSnapshots;
     private final ApplyAgent apply;
-    private final ConsensusAgent consensus;
-    private final RemovalWatch removal;
     private final Quarantine quarantine;
-    private final DivergenceWatch divergence;
-    private final SnapshotService snapshotService;
     private final FollowerLoader loader;
     private final Watchdog watchdog;
-    private final AgentGroup agents;
     private final Optional<Database> database;
     private final Set<Agent> endedAgents = new CopyOnWriteArraySet<>();
     private volatile boolean agentsStarted;
@@ -187,7 +186,7 @@ public final class RunningNode implements Transport.Receiver {
         StoredState state = Bootstrap.withConfiguredAddresses(stored, parts);
         RaftCore core = core(state, levels, lowest);
         GroupLog group = new GroupLog(parts.storage(), state, database.flatMap(Database::resumable));
-        HistoryGate gate = new HistoryGate(core, group, parts, levels, identity.storeId(), seams.clock());
+        gate = new HistoryGate(core, group, parts, levels, identity.storeId(), seams.clock());
         Sender sender = new Sender(parts.transport(), seams.probe(), gate::stampFor);
         droppedFrames = new DroppedFrameLog(parts.self(), seams.clock());
         completer = new Completer(parts.callbackExecutor(), seams.probe());
@@ -212,7 +211,8 @@ public final class RunningNode implements Transport.Receiver {
         leaders = new LeaderWatch(status::read, apply);
         divergence = divergenceWatch(core, sender);
         watchdog = new Watchdog(parts, seams.clock(), apply, load, snapshots, log, restorer::isPending);
-        gate.announce(new ReadinessCheck(core, apply::appliedIndex, watchdog, quarantine, seams, config)::sample);
+        ApplyPace pace = new ApplyPace(config.electionTimeout().toNanos());
+        gate.announce(new ReadinessCheck(core, apply::appliedIndex, watchdog, quarantine, seams, pace)::sample);
         features = new FeatureCoordinator(core, group, gate, peers, apply, config, seams.clock());
         Leadership leadership = new Leadership(seams.clock(), this::retryRead);
         loader = new FollowerLoader(load, leadership, quarantine, this::step, seams.hosting());
@@ -258,7 +258,7 @@ public final class RunningNode implements Transport.Receiver {
         ConsensusMonitor monitor = new ConsensusMonitor(
                 core, peers, status, members, leaders, new RoleLog(identity, seams.hosting()), stallLog, watchdog);
         ReadyDispatcher.Targets targets = new ReadyDispatcher.Targets(sender, log, loader, snapshots, apply);
-        return new ReadyDispatcher(core, seams.probe(), features.gate(), targets, leadership, requests, monitor);
+        return new ReadyDispatcher(core, seams.probe(), gate, targets, leadership, requests, monitor);
     }
 
     private ConsensusAgent consensusAgent(RaftCore core, Sender sender, ReadyDispatcher dispatcher, Requests requests) {
@@ -306,10 +306,6 @@ public final class RunningNode implements Transport.Receiver {
         // A refusal is harmless: the scrubber asks again.
         Runnable snapshot = () -> apply.snapshot(Optional.empty(), new CompletableFuture<>());
         return new LoadAgent(publisher, parts.storage(), seams.clock(), snapshot, corrupt, checks);
-    }
-
-    void resumeScrubbing() {
-        load.resumeScrubbing();
     }
 
     private LocalSnapshots localSnapshots() {
@@ -375,7 +371,6 @@ public final class RunningNode implements Transport.Receiver {
         }
     }
 
-    /** Queues an input for the core. */
     void step(Input input) {
         consensus.put(input);
     }
@@ -419,25 +414,8 @@ public final class RunningNode implements Transport.Receiver {
                 .orElse("");
     }
 
-    /** For the simulator: the part of a durable state machine's records that is equal on all replicas at one index. */
-    public static byte[] replicatedBytes(Map<Long, byte[]> records) {
-        return RecordJournal.replicatedBytes(records);
-    }
-
-    NodeIdentity identity() {
-        return identity;
-    }
-
     RaftStatus status() {
         return status.read();
-    }
-
-    Optional<String> historyId() {
-        return features.gate().historyId();
-    }
-
-    Optional<Levels> levels() {
-        return features.gate().levels();
     }
 
     public long pendingBytes() {
@@ -450,13 +428,12 @@ public final class RunningNode implements Transport.Receiver {
 
     // --- requests; called by any thread ---
 
-    /** This node's divergence, if it would otherwise accept or forward a proposal. */
-    Optional<Divergence> blockingDivergence() {
-        return quarantine.divergence().filter(own -> parts.config().forwardProposals() || status().isLeader());
-    }
-
-    /** A non-leader's refusal of a proposal, if the apply thread that would deliver it is stalled. */
-    Optional<NotLeaderException> refusalWhileStalled() {
+    /** Why a proposal is not queued: this node has diverged, or the apply thread that would deliver a non-leader's refusal is stalled. */
+    Optional<RaftException> earlyRefusal() {
+        Optional<Divergence> own = quarantine.divergence();
+        if (own.isPresent() && (parts.config().forwardProposals() || status().isLeader())) {
+            return Optional.of(new StateDivergedException(own.get()));
+        }
         if (!watchdog.isApplyStalled() || parts.config().forwardProposals()) {
             return Optional.empty();
         }
@@ -512,10 +489,6 @@ public final class RunningNode implements Transport.Receiver {
         return future;
     }
 
-    boolean isObsolete() {
-        return removal.isObsolete();
-    }
-
     CompletableFuture<NodeId> transfer(Optional<NodeId> target) {
         CompletableFuture<NodeId> future = new CompletableFuture<>();
         consensus.ask(new AdminRequest.Transfer(target, future));
@@ -534,7 +507,7 @@ public final class RunningNode implements Transport.Receiver {
 
     /** The problems of the store and the sessions, and peers that were recently refused for their history or levels. */
     List<RaftHealth.Problem> problems() {
-        List<RaftHealth.Problem> problems = new ArrayList<>(features.gate().problems());
+        List<RaftHealth.Problem> problems = new ArrayList<>(gate.problems());
         problems.addAll(replicated.problems());
         StoreChecks store = new StoreChecks(
                 status.isUnderRepair(),
@@ -542,30 +515,14 @@ public final class RunningNode implements Transport.Receiver {
                 publisher.corruption(),
                 publisher.receiveFailure(status().commitIndex()));
         problems.addAll(store.problems());
-        if (isObsolete()) {
+        if (removal.isObsolete()) {
             problems.add(HealthCheck.OBSOLETE);
         }
         return problems;
     }
 
-    void batching(BatchConfig config) {
-        consensus.batching(config);
-    }
-
-    SnapshotService snapshots() {
-        return snapshotService;
-    }
-
     List<MemberStatus> members() {
         return members.read(peer -> seams.hosting().flatMap(host -> host.quiescentContact(peer)));
-    }
-
-    List<Divergence> divergences() {
-        return divergence.divergences();
-    }
-
-    CompletableFuture<Member> awaitLeader() {
-        return leaders.await();
     }
 
     // --- transport callbacks ---
@@ -582,7 +539,7 @@ public final class RunningNode implements Transport.Receiver {
             if (group == Sender.GROUP && message.from().equals(from)) {
                 consensus.receive(message, payload);
             } else {
-                LOG.debug("node={} dropped a message of group {} from {}", identity.node(), group, from);
+                NodeLog.LOG.debug("node={} dropped a message of group {} from {}", identity.node(), group, from);
             }
         } catch (MalformedMessageException e) {
             droppedFrames.onDropped(from, size, e);
@@ -607,11 +564,6 @@ public final class RunningNode implements Transport.Receiver {
         agents.stop();
     }
 
-    /** Waits at most {@code nanos} in total for all agents except the calling one. */
-    void awaitStopped(long nanos) {
-        agents.awaitStopped(nanos);
-    }
-
     /** A snapshot that is being written or restored is not worth waiting for. */
     private void cancelSnapshots() {
         localSnapshots.stop();
@@ -619,10 +571,11 @@ public final class RunningNode implements Transport.Receiver {
         restorer.cancel();
     }
 
-    /** Stops the agents in order, and fails the requests of those that miss the deadline. */
-    Ended stopInOrder(long nanos) {
+    /** Stops the agents in order, and fails the requests of those that miss the close timeout. Returns those that still use the storage. */
+    List<AbstractAgent> stopInOrder() {
         cancelSnapshots();
-        List<AbstractAgent> late = agents.stopInOrder(nanos);
+        Duration timeout = parts.config().closeTimeout();
+        List<AbstractAgent> late = agents.stopInOrder(timeout.toNanos());
         if (late.contains(consensus)) {
             consensus.abandon();
         }
@@ -636,9 +589,10 @@ public final class RunningNode implements Transport.Receiver {
         List<AbstractAgent> storageUsers = late.stream()
                 .filter(agent -> agent.equals(apply) ? restorer.usesStorage() : !agent.equals(consensus))
                 .toList();
-        return new Ended(late.isEmpty(), storageUsers);
+        if (!late.isEmpty()) {
+            String consequence = storageUsers.isEmpty() ? "" : "; its storage stays open until they return";
+            parts.log().warn("could not stop all its threads within {}{}", timeout, consequence);
+        }
+        return storageUsers;
     }
-
-    /** Whether all agents stopped in time, and those that still use the storage. */
-    record Ended(boolean all, List<AbstractAgent> storageUsers) {}
 }

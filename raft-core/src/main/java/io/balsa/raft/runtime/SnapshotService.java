@@ -98,7 +98,7 @@ final class SnapshotService {
             return CompletableFuture.failedFuture(new ChangeRefusedException(
                     ChangeRefusal.SNAPSHOT_IN_PROGRESS, "a snapshot is being exported already"));
         }
-        ExportedSnapshot file = new ExportedSnapshot(publisher.cluster(), newest.get());
+        ExportedSnapshot file = new ExportedSnapshot(publisher.log().cluster(), newest.get());
         snapshots.export(new SnapshotExport(storage, file, target, future::isDone, (exported, failure) -> {
             exporting.set(null);
             apply.execute(() -> {

@@ -15,8 +15,10 @@ import io.balsa.raft.RecordChanges;
 import io.balsa.raft.RecordSink;
 import io.balsa.raft.StateContents;
 import io.balsa.raft.StateMachine;
+import io.balsa.raft.SupportedLevels;
 import io.balsa.raft.event.EventEmitter;
 import io.balsa.raft.runtime.agent.NodeParts;
+import io.balsa.raft.runtime.agent.Probe;
 import io.balsa.raft.runtime.agent.Seams;
 import io.balsa.raft.storage.MemoryStorage;
 import io.balsa.raft.storage.Storage;
@@ -157,7 +159,8 @@ final class CaptureContentsTest {
                 Runnable::run,
                 new EventEmitter(ONE),
                 NodeParts.Options.DEFAULT);
-        node = new NodeRuntime(parts, new Seams(() -> 0, new SplittableRandom(1), agents));
+        node = new NodeRuntime(
+                parts, new Seams(() -> 0, new SplittableRandom(1), agents, Probe.NONE), SupportedLevels.DEFAULT);
         node.start();
         agents.runAll();
     }

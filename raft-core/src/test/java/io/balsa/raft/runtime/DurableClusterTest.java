@@ -11,6 +11,7 @@ import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.SnapshotConfig;
 import io.balsa.raft.StateDivergedException;
 import io.balsa.raft.runtime.agent.NodeParts;
+import io.balsa.raft.runtime.state.RecordJournal;
 import io.balsa.raft.session.SessionAnswer;
 import io.balsa.raft.session.SessionRequest;
 import java.nio.ByteBuffer;
@@ -85,11 +86,11 @@ final class DurableClusterTest {
 
     private void assertAllHold(long sum) {
         byte[] expected =
-                RunningNode.replicatedBytes(database(1).transactions.getLast().records());
+                RecordJournal.replicatedBytes(database(1).transactions.getLast().records());
         for (long id : IDS) {
             SumDatabase.Transaction last = database(id).transactions.getLast();
             assertThat(last.sum()).isEqualTo(sum);
-            assertThat(RunningNode.replicatedBytes(last.records())).isEqualTo(expected);
+            assertThat(RecordJournal.replicatedBytes(last.records())).isEqualTo(expected);
             assertThat(cluster.server(id).node.divergences()).isEmpty();
         }
     }
@@ -143,7 +144,7 @@ final class DurableClusterTest {
         cluster.loses = message -> false;
 
         cluster.stop(diverged);
-        options = options.withRebuildState();
+        options = new NodeParts.Options(true, Map.of(), List.of(), true);
         cluster.start(diverged);
         addOnes(20);
 

@@ -14,10 +14,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.SnapshotConfig;
+import io.balsa.raft.SupportedLevels;
 import io.balsa.raft.event.EventEmitter;
 import io.balsa.raft.message.HashReport;
 import io.balsa.raft.message.Message;
 import io.balsa.raft.runtime.agent.NodeParts;
+import io.balsa.raft.runtime.agent.Probe;
 import io.balsa.raft.runtime.agent.Seams;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
@@ -30,6 +32,7 @@ import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
@@ -73,7 +76,8 @@ final class DurableNodeTest {
                 Runnable::run,
                 new EventEmitter(ONE),
                 options);
-        node = new NodeRuntime(parts, new Seams(() -> 0, new SplittableRandom(seed), agents));
+        node = new NodeRuntime(
+                parts, new Seams(() -> 0, new SplittableRandom(seed), agents, Probe.NONE), SupportedLevels.DEFAULT);
         node.start();
         agents.runAll();
     }
@@ -161,7 +165,7 @@ final class DurableNodeTest {
                 .isInstanceOf(StorageException.class)
                 .hasMessageContainingAll(problem, "rebuildState()");
         assertThat(database.calls).containsExactly("open", "close");
-        options = options.withRebuildState();
+        options = new NodeParts.Options(true, Map.of(), List.of(), true);
         start();
     }
 

@@ -21,6 +21,7 @@ import io.balsa.raft.runtime.agent.Seams;
 import io.balsa.raft.session.SessionLimits;
 import io.balsa.raft.storage.MemoryStorage;
 import io.balsa.raft.transport.LocalNetwork;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
@@ -108,7 +109,7 @@ final class KilledClientsTest {
                 config,
                 Runnable::run,
                 new EventEmitter(SELF),
-                NodeParts.Options.DEFAULT.withSessionLimits(LIMITS));
+                new NodeParts.Options(true, Map.of(), List.of(), false, LIMITS));
         node = new NodeRuntime(parts, Seams.production(SELF, config.idleStrategy()), levels);
         node.start();
         get(node.awaitLeader());

@@ -10,6 +10,7 @@ import io.balsa.raft.OutcomeUnknownException;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftException;
 import io.balsa.raft.ReadPolicy;
+import io.balsa.raft.SupportedLevels;
 import io.balsa.raft.core.Input;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.event.EventEmitter;
@@ -58,7 +59,8 @@ class NobodyWaitsForEverTest {
                         Runnable::run,
                         new EventEmitter(SteppedNode.ONE),
                         NodeParts.Options.DEFAULT),
-                new Seams(() -> nowNanos, new SplittableRandom(5), agents, probe));
+                new Seams(() -> nowNanos, new SplittableRandom(5), agents, probe),
+                SupportedLevels.DEFAULT);
         node.start();
         agents.runAll();
         nowNanos += 10_000_000_000L;

@@ -9,6 +9,7 @@ import io.balsa.raft.IdleStrategy;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.StateMachine;
+import io.balsa.raft.SupportedLevels;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
@@ -20,6 +21,7 @@ import io.balsa.raft.message.MessageCodec;
 import io.balsa.raft.runtime.agent.Agent;
 import io.balsa.raft.runtime.agent.AgentScheduler;
 import io.balsa.raft.runtime.agent.NodeParts;
+import io.balsa.raft.runtime.agent.Probe;
 import io.balsa.raft.runtime.agent.Seams;
 import io.balsa.raft.runtime.agent.Sender;
 import io.balsa.raft.runtime.agent.ThreadScheduler;
@@ -166,7 +168,8 @@ class RuntimeRegressionTest {
                         Runnable::run,
                         new EventEmitter(N1),
                         NodeParts.Options.DEFAULT),
-                new Seams(System::nanoTime, new SplittableRandom(1), agents));
+                new Seams(System::nanoTime, new SplittableRandom(1), agents, Probe.NONE),
+                SupportedLevels.DEFAULT);
     }
 
     private static Membership founding(int size) {
@@ -329,7 +332,12 @@ class RuntimeRegressionTest {
                         Runnable::run,
                         new EventEmitter(N1),
                         NodeParts.Options.DEFAULT),
-                new Seams(System::nanoTime, new SplittableRandom(1), new ThreadScheduler("t", IdleStrategy.PARK)));
+                new Seams(
+                        System::nanoTime,
+                        new SplittableRandom(1),
+                        new ThreadScheduler("t", IdleStrategy.PARK),
+                        Probe.NONE),
+                SupportedLevels.DEFAULT);
         node.start();
         assertThat(storage.syncing.await(10, TimeUnit.SECONDS)).isTrue();
 

@@ -13,11 +13,13 @@ import io.balsa.raft.IdleStrategy;
 import io.balsa.raft.NodeStoppedException;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftNode;
+import io.balsa.raft.SupportedLevels;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.event.EventEmitter;
 import io.balsa.raft.runtime.agent.AgentScheduler;
 import io.balsa.raft.runtime.agent.NodeParts;
+import io.balsa.raft.runtime.agent.Probe;
 import io.balsa.raft.runtime.agent.Seams;
 import io.balsa.raft.runtime.agent.ThreadScheduler;
 import io.balsa.raft.storage.StorageException;
@@ -54,7 +56,10 @@ class StartingTest {
                 Runnable::run,
                 new EventEmitter(SteppedNode.ONE),
                 NodeParts.Options.DEFAULT);
-        return new NodeRuntime(parts, new Seams(System::nanoTime, new SplittableRandom(1), scheduler));
+        return new NodeRuntime(
+                parts,
+                new Seams(System::nanoTime, new SplittableRandom(1), scheduler, Probe.NONE),
+                SupportedLevels.DEFAULT);
     }
 
     private static List<String> threadsOf(String prefix) {

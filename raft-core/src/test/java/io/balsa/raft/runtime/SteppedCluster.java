@@ -7,6 +7,7 @@ import io.balsa.raft.CommandValidator;
 import io.balsa.raft.ProposalRefusedException;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftNode;
+import io.balsa.raft.SupportedLevels;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
@@ -16,6 +17,7 @@ import io.balsa.raft.message.LevelProbe;
 import io.balsa.raft.message.Message;
 import io.balsa.raft.message.MessageCodec;
 import io.balsa.raft.runtime.agent.NodeParts;
+import io.balsa.raft.runtime.agent.Probe;
 import io.balsa.raft.runtime.agent.Seams;
 import io.balsa.raft.runtime.agent.Sender;
 import io.balsa.raft.storage.MemoryStorage;
@@ -82,7 +84,9 @@ final class SteppedCluster implements AutoCloseable {
                     new EventEmitter(NodeId.of(id)),
                     new NodeParts.Options(true, Map.of(), List.of(validator), false));
             node = new NodeRuntime(
-                    customize.apply(parts), new Seams(() -> nowNanos, new SplittableRandom(++lives), agents));
+                    customize.apply(parts),
+                    new Seams(() -> nowNanos, new SplittableRandom(++lives), agents, Probe.NONE),
+                    SupportedLevels.DEFAULT);
         }
 
         RunningNode running() {

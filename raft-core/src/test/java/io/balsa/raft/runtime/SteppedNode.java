@@ -21,6 +21,7 @@ import io.balsa.raft.message.Message;
 import io.balsa.raft.message.ReadRequest;
 import io.balsa.raft.message.RequestVoteReply;
 import io.balsa.raft.runtime.agent.NodeParts;
+import io.balsa.raft.runtime.agent.Probe;
 import io.balsa.raft.runtime.agent.Seams;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
@@ -156,7 +157,7 @@ public final class SteppedNode implements AutoCloseable {
                         callbackExecutor,
                         new EventEmitter(ONE),
                         NodeParts.Options.DEFAULT),
-                new Seams(() -> nowNanos, new SplittableRandom(5), agents),
+                new Seams(() -> nowNanos, new SplittableRandom(5), agents, Probe.NONE),
                 levels);
     }
 

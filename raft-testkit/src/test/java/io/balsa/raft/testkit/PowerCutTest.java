@@ -6,12 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.StateMachine;
+import io.balsa.raft.SupportedLevels;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.event.EventEmitter;
 import io.balsa.raft.runtime.NodeRuntime;
 import io.balsa.raft.runtime.agent.NodeParts;
+import io.balsa.raft.runtime.agent.Probe;
 import io.balsa.raft.runtime.agent.Seams;
 import io.balsa.raft.storage.file.FileStorage;
 import java.io.IOException;
@@ -157,7 +159,8 @@ class PowerCutTest {
                     Runnable::run,
                     new EventEmitter(NodeId.of(id)),
                     NodeParts.Options.DEFAULT);
-            return new NodeRuntime(parts, new Seams(() -> nowNanos, random.split(), agents));
+            return new NodeRuntime(
+                    parts, new Seams(() -> nowNanos, random.split(), agents, Probe.NONE), SupportedLevels.DEFAULT);
         }
 
         private void proposeSome() {

@@ -7,6 +7,7 @@ import io.balsa.raft.StateMachine;
 import io.balsa.raft.SupportedLevels;
 import io.balsa.raft.runtime.divergence.Quarantine;
 import io.balsa.raft.runtime.divergence.ResultHashes;
+import io.balsa.raft.session.SessionLimits;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
 import java.io.InputStream;
@@ -48,7 +49,8 @@ public class ApplyBenchmark {
     private final ReplicatedState state = new ReplicatedState(
             new Echo(),
             new ResultHashes(RaftConfig.defaults().divergenceInterval(), new Quarantine(1), hash -> {}),
-            SupportedLevels.DEFAULT);
+            SupportedLevels.DEFAULT,
+            SessionLimits.STANDARD);
     private List<byte[]> commands = List.of();
     private EntryRun run = EntryRun.of(1, 1, EntryKind.COMMAND, List.of(new byte[1]));
     private long lastApplied;

@@ -16,6 +16,7 @@ import io.balsa.raft.remote.protocol.ReplyDecoder;
 import io.balsa.raft.remote.protocol.ResultWithHistory;
 import io.balsa.raft.runtime.divergence.Quarantine;
 import io.balsa.raft.runtime.divergence.ResultHashes;
+import io.balsa.raft.session.SessionLimits;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
 import java.io.InputStream;
@@ -93,7 +94,8 @@ public class RemotePathBenchmark {
         private final List<ReplicatedState> states = Stream.generate(() -> new ReplicatedState(
                         new Idle(),
                         new ResultHashes(RaftConfig.defaults().divergenceInterval(), new Quarantine(1), hash -> {}),
-                        SupportedLevels.DEFAULT))
+                        SupportedLevels.DEFAULT,
+                        SessionLimits.STANDARD))
                 .limit(3)
                 .toList();
         private long lastIndex;

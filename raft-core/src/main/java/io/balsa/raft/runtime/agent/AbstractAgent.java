@@ -80,11 +80,6 @@ public abstract class AbstractAgent implements Agent {
         }
     }
 
-    @Override
-    public long nanosToDeadline() {
-        return Long.MAX_VALUE;
-    }
-
     /** Sets the stop callback. Call before the agent starts. */
     final void whenEnded(Runnable action) {
         whenEnded = action;

@@ -81,7 +81,6 @@ public final class ByteBudget {
         return parent != null && (yieldsToOthers() || parent.used() >= parent.limit);
     }
 
-    /** Whether three quarters of it are taken. */
     public boolean isNearlyUsedUp() {
         return used > limit - limit / 4;
     }

@@ -73,7 +73,6 @@ public interface Hosting {
     /** Sets the action that wakes the replica when a signal is queued or its turn to campaign changes. */
     void whenChanged(Runnable wake);
 
-    /** Whether a signal is queued. */
     boolean hasSignals();
 
     /** Removes the latest signal of each peer. The host's own id carries its request to wake. */

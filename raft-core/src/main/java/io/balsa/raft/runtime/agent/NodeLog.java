@@ -8,7 +8,9 @@ import org.slf4j.LoggerFactory;
 /** Logs lines that begin with a node's id and cluster. Formats and arguments are those of SLF4J. Thread-safe. */
 public record NodeLog(NodeId node, String cluster) {
 
-    private static final Logger LOG = LoggerFactory.getLogger("io.balsa.raft");
+    /** The runtime's logger, for lines that have a prefix of their own. */
+    public static final Logger LOG = LoggerFactory.getLogger("io.balsa.raft");
+
     private static final String PREFIX = "node={} cluster={} ";
 
     public static NodeLog of(NodeIdentity identity) {

@@ -14,8 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A node's components and settings, validated by the builder.
@@ -60,17 +58,7 @@ public record NodeParts(
                 boolean rebuildState) {
             this(counts, addressOverrides, validators, rebuildState, SessionLimits.STANDARD);
         }
-
-        public Options withRebuildState() {
-            return new Options(counts, addressOverrides, validators, true, sessionLimits);
-        }
-
-        public Options withSessionLimits(SessionLimits limits) {
-            return new Options(counts, addressOverrides, validators, rebuildState, limits);
-        }
     }
-
-    private static final Logger LOG = LoggerFactory.getLogger("io.balsa.raft");
 
     public NodeLog log() {
         return new NodeLog(self, cluster);
@@ -107,7 +95,7 @@ public record NodeParts(
             if (reason != null && !reason.equals(e)) {
                 reason.addSuppressed(e);
             } else {
-                LOG.warn("node={} could not close {}", self.value(), part, e);
+                NodeLog.LOG.warn("node={} could not close {}", self.value(), part, e);
             }
         }
     }
@@ -118,7 +106,7 @@ public record NodeParts(
         try {
             part.close();
         } catch (Exception e) {
-            LOG.warn("node={} could not close {}", self.value(), name, e);
+            NodeLog.LOG.warn("node={} could not close {}", self.value(), name, e);
         } finally {
             if (interrupted) {
                 Thread.currentThread().interrupt();

@@ -15,7 +15,6 @@ import io.balsa.raft.storage.SnapshotInfo;
  */
 public interface Probe {
 
-    /** Watches nothing. */
     Probe NONE = new Probe() {};
 
     /** The core is about to step this input. Called by the consensus agent. */

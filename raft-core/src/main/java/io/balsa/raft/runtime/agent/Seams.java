@@ -20,12 +20,6 @@ public record Seams(
         this(clock, random, scheduler, probe, Optional.empty());
     }
 
-    /** Seams without a probe. */
-    public Seams(Clock clock, RandomGenerator random, AgentScheduler scheduler) {
-        this(clock, random, scheduler, Probe.NONE);
-    }
-
-    /** A copy with this probe in place of the present one. */
     public Seams withProbe(Probe replacement) {
         return new Seams(clock, random, scheduler, replacement, hosting);
     }

@@ -21,20 +21,10 @@ import java.util.List;
 import java.util.function.Function;
 
 /** Encodes messages as frames and sends each in its lane. Thread-safe. */
-public final class Sender {
+public record Sender(Transport transport, Probe probe, Function<NodeId, byte[]> stamps) {
 
     /** The group of a standalone node. A host substitutes the real id. */
     public static final int GROUP = 0;
-
-    private final Transport transport;
-    private final Probe probe;
-    private final Function<NodeId, byte[]> stamps;
-
-    public Sender(Transport transport, Probe probe, Function<NodeId, byte[]> stamps) {
-        this.stamps = stamps;
-        this.transport = transport;
-        this.probe = probe;
-    }
 
     public void send(Message message) {
         probe.onSend(message);

@@ -8,25 +8,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Gives each agent a daemon thread of its own, which parks or spins while there is nothing to do. While it is parked, another
- * thread may be lent to the agent, see {@link Handle#runNow}.
+ * thread may be lent to the agent, see {@link Handle#runNow}. Threads are named {@code <prefix>-<agent>}.
  */
-public final class ThreadScheduler implements AgentScheduler {
+public record ThreadScheduler(String prefix, IdleStrategy idleStrategy) implements AgentScheduler {
 
     private static final int SPINS = 20_000; // some ten microseconds up to a hundred
 
     private static final int MAX_LENT_CYCLES = 2;
     private static final long OUT_OF_MEMORY_PAUSE_NANOS = 100_000_000;
-
-    private final String prefix;
-    private final IdleStrategy idleStrategy;
-
-    /**
-     * Names threads {@code <prefix>-<agent>}.
-     */
-    public ThreadScheduler(String prefix, IdleStrategy idleStrategy) {
-        this.prefix = prefix;
-        this.idleStrategy = idleStrategy;
-    }
 
     @Override
     public Handle start(Agent agent, FailureHandler onFailure) {

@@ -172,7 +172,6 @@ public final class ApplyAgent extends AbstractAgent {
         return home.hasTransactions();
     }
 
-    /** Requests a snapshot. */
     public void snapshot(Optional<Path> backup, CompletableFuture<SnapshotInfo> future) {
         execute(() -> quarantine
                 .divergence()

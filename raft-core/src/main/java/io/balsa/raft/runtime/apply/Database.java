@@ -168,7 +168,6 @@ public final class Database {
         return saved.filter(state -> phase == Phase.RESUME);
     }
 
-    /** The snapshot to restore at startup, if any. */
     public Optional<SnapshotInfo> snapshotToRestore() {
         return snapshot.filter(stored -> phase == Phase.REBUILD);
     }

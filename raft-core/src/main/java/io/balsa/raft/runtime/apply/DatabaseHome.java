@@ -4,22 +4,14 @@ import io.balsa.raft.storage.EntryRun;
 import java.util.List;
 import java.util.function.LongSupplier;
 
-/** Takes a {@link Database} through its startup phases, and commits its transactions. */
-public final class DatabaseHome implements StateHome {
-
-    private final Database database;
-    private final ApplyAgent.State state;
-    private final CommittedEntries committed;
-    private final LongSupplier currentTerm;
-
-    /** @param currentTerm the node's term, published no later than the commit index */
-    public DatabaseHome(
-            Database database, ApplyAgent.State state, CommittedEntries committed, LongSupplier currentTerm) {
-        this.database = database;
-        this.state = state;
-        this.committed = committed;
-        this.currentTerm = currentTerm;
-    }
+/**
+ * Takes a {@link Database} through its startup phases, and commits its transactions.
+ *
+ * @param currentTerm the node's term, published no later than the commit index
+ */
+public record DatabaseHome(
+        Database database, ApplyAgent.State state, CommittedEntries committed, LongSupplier currentTerm)
+        implements StateHome {
 
     @Override
     public boolean hasTransactions() {

@@ -10,32 +10,17 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /** Reads that wait for the same index. The apply agent serves them; if it hangs, another thread fails the rest. */
-final class DueReads implements Comparable<DueReads> {
-
-    private final long index;
-    private final List<PendingRead<?>> reads;
-    private final Optional<Leadership.Lease> lease;
-    private final boolean exact;
-    private final AtomicInteger servedCount = new AtomicInteger();
+record DueReads(
+        long index,
+        List<PendingRead<?>> reads,
+        Optional<Leadership.Lease> lease,
+        boolean exact,
+        AtomicInteger servedCount)
+        implements Comparable<DueReads> {
 
     /** @param exact whether the reads want the state at this index, and no later one */
     DueReads(long index, List<PendingRead<?>> reads, Optional<Leadership.Lease> lease, boolean exact) {
-        this.exact = exact;
-        this.index = index;
-        this.reads = reads;
-        this.lease = lease;
-    }
-
-    boolean isExact() {
-        return exact;
-    }
-
-    long index() {
-        return index;
-    }
-
-    Optional<Leadership.Lease> lease() {
-        return lease;
+        this(index, reads, lease, exact, new AtomicInteger());
     }
 
     /** The one to serve now, or null. */
@@ -45,7 +30,6 @@ final class DueReads implements Comparable<DueReads> {
         return count < reads.size() ? reads.get(count) : null;
     }
 
-    /** Marks the {@link #next} read as served. */
     void served() {
         servedCount.setRelease(servedCount.getPlain() + 1); // single writer
     }
@@ -61,7 +45,6 @@ final class DueReads implements Comparable<DueReads> {
         return true;
     }
 
-    /** Fails the unserved reads. */
     void fail(RaftException failure, Completer completer) {
         for (PendingRead<?> read : reads.subList(servedCount.get(), reads.size())) {
             read.fail(failure, completer);

@@ -155,13 +155,13 @@ public final class LocalSnapshots {
                     signalIdle();
                 }),
                 trigger.trailingEntries(),
-                backup.map(file -> new ExportSink(publisher.cluster(), label, file, future::isDone))));
+                backup.map(file -> new ExportSink(publisher.log().cluster(), label, file, future::isDone))));
     }
 
     private Optional<SnapshotWriter> capture() {
         ApplyScope.enter(ApplyScope.SNAPSHOT);
         try {
-            return StateSnapshots.capture(stateMachine, library.levels());
+            return StateSnapshots.capture(stateMachine, library.group().levels());
         } finally {
             ApplyScope.leave();
         }

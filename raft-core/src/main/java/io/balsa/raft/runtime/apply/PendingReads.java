@@ -65,7 +65,7 @@ final class PendingReads {
         for (DueReads due : arrived.takeAll()) {
             if (due.index() <= appliedIndex || !due.releaseIfCancelled()) {
                 waiting.add(due);
-                if (due.isExact()) {
+                if (due.exact()) {
                     exact.add(due);
                 }
             }

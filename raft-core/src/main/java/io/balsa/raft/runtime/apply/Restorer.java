@@ -102,7 +102,7 @@ public final class Restorer {
                 return Optional.empty();
             }
             wanted = Optional.empty();
-            source.map(SnapshotSource::info).ifPresent(publisher::restored);
+            publisher.log().info("restored: {}", source.get().info());
             return source.map(SnapshotSource::info);
         } finally {
             usesStorage = false;

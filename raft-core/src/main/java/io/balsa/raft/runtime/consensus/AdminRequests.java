@@ -30,7 +30,6 @@ final class AdminRequests extends NoticeAdapter {
         this.apply = apply;
     }
 
-    /** Registers the request and returns the input for the core. */
     Input ask(AdminRequest request, Membership inEffect) {
         waiting.put(++lastRequest, request);
         return request.toInput(lastRequest, inEffect);

@@ -4,7 +4,7 @@ package io.balsa.raft.runtime.consensus;
  * Estimates whether the state machine needs more than an election timeout to apply what is committed. It measures rounds, each of
  * which ends when the entries that were committed at its start are applied. Consensus thread only.
  */
-final class ApplyPace {
+public final class ApplyPace {
 
     /** A round's pace counts once it has lasted an election timeout divided by this. */
     private static final int SAMPLE_DIVISOR = 10;
@@ -16,7 +16,7 @@ final class ApplyPace {
     private boolean overdue; // this round was seen to last an election timeout
     private boolean suspect; // the previous round was overdue, or this is the first and may replay a long log
 
-    ApplyPace(long timeoutNanos) {
+    public ApplyPace(long timeoutNanos) {
         this.timeoutNanos = timeoutNanos;
     }
 

@@ -47,7 +47,7 @@ public final class HostUpkeep implements HostLink {
         removal.pollHosted(nowNanos);
         pollElectionTurn();
         dispatcher.loader().releaseSlots(core);
-        quiescence.poll(router.isSettled());
+        quiescence.poll(router.divergence().isSettled());
         if (core.isQuiescent()) {
             router.poll(nowNanos); // lets it release memory
         }

@@ -111,10 +111,6 @@ public record NodeMessageRouter(
         return divergence.isSettled() && (forwarder.isEmpty() || forwarder.get().isIdle());
     }
 
-    boolean isSettled() {
-        return divergence.isSettled();
-    }
-
     boolean hasWork() {
         return intake.hasReplies() || divergence.hasWork();
     }

@@ -1,10 +1,8 @@
 package io.balsa.raft.runtime.consensus;
 
-import io.balsa.raft.RaftConfig;
 import io.balsa.raft.cluster.RaftRole;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.core.Readiness;
-import io.balsa.raft.runtime.agent.Clock;
 import io.balsa.raft.runtime.agent.Hosting;
 import io.balsa.raft.runtime.agent.Seams;
 import io.balsa.raft.runtime.divergence.Quarantine;
@@ -13,35 +11,18 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /** Judges whether this replica could serve if it were given the leadership now (ADR 103). Consensus thread only. */
-public final class ReadinessCheck {
-
-    private final RaftCore core;
-    private final LongSupplier appliedIndex;
-    private final Watchdog watchdog;
-    private final Quarantine quarantine;
-    private final Optional<Hosting> host;
-    private final Clock clock;
-    private final ApplyPace pace;
-
-    public ReadinessCheck(
-            RaftCore core,
-            LongSupplier appliedIndex,
-            Watchdog watchdog,
-            Quarantine quarantine,
-            Seams seams,
-            RaftConfig config) {
-        this.core = core;
-        this.appliedIndex = appliedIndex;
-        this.watchdog = watchdog;
-        this.quarantine = quarantine;
-        host = seams.hosting();
-        clock = seams.clock();
-        pace = new ApplyPace(config.electionTimeout().toNanos());
-    }
+public record ReadinessCheck(
+        RaftCore core,
+        LongSupplier appliedIndex,
+        Watchdog watchdog,
+        Quarantine quarantine,
+        Seams seams,
+        ApplyPace pace) {
 
     /** Called for each Ready of a full cycle, such as one that answers a heartbeat. */
     public Readiness sample() {
-        boolean behind = pace.isBehind(appliedIndex.getAsLong(), core.commitIndex(), clock.nanoTime());
+        boolean behind = pace.isBehind(
+                appliedIndex.getAsLong(), core.commitIndex(), seams.clock().nanoTime());
         if (core.role() == RaftRole.LEADER) {
             return Readiness.READY; // only a follower's report is read
         }
@@ -51,6 +32,7 @@ public final class ReadinessCheck {
         if (behind || watchdog.isRestoring() || watchdog.isApplyStalled()) {
             return Readiness.BEHIND;
         }
+        Optional<Hosting> host = seams.hosting();
         if (host.isEmpty()) {
             return Readiness.READY;
         }

@@ -60,7 +60,6 @@ public final class RemovalWatch {
     private long pauseNanos; // between inquiries; 0 while none is due
     private long inquiryNanos;
 
-    /** A watch for the replica that this core runs. */
     public RemovalWatch(RaftCore core, Sender sender, RaftConfig config) {
         this.core = core;
         this.sender = sender;

@@ -100,7 +100,6 @@ final class DivergenceJudge {
         }
     }
 
-    /** Records a server's hash at a checkpoint. */
     void onReport(NodeId server, long incarnation, long checkpoint, long hash, long nowNanos) {
         if (!membership.contains(server)) {
             return;

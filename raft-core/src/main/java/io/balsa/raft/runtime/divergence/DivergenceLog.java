@@ -12,19 +12,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Logs state machine divergence. Runs on the consensus thread. */
-public final class DivergenceLog {
+public record DivergenceLog(NodeIdentity identity, SnapshotPublisher snapshots, StateMachine stateMachine) {
 
     private static final Logger LOG = LoggerFactory.getLogger("io.balsa.raft");
-
-    private final NodeIdentity identity;
-    private final SnapshotPublisher snapshots;
-    private final boolean durable;
-
-    public DivergenceLog(NodeIdentity identity, SnapshotPublisher snapshots, StateMachine stateMachine) {
-        this.durable = stateMachine instanceof DurableStateMachine;
-        this.identity = identity;
-        this.snapshots = snapshots;
-    }
 
     /** On the leader. */
     void found(Divergence divergence) {
@@ -50,7 +40,7 @@ public final class DivergenceLog {
     }
 
     private String remedy(long snapshot, Divergence divergence) {
-        if (durable) {
+        if (stateMachine instanceof DurableStateMachine) {
             return "and its database keeps the divergence: restart the node once with rebuildState()";
         }
         return snapshot < divergence.firstIndex()

@@ -10,6 +10,7 @@ import io.balsa.raft.message.RemovalInquiry;
 import io.balsa.raft.message.RequestVote;
 import io.balsa.raft.message.RequestVoteReply;
 import io.balsa.raft.runtime.agent.Clock;
+import io.balsa.raft.runtime.agent.NodeLog;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,16 +19,12 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps nodes that lost their disks from electing one another while a member still has the group's data (ADR 105). It only delays
  * and drops messages, and only while this node's log is empty. Runs on the consensus thread; any thread may call {@link #problem}.
  */
 public final class BootstrapGuard {
-
-    private static final Logger LOG = LoggerFactory.getLogger("io.balsa.raft");
 
     /** How many election timeouts the first election waits for a voter that neither replies nor is reported unreachable. */
     private static final int PATIENCE_TIMEOUTS = 2;
@@ -107,7 +104,7 @@ public final class BootstrapGuard {
         // A node that starts late in a new group refuses a few votes too, before the leader reaches it.
         if (!warned && clock.nanoTime() - refusingSinceNanos >= patienceNanos) {
             warned = true;
-            LOG.warn("node={} term={} {}", core.self().value(), core.currentTerm(), describe(known));
+            NodeLog.LOG.warn("node={} term={} {}", core.self().value(), core.currentTerm(), describe(known));
         }
     }
 

@@ -16,6 +16,7 @@ import io.balsa.raft.message.MessageCodec;
 import io.balsa.raft.message.PreVote;
 import io.balsa.raft.message.PreVoteReply;
 import io.balsa.raft.runtime.agent.Clock;
+import io.balsa.raft.runtime.agent.NodeLog;
 import io.balsa.raft.runtime.agent.NodeParts;
 import io.balsa.raft.runtime.agent.Sender;
 import io.balsa.raft.runtime.state.GroupState;
@@ -31,16 +32,12 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Stamps outgoing frames, and keeps messages of other histories and unsupported levels from the core. Runs on the consensus thread;
  * any thread may call {@link #stampFor} and {@link #problems}.
  */
 public final class HistoryGate {
-
-    private static final Logger LOG = LoggerFactory.getLogger("io.balsa.raft");
 
     /** A problem is reported for this many election timeouts after it was last seen. */
     private static final int PROBLEM_TIMEOUTS = 10;
@@ -367,7 +364,7 @@ public final class HistoryGate {
 
     private void report(Link link, RaftHealth.Kind kind, String sentence) {
         if (recent(link).isEmpty()) {
-            LOG.warn("node={} term={} {}", core.self().value(), core.currentTerm(), sentence);
+            NodeLog.LOG.warn("node={} term={} {}", core.self().value(), core.currentTerm(), sentence);
         }
         link.finding = new Finding(new RaftHealth.Problem(kind, sentence), clock.nanoTime());
     }

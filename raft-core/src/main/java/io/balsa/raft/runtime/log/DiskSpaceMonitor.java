@@ -23,7 +23,6 @@ final class DiskSpaceMonitor {
         this.compact = compact;
     }
 
-    /** Whether it is time to try again. */
     boolean isDue() {
         return full && clock.nanoTime() - nextLookNanos >= 0;
     }

@@ -58,7 +58,6 @@ final class Scrubber {
         }
     }
 
-    /** How long until the next step. */
     long nanosToDeadline() {
         return ended ? Long.MAX_VALUE : Math.max(0, nextNanos - clock.nanoTime());
     }

@@ -2,6 +2,7 @@ package io.balsa.raft.runtime.log;
 
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.core.Load;
+import io.balsa.raft.runtime.agent.NodeLog;
 import io.balsa.raft.storage.SnapshotInfo;
 import io.balsa.raft.storage.SnapshotSource;
 import io.balsa.raft.storage.Storage;
@@ -13,13 +14,9 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Reads snapshot chunks on the load thread. A snapshot stays open during its transfer, even if superseded. */
 final class SnapshotChunkReader {
-
-    private static final Logger LOG = LoggerFactory.getLogger("io.balsa.raft");
 
     private final Storage storage;
     private final BiConsumer<SnapshotInfo, StorageException> onFailure;
@@ -51,7 +48,8 @@ final class SnapshotChunkReader {
             }
             return Optional.of(data.flip());
         } catch (StorageException e) {
-            LOG.warn("cannot read a chunk of the {} for {}: {}", chunk.snapshot(), chunk.follower(), e.toString());
+            NodeLog.LOG.warn(
+                    "cannot read a chunk of the {} for {}: {}", chunk.snapshot(), chunk.follower(), e.toString());
             close(chunk.follower());
             onFailure.accept(chunk.snapshot(), e);
             return Optional.empty();
@@ -73,7 +71,6 @@ final class SnapshotChunkReader {
         return opened;
     }
 
-    /** Closes the snapshots of all other followers. */
     void closeAllBut(Set<NodeId> followers) {
         for (NodeId follower : List.copyOf(open.keySet())) {
             if (!followers.contains(follower)) {
@@ -88,7 +85,7 @@ final class SnapshotChunkReader {
             try {
                 source.close();
             } catch (StorageException e) {
-                LOG.debug("cannot close a snapshot after reading it: {}", e.getMessage());
+                NodeLog.LOG.debug("cannot close a snapshot after reading it: {}", e.getMessage());
             }
         }
     }

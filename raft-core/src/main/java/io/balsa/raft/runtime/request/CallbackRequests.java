@@ -96,7 +96,6 @@ public final class CallbackRequests {
         return endAwaited;
     }
 
-    /** Cancels {@link #awaitsEnd}. */
     public void stopAwaitingEnd() {
         endAwaited = false;
     }

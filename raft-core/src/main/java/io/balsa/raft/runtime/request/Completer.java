@@ -6,18 +6,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /** Completes users' futures on the callback executor. */
-public final class Completer {
+public record Completer(Executor executor, Probe probe) {
 
     /** The default executor: the completing thread runs the callbacks. */
     public static final Executor DIRECT = Runnable::run;
-
-    private final Executor executor;
-    private final Probe probe;
-
-    public Completer(Executor executor, Probe probe) {
-        this.executor = executor;
-        this.probe = probe;
-    }
 
     public <T> void complete(CompletableFuture<T> future, T value) {
         if (executor == DIRECT) {

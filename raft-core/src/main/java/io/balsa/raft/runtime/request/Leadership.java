@@ -31,27 +31,19 @@ public final class Leadership {
 
     /** The lease that reads are served on from now on. */
     public Lease leaseUntil(long nanos) {
-        return new Lease(term, nanos);
+        return new Lease(this, term, nanos);
     }
 
     /** A leader lease (section 6.4.1). Checked after the query, because the thread may have paused before it. */
-    public final class Lease {
-
-        private final long leadingTerm;
-        private final long untilNanos;
-
-        private Lease(long leadingTerm, long untilNanos) {
-            this.leadingTerm = leadingTerm;
-            this.untilNanos = untilNanos;
-        }
+    public record Lease(Leadership leadership, long term, long untilNanos) {
 
         public boolean holds() {
-            return leadingTerm != 0 && isOf(leadingTerm) && clock.nanoTime() - untilNanos < 0;
+            return term != 0 && leadership.isOf(term) && leadership.clock.nanoTime() - untilNanos < 0;
         }
 
         /** Retries the read with ReadIndex. */
         public void lost(PendingRead<?> read) {
-            retryRead.accept(read.withoutLease());
+            leadership.retryRead.accept(read.withoutLease());
         }
     }
 }

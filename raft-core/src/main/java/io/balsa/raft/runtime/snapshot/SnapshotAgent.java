@@ -123,16 +123,12 @@ public final class SnapshotAgent extends AbstractAgent {
 
     /** Reports a result even if the write kills the agent. */
     private Result writeOrReport(Capture capture) {
-        boolean done = false;
         try {
-            Result result = write(capture);
-            done = true;
-            return result;
-        } finally {
-            if (!done) {
-                capture.whenDone.accept(new Result(
-                        Optional.empty(), Optional.of(new IOException("the node failed while writing the snapshot"))));
-            }
+            return write(capture);
+        } catch (Throwable e) {
+            capture.whenDone.accept(new Result(
+                    Optional.empty(), Optional.of(new IOException("the node failed while writing the snapshot"))));
+            throw e;
         }
     }
 
@@ -152,7 +148,7 @@ public final class SnapshotAgent extends AbstractAgent {
                 fill(sink, capture);
                 info = publisher.publish(sink);
             }
-            publisher.taken(info);
+            publisher.log().info("taken: {}", info);
             probe.onSnapshotTaken(info);
             consensus.accept(new Input.SnapshotTaken(info, capture.trailingEntries, publisher.corruptIndex()));
             return new Result(Optional.of(info), Optional.empty());
@@ -171,20 +167,16 @@ public final class SnapshotAgent extends AbstractAgent {
             SnapshotFile.Progress progress = this::checkCancelled;
             sink.writeFiles(SnapshotContent.files(capture.sections, set.capture(), progress), progress);
         } else {
-            write(capture, new SnapshotStreams.Output(sink, this::isCancelledAtWrite));
+            write(capture, new SnapshotStreams.Output(sink, this::checkCancelled));
         }
     }
 
+    /** Called as the snapshot is written, which shows that a long one is progressing. */
     private void checkCancelled() throws IOException {
-        if (isCancelledAtWrite()) {
+        onProgress();
+        if (cancelled) {
             throw new IOException("the node is being closed");
         }
-    }
-
-    /** The stream asks as it writes, which shows that a long snapshot is progressing. */
-    private boolean isCancelledAtWrite() {
-        onProgress();
-        return cancelled;
     }
 
     private void write(Capture capture, SnapshotStreams.Output out) throws IOException {

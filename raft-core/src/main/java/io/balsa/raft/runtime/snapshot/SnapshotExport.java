@@ -76,13 +76,9 @@ public final class SnapshotExport {
                 return false;
             }
         } catch (Throwable e) { // even an Error from the application's target fails only the export
-            boolean mayGoOn = inTarget || !(e instanceof Error);
-            close();
-            target.abandon();
-            whenDone.accept(
-                    Optional.empty(), Optional.of(new ChangeRefusedException(ChangeRefusal.SNAPSHOT_FAILED, e)));
-            if (!mayGoOn) {
-                throw (Error) e; // from the storage, so it stops the node
+            fail(new ChangeRefusedException(ChangeRefusal.SNAPSHOT_FAILED, e));
+            if (!inTarget && e instanceof Error error) {
+                throw error; // from the storage, so it stops the node
             }
             return true;
         }
@@ -123,11 +119,13 @@ public final class SnapshotExport {
 
     /** The node stops, or the caller has cancelled the export. */
     void stop() {
+        fail(new NodeStoppedException("the node stopped before the snapshot was exported"));
+    }
+
+    private void fail(RaftException failure) {
         close();
         target.abandon();
-        whenDone.accept(
-                Optional.empty(),
-                Optional.of(new NodeStoppedException("the node stopped before the snapshot was exported")));
+        whenDone.accept(Optional.empty(), Optional.of(failure));
     }
 
     private void close() {

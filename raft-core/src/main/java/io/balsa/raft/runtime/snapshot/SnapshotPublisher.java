@@ -26,8 +26,8 @@ public final class SnapshotPublisher {
         this.newest = stored;
     }
 
-    public String cluster() {
-        return log.cluster();
+    public NodeLog log() {
+        return log;
     }
 
     /** The newest that the storage is known to have. */
@@ -65,18 +65,6 @@ public final class SnapshotPublisher {
 
     public boolean isPublishing() {
         return publishing;
-    }
-
-    void taken(SnapshotInfo snapshot) {
-        log.info("taken: {}", snapshot);
-    }
-
-    void received(SnapshotInfo snapshot) {
-        log.info("received: {}", snapshot);
-    }
-
-    public void restored(SnapshotInfo snapshot) {
-        log.info("restored: {}", snapshot);
     }
 
     /** Records corruption that a snapshot up to this index would replace. */

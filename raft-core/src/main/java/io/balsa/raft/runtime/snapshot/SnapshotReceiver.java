@@ -115,7 +115,7 @@ public final class SnapshotReceiver {
     private Input commit(SnapshotSink sink) {
         SnapshotInfo snapshot = publisher.publish(sink);
         pause();
-        publisher.received(snapshot);
+        publisher.log().info("received: {}", snapshot);
         probe.onSnapshotReceived(snapshot);
         return new Input.SnapshotReceived(snapshot);
     }

@@ -1,5 +1,6 @@
 package io.balsa.raft.runtime.snapshot;
 
+import io.balsa.raft.storage.SnapshotFile;
 import io.balsa.raft.storage.SnapshotSink;
 import io.balsa.raft.storage.SnapshotSource;
 import io.balsa.raft.storage.StorageException;
@@ -8,7 +9,6 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.Objects;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Buffered streams over snapshot sinks and sources. */
@@ -23,13 +23,13 @@ public final class SnapshotStreams {
     static final class Output extends OutputStream {
 
         private final SnapshotSink sink;
-        private final BooleanSupplier cancelled;
+        private final SnapshotFile.Progress progress;
         private ByteBuffer buffer = ByteBuffer.allocate(FIRST_BUFFER_BYTES);
         private @Nullable RuntimeException unexpected;
 
-        Output(SnapshotSink sink, BooleanSupplier cancelled) {
+        Output(SnapshotSink sink, SnapshotFile.Progress progress) {
             this.sink = sink;
-            this.cancelled = cancelled;
+            this.progress = progress;
         }
 
         @Override
@@ -57,9 +57,7 @@ public final class SnapshotStreams {
         }
 
         private void drain() throws IOException {
-            if (cancelled.getAsBoolean()) {
-                throw new IOException("the node is being closed");
-            }
+            progress.step();
             buffer.flip();
             try {
                 sink.write(buffer);

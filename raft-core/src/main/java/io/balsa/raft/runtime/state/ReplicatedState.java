@@ -51,10 +51,6 @@ public final class ReplicatedState {
     /** The library's sections of a snapshot, decoded. */
     public record Sections(SessionTable sessions, Optional<byte[]> hashes, GroupState group) {}
 
-    public ReplicatedState(StateMachine stateMachine, ResultHashes hashes, SupportedLevels supported) {
-        this(stateMachine, hashes, supported, SessionLimits.STANDARD);
-    }
-
     public ReplicatedState(
             StateMachine stateMachine, ResultHashes hashes, SupportedLevels supported, SessionLimits sessionLimits) {
         this.sessionLimits = sessionLimits;
@@ -64,7 +60,6 @@ public final class ReplicatedState {
         this.hashes = hashes;
     }
 
-    /** Whether entries of this kind produce a result. */
     public static boolean hasResult(EntryKind kind) {
         return kind == EntryKind.COMMAND || kind == EntryKind.SESSION;
     }
@@ -265,11 +260,6 @@ public final class ReplicatedState {
     private void onSessionsLoaded() {
         sessions.limitTo(sessionLimits);
         checkSessions();
-    }
-
-    /** The feature levels at the applied index. */
-    public Levels levels() {
-        return group.levels();
     }
 
     /** Captures the library's sections of a snapshot; must be fast. */

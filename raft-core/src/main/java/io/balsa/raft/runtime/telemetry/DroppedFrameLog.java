@@ -3,14 +3,12 @@ package io.balsa.raft.runtime.telemetry;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.message.MalformedMessageException;
 import io.balsa.raft.runtime.agent.Clock;
+import io.balsa.raft.runtime.agent.NodeLog;
 import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Warns about frames that cannot be decoded, at most once every ten seconds. Called by the transport's threads. */
 public final class DroppedFrameLog {
 
-    private static final Logger LOG = LoggerFactory.getLogger("io.balsa.raft");
     private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final NodeId self;
@@ -29,7 +27,7 @@ public final class DroppedFrameLog {
         long nowNanos = clock.nanoTime();
         if (nowNanos - nextNanos >= 0) {
             nextNanos = nowNanos + INTERVAL_NANOS;
-            LOG.warn(
+            NodeLog.LOG.warn(
                     "node={} dropped {} bytes from {}: {}; {} undecodable frames so far. The peer may run a newer release",
                     self.value(),
                     sizeBytes,

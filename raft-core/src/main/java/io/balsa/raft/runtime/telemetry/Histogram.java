@@ -23,7 +23,6 @@ final class Histogram {
 
     private long sumNanos;
 
-    /** Records {@code count} samples of this duration. */
     void record(long nanos, long count) {
         long time = Math.max(0, nanos);
         long emptyCell = (long) bucketOf(time) << COUNT_BITS;

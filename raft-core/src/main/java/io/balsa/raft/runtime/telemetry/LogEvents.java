@@ -42,7 +42,6 @@ final class LogEvents {
         this.clock = clock;
     }
 
-    /** Records the core's initial state. */
     void begin(RaftCore core) {
         writtenTerm = core.currentTerm();
         commitIndex = core.commitIndex();

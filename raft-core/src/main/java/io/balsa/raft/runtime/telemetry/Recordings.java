@@ -20,8 +20,6 @@ final class Recordings {
     static final EventType COMMIT = EventType.getEventType(Commit.class);
     static final EventType SNAPSHOT = EventType.getEventType(Snapshot.class);
 
-    private static final String CATEGORY = "Raft";
-
     private Recordings() {}
 
     /** Registers all event types. */
@@ -52,8 +50,7 @@ final class Recordings {
         }
     }
 
-    /** Fields common to all events. */
-    @Category(CATEGORY)
+    @Category("Raft")
     @StackTrace(false)
     abstract static class OfNode extends Event {
         @Label("Node")

@@ -55,7 +55,6 @@ final class RoleEvents {
         this.leaderlessSinceNanos = clock.nanoTime();
     }
 
-    /** Records the core's initial state. */
     void begin(RaftCore core) {
         role = core.role();
         term = core.currentTerm();

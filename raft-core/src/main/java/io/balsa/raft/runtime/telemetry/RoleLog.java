@@ -15,7 +15,7 @@ public final class RoleLog extends NoticeAdapter {
 
     private final NodeLog log;
     private final boolean logsSilence;
-    private Optional<RaftRole> lastRole = Optional.empty();
+    private boolean wasLeader;
 
     /** A host logs a silent peer itself, once for all groups. */
     public RoleLog(NodeIdentity identity, Optional<Hosting> hosting) {
@@ -26,9 +26,8 @@ public final class RoleLog extends NoticeAdapter {
     @Override
     public void onRoleChanged(Notice.RoleChanged notice) {
         // Election attempts repeat, so they are logged at debug level.
-        boolean wasLeader = lastRole.isPresent() && lastRole.get() == RaftRole.LEADER;
         boolean news = wasLeader || notice.leader().isPresent();
-        lastRole = Optional.of(notice.role());
+        wasLeader = notice.role() == RaftRole.LEADER;
         if (news) {
             log.info(
                     "term={} role={} leader={}",
@@ -68,7 +67,7 @@ public final class RoleLog extends NoticeAdapter {
     @Override
     public void onStoreLost(Notice.StoreLost notice) {
         log.warn(
-                "peer={} has lost its store {} and came back with {}: it has no vote until it has" + " caught up",
+                "peer={} has lost its store {} and came back with {}: it has no vote until it has caught up",
                 notice.peer().value(),
                 Long.toHexString(notice.knownStoreId()),
                 Long.toHexString(notice.storeId()));

@@ -14,6 +14,7 @@ import io.balsa.raft.runtime.divergence.ResultHashes;
 import io.balsa.raft.runtime.snapshot.SnapshotContent;
 import io.balsa.raft.runtime.snapshot.SnapshotPublisher;
 import io.balsa.raft.runtime.state.ReplicatedState;
+import io.balsa.raft.session.SessionLimits;
 import io.balsa.raft.storage.MemoryStorage;
 import io.balsa.raft.storage.SnapshotInfo;
 import io.balsa.raft.storage.SnapshotSink;
@@ -51,7 +52,10 @@ class RestorerTest {
                 storage,
                 stateMachine,
                 new ReplicatedState(
-                        stateMachine, new ResultHashes(0, quarantine, checkpoint -> {}), SupportedLevels.DEFAULT),
+                        stateMachine,
+                        new ResultHashes(0, quarantine, checkpoint -> {}),
+                        SupportedLevels.DEFAULT,
+                        SessionLimits.STANDARD),
                 board,
                 Optional.of(first));
     }
@@ -172,7 +176,8 @@ class RestorerTest {
                 new ReplicatedState(
                         stateMachine,
                         new ResultHashes(0, new Quarantine(1), checkpoint -> {}),
-                        SupportedLevels.DEFAULT),
+                        SupportedLevels.DEFAULT,
+                        SessionLimits.STANDARD),
                 unaware,
                 Optional.of(first));
         publish(20);

@@ -22,6 +22,7 @@ import io.balsa.raft.runtime.snapshot.SnapshotContent;
 import io.balsa.raft.runtime.snapshot.SnapshotPublisher;
 import io.balsa.raft.runtime.snapshot.SnapshotReceiver;
 import io.balsa.raft.runtime.state.ReplicatedState;
+import io.balsa.raft.session.SessionLimits;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.MemoryStorage;
@@ -85,7 +86,10 @@ class RestoringTest {
         Completer completer = new Completer(Runnable::run, Probe.NONE);
         Quarantine quarantine = new Quarantine(1);
         ReplicatedState library = new ReplicatedState(
-                recorder, new ResultHashes(0, quarantine, checkpoint -> {}), SupportedLevels.DEFAULT);
+                recorder,
+                new ResultHashes(0, quarantine, checkpoint -> {}),
+                SupportedLevels.DEFAULT,
+                SessionLimits.STANDARD);
         SnapshotReceiver receiver = new SnapshotReceiver(storage, input -> {}, board, () -> 0, Probe.NONE);
         SnapshotAgent writer = new SnapshotAgent(storage, false, input -> {}, board, receiver, Probe.NONE);
         SnapshotTrigger trigger = new SnapshotTrigger(SnapshotConfig.defaults(), () -> 0, () -> 0);

@@ -15,6 +15,7 @@ import io.balsa.raft.runtime.snapshot.SnapshotAgent;
 import io.balsa.raft.runtime.snapshot.SnapshotPublisher;
 import io.balsa.raft.runtime.snapshot.SnapshotReceiver;
 import io.balsa.raft.runtime.state.ReplicatedState;
+import io.balsa.raft.session.SessionLimits;
 import io.balsa.raft.storage.MemoryStorage;
 import java.util.List;
 import java.util.Optional;
@@ -31,7 +32,10 @@ public final class StateWithoutSnapshots {
         SnapshotAgent writer = new SnapshotAgent(storage, false, input -> {}, board, receiver, Probe.NONE);
         Quarantine quarantine = new Quarantine(1);
         ReplicatedState library = new ReplicatedState(
-                stateMachine, new ResultHashes(0, quarantine, checkpoint -> {}), SupportedLevels.DEFAULT);
+                stateMachine,
+                new ResultHashes(0, quarantine, checkpoint -> {}),
+                SupportedLevels.DEFAULT,
+                SessionLimits.STANDARD);
         return new ApplyAgent.State(
                 library,
                 new AppliedPosition(Membership.ofVoters(List.of(Member.of(1, "local:1"))), true),

@@ -13,6 +13,7 @@ import io.balsa.raft.runtime.divergence.ResultHashes;
 import io.balsa.raft.runtime.state.GroupState;
 import io.balsa.raft.runtime.state.History;
 import io.balsa.raft.runtime.state.ReplicatedState;
+import io.balsa.raft.session.SessionLimits;
 import io.balsa.raft.session.SessionRequest;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
@@ -93,7 +94,8 @@ final class GroupFormatTest {
                 ReplicatedState state = new ReplicatedState(
                         command -> new byte[0],
                         new ResultHashes(0, new Quarantine(1), told -> {}),
-                        SupportedLevels.DEFAULT);
+                        SupportedLevels.DEFAULT,
+                        SessionLimits.STANDARD);
                 EntryRun run = EntryRun.of(1, 1, kind, List.of(bytes(hex).array()));
 
                 assertThatThrownBy(() -> state.apply(run, 1))

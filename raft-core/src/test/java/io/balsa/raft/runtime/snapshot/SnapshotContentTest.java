@@ -11,6 +11,7 @@ import io.balsa.raft.SupportedLevels;
 import io.balsa.raft.runtime.divergence.Quarantine;
 import io.balsa.raft.runtime.divergence.ResultHashes;
 import io.balsa.raft.runtime.state.ReplicatedState;
+import io.balsa.raft.session.SessionLimits;
 import io.balsa.raft.storage.LogPosition;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -100,7 +101,8 @@ class SnapshotContentTest {
         ReplicatedState state = new ReplicatedState(
                 command -> new byte[0],
                 new ResultHashes(0, new Quarantine(1), checkpoint -> {}),
-                SupportedLevels.DEFAULT);
+                SupportedLevels.DEFAULT,
+                SessionLimits.STANDARD);
 
         assertThatThrownBy(() ->
                         state.restore(List.of(new SnapshotContent.Section(7, new byte[1])), new LogPosition(1, 1)))

@@ -9,6 +9,7 @@ import io.balsa.raft.StateMachine;
 import io.balsa.raft.SupportedLevels;
 import io.balsa.raft.runtime.divergence.Quarantine;
 import io.balsa.raft.runtime.divergence.ResultHashes;
+import io.balsa.raft.session.SessionLimits;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
 import java.util.List;
@@ -63,6 +64,9 @@ class ApplyScopeTest {
 
     private static ReplicatedState stateOf(StateMachine machine) {
         return new ReplicatedState(
-                machine, new ResultHashes(0, new Quarantine(1), checkpoint -> {}), SupportedLevels.DEFAULT);
+                machine,
+                new ResultHashes(0, new Quarantine(1), checkpoint -> {}),
+                SupportedLevels.DEFAULT,
+                SessionLimits.STANDARD);
     }
 }

@@ -27,7 +27,8 @@ class CapturedSessionsTest {
     private final ReplicatedState state = new ReplicatedState(
             command -> new byte[RESULT_BYTES],
             new ResultHashes(0, new Quarantine(1), told -> {}),
-            SupportedLevels.DEFAULT);
+            SupportedLevels.DEFAULT,
+            SessionLimits.STANDARD);
     private long index;
 
     private void apply(SessionRequest request) {

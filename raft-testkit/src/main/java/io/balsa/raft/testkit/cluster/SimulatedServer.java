@@ -2,6 +2,7 @@ package io.balsa.raft.testkit.cluster;
 
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.StateMachine;
+import io.balsa.raft.SupportedLevels;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
@@ -297,8 +298,8 @@ final class SimulatedServer extends SimulatedProcess {
                         Map.of(),
                         InvalidCommands.validators(setup.plan, number),
                         database.contents.takeRebuildRequest()));
-        NodeRuntime started =
-                new NodeRuntime(parts, new Seams(clock, ownDraws, scheduler, setup.observer.probeOf(this)));
+        NodeRuntime started = new NodeRuntime(
+                parts, new Seams(clock, ownDraws, scheduler, setup.observer.probeOf(this)), SupportedLevels.DEFAULT);
         fileStorage = storage;
         node = started;
         machine = newMachine;

@@ -4,6 +4,7 @@ import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.runtime.NodeRuntime;
 import io.balsa.raft.runtime.agent.Agent;
+import io.balsa.raft.runtime.agent.Probe;
 import io.balsa.raft.runtime.agent.Seams;
 import io.balsa.raft.runtime.host.HostParts;
 import io.balsa.raft.runtime.host.HostRuntime;
@@ -124,7 +125,7 @@ final class SimulatedHost extends SimulatedProcess {
                 this::build,
                 this::deleteData,
                 limits);
-        runtime = new HostRuntime(parts, new Seams(clock, new Draws(draws.nextLong()), startAgents()));
+        runtime = new HostRuntime(parts, new Seams(clock, new Draws(draws.nextLong()), startAgents(), Probe.NONE));
         var unused = runtime.terminated()
                 .whenComplete(
                         (done, cause) -> Optional.ofNullable(cause).ifPresent(failure -> onFailure(this, failure)));

@@ -40,6 +40,8 @@ import io.balsa.raft.testkit.world.SimulatedCheckpoints;
 import io.balsa.raft.testkit.world.SimulatedDatabase;
 import io.balsa.raft.testkit.world.Trace;
 import io.balsa.raft.transport.Transport;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -89,7 +91,6 @@ final class SimulatedReplica implements Probe {
         machine = new CounterMachine(group, inApply);
         boolean durable = group.application.has(Trait.DURABLE);
         database = durable ? Optional.of(host.database(group).connect(machine)) : Optional.empty();
-        NodeParts.Options options = NodeParts.Options.DEFAULT.withSessionLimits(SimulatedGroup.SESSION_LIMITS);
         NodeParts parts = new NodeParts(
                 NodeIdentity.groupName(SimulatedHost.CLUSTER, group.id),
                 id,
@@ -100,7 +101,12 @@ final class SimulatedReplica implements Probe {
                 cluster.plan.config(),
                 Runnable::run,
                 new EventEmitter(id),
-                durable && host.database(group).contents.takeRebuildRequest() ? options.withRebuildState() : options);
+                new NodeParts.Options(
+                        true,
+                        Map.of(),
+                        List.of(),
+                        durable && host.database(group).contents.takeRebuildRequest(),
+                        SimulatedGroup.SESSION_LIMITS));
         node = new NodeRuntime(
                 parts,
                 new Seams(

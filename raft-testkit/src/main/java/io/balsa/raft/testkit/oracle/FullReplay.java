@@ -3,7 +3,7 @@ package io.balsa.raft.testkit.oracle;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.divergence.RollingHash;
-import io.balsa.raft.runtime.RunningNode;
+import io.balsa.raft.runtime.state.RecordJournal;
 import io.balsa.raft.session.SessionAnswer;
 import io.balsa.raft.session.SessionLimits;
 import io.balsa.raft.session.SessionRequest;
@@ -91,7 +91,7 @@ public final class FullReplay {
      *     itself
      */
     public void check(NodeId server, Map<Long, byte[]> records, long dataIndex) {
-        ByteBuffer saved = ByteBuffer.wrap(RunningNode.replicatedBytes(records));
+        ByteBuffer saved = ByteBuffer.wrap(RecordJournal.replicatedBytes(records));
         long index = saved.getLong();
         String database = "the database of " + server + " at index " + index;
         require(index <= states.size(), database, "position");

@@ -20,6 +20,7 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -135,7 +136,7 @@ public final class DatabaseScenario {
         require(isQuarantined(id), "a restart lifted a quarantine");
 
         replicas.forEach(this::start);
-        start(victim, NodeParts.Options.DEFAULT.withRebuildState());
+        start(victim, new NodeParts.Options(true, Map.of(), List.of(), true));
         cluster.advance(LifecycleCluster.SECOND);
         require(!cluster.get(id).journal().contains("stray row"), "a rebuild kept diverged data");
         cluster.write("after", 1, 2, 3);

@@ -15,6 +15,7 @@ import io.balsa.raft.event.EventEmitter;
 import io.balsa.raft.message.Message;
 import io.balsa.raft.runtime.NodeRuntime;
 import io.balsa.raft.runtime.agent.NodeParts;
+import io.balsa.raft.runtime.agent.Probe;
 import io.balsa.raft.runtime.agent.Seams;
 import io.balsa.raft.storage.file.FileStorage;
 import io.balsa.raft.testkit.Draws;
@@ -152,8 +153,8 @@ public final class LifecycleCluster {
                 Runnable::run,
                 new EventEmitter(NodeId.of(store.id)),
                 options);
-        NodeRuntime node =
-                new NodeRuntime(parts, new Seams(world::nowNanos, new Draws(draws.nextLong()), agents), levels);
+        NodeRuntime node = new NodeRuntime(
+                parts, new Seams(world::nowNanos, new Draws(draws.nextLong()), agents, Probe.NONE), levels);
         node.start();
         running.put(store.id, new Instance(store, levels, node, agents, journal, node.terminated()));
     }
