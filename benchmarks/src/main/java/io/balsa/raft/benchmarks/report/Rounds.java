@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -38,6 +39,7 @@ public final class Rounds {
     private final int maxTries;
     private final Optional<Calibrator> calibrator;
     private final List<Turn> turns = new ArrayList<>();
+    private final Map<String, Double> leastIdleCores = new HashMap<>(); // by the subject whose turn it was
     private Calibration best = new Calibration(Double.POSITIVE_INFINITY, Double.POSITIVE_INFINITY);
 
     /**
@@ -166,8 +168,12 @@ public final class Rounds {
         return values;
     }
 
-    private Map<String, Double> againstBest(Map<String, Double> values) {
+    private Map<String, Double> againstBest(String subject, Map<String, Double> values) {
         Map<String, Double> all = new LinkedHashMap<>(values);
+        Double idleCores = values.get(Machine.CORES_OF_IDLE_SUBJECTS);
+        if (idleCores != null) {
+            all.put(Disturbance.IDLE_BURST.reading(), idleCores - leastIdleCores.getOrDefault(subject, idleCores));
+        }
         Double cpuMillis = values.get(CPU_CALIBRATION);
         Double syncMicros = values.get(SYNC_CALIBRATION);
         if (cpuMillis != null && syncMicros != null) {
@@ -200,10 +206,14 @@ public final class Rounds {
                 try {
                     Map<String, Double> values = trial.measure();
                     completed.add(values);
+                    Double idleCores = values.get(Machine.CORES_OF_IDLE_SUBJECTS);
+                    if (idleCores != null && !idleCores.isNaN()) {
+                        leastIdleCores.merge(subject, idleCores, Math::min);
+                    }
                     if (!isDisturbed()) {
                         return;
                     }
-                    warn(String.join("; ", Disturbance.in(againstBest(values))));
+                    warn(String.join("; ", Disturbance.in(againstBest(subject, values))));
                 } catch (IllegalStateException e) {
                     if (left == 1 && completed.isEmpty()) {
                         throw e;
@@ -229,7 +239,7 @@ public final class Rounds {
 
         private Map<String, Double> leastDisturbed() {
             return completed.stream()
-                    .map(Rounds.this::againstBest)
+                    .map(tried -> againstBest(subject, tried))
                     .min(Comparator.comparingDouble(Disturbance::severity))
                     .orElseThrow();
         }
@@ -243,7 +253,7 @@ public final class Rounds {
                 values.put(DISTURBED, 1.0);
             }
             List<String> disturbances = new ArrayList<>(failures);
-            completed.forEach(tried -> disturbances.addAll(Disturbance.in(againstBest(tried))));
+            completed.forEach(tried -> disturbances.addAll(Disturbance.in(againstBest(subject, tried))));
             return new Measurement(subject, setting, values, disturbances);
         }
 

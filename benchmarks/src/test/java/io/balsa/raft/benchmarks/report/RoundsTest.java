@@ -173,6 +173,26 @@ final class RoundsTest {
     }
 
     @Test
+    @DisplayName("is repeated for a burst in the idle subjects, but not for their constant heartbeats")
+    void repeatsAfterIdleBurst() throws Exception {
+        String idle = Machine.CORES_OF_IDLE_SUBJECTS;
+        rounds.add(1, "null", SETTING, () -> Map.of("rate", 1.0, idle, 0.3));
+        rounds.add(1, "balsa", SETTING, () -> Map.of("rate", 2.0, idle, 0.1));
+
+        rounds.add(
+                2,
+                "balsa",
+                SETTING,
+                List.of(Map.of("rate", 3.0, idle, 0.3), Map.of("rate", 4.0, idle, 0.12))
+                        .iterator()::next);
+
+        assertThat(rounds.measurements())
+                .extracting(round -> round.value("rate"))
+                .containsExactly(1.0, 2.0, 4.0);
+        assertThat(rounds.measurements()).noneMatch(round -> round.values().containsKey(Rounds.DISTURBED));
+    }
+
+    @Test
     @DisplayName("records its failed tries")
     void countsFailures() throws Exception {
         AtomicInteger tries = new AtomicInteger();
