@@ -13,7 +13,12 @@ final class CrashedWrites {
     private final SimulatedDisk.Crash mode;
     private final Draws draws;
 
-    /** Surviving directory changes go to {@code durableNames}. The {@code stale} files supply the old data of reused blocks. */
+    /**
+     * Prepares one crash.
+     *
+     * @param durableNames receives the directory changes that survive
+     * @param stale the files whose old data may reappear in newly allocated blocks
+     */
     CrashedWrites(
             Map<String, SimulatedFile> durableNames, List<SimulatedFile> stale, SimulatedDisk.Crash mode, Draws draws) {
         this.durableNames = durableNames;

@@ -79,7 +79,7 @@ final class DiskChange {
         return file;
     }
 
-    /** Whether a crash keeps either all of it or none. */
+    /** Whether a crash keeps or loses this change as a whole. */
     boolean isAtomic() {
         return kind == Kind.DIRECTORY || kind == Kind.TRUNCATE;
     }
@@ -116,7 +116,7 @@ final class DiskChange {
         added.ifPresent(name -> names.put(name, file));
     }
 
-    /** Applies a change of contents: all of an atomic one, otherwise the given byte range. */
+    /** Applies the given byte range of this change to a file's contents. A truncation ignores the range. */
     void applyTo(Contents contents, int from, int to) {
         switch (kind) {
             case WRITE -> contents.put(bytes, from, to - from, position + from);

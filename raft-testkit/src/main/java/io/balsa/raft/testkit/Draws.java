@@ -51,7 +51,7 @@ public final class Draws implements RandomGenerator {
     @Override
     public long nextLong(long bound) {
         if (bound <= 0) {
-            throw new IllegalArgumentException("bound " + bound);
+            throw new IllegalArgumentException("the bound must be positive, not " + bound);
         }
         return (nextLong() >>> 1) % bound;
     }

@@ -229,7 +229,7 @@ public final class SimulatedDisk implements Disk {
     }
 
     /**
-     * Flips one durable bit.
+     * Simulates bit rot: flips one random durable bit.
      *
      * @return its location; empty if no file has contents
      */
@@ -238,7 +238,7 @@ public final class SimulatedDisk implements Disk {
     }
 
     /**
-     * Like {@link #rot}, but spares the preallocated space after a file's synced data.
+     * Like {@link #rot}, but never hits the preallocated space after a file's synced data.
      *
      * @return its location; empty if nothing was written and synced
      */
@@ -293,7 +293,10 @@ public final class SimulatedDisk implements Disk {
         return found;
     }
 
-    /** Calls the fault injector before an operation. If it cuts the power, runs {@code partial} and then throws. */
+    /**
+     * Calls the fault injector before an operation. If the injector cuts the power, runs {@code partial} and then
+     * throws.
+     */
     void before(Operation operation, String file, PartialOperation partial) throws IOException {
         requirePowerOn();
         try {
@@ -382,7 +385,7 @@ public final class SimulatedDisk implements Disk {
         requirePowerOn();
     }
 
-    /** Durable at once, because the real disk syncs each parent. */
+    /** Creates a directory and its parents. They are durable at once, because the real disk syncs each parent. */
     void createDirectory(String prefix) throws IOException {
         requirePowerOn();
         if (!prefix.isEmpty() && !directories.contains(prefix)) {
@@ -395,7 +398,10 @@ public final class SimulatedDisk implements Disk {
         }
     }
 
-    /** Deletes an empty directory, unless it has unsynced changes, because a crash could then restore a file in it. */
+    /**
+     * Deletes an empty directory. A directory with unsynced changes is kept, because a crash could restore a file in
+     * it.
+     */
     void deleteDirectory(String prefix) throws IOException {
         if (list(prefix).isEmpty()
                 && pendingDirectoryChanges.stream()
@@ -426,7 +432,7 @@ public final class SimulatedDisk implements Disk {
         return Optional.of(require(file));
     }
 
-    /** The order is repeatable but, as on a real file system, not alphabetical. */
+    /** Lists the entries in a repeatable order. As on a real file system, the order is not alphabetical. */
     @Override
     public List<String> list() throws IOException {
         return list("");

@@ -29,7 +29,7 @@ final class SimulatedFile {
         return durable;
     }
 
-    /** The length of the prefix in which a bit may flip: all durable bytes, or only up to the last written one. */
+    /** The length of the prefix in which a bit may flip. With {@code onlyWritten}, it excludes preallocated space. */
     int corruptibleBytes(boolean onlyWritten) {
         return onlyWritten ? Math.min(writtenEnd, durable.size()) : durable.size();
     }

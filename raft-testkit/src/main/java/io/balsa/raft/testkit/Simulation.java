@@ -62,7 +62,11 @@ public final class Simulation<M extends StateMachine> {
         this.application = application;
     }
 
-    /** Returns a copy with one more option, set before the copy is published. */
+    /**
+     * Returns a copy to which {@code change} has been applied.
+     *
+     * @param option the option as Java source, for the expression that repeats a run; empty if it does not affect a run
+     */
     private Simulation<M> with(String option, Consumer<Simulation<M>> change) {
         Simulation<M> other = new Simulation<>(application);
         other.servers = servers;
@@ -163,8 +167,8 @@ public final class Simulation<M extends StateMachine> {
     }
 
     /**
-     * Enables state comparison, which finds differences that no result shows. Once all servers have caught up near the
-     * end of a run, their states must equal each other and that of a replay on a new state machine.
+     * Enables state comparison, which finds differences that no result shows. Near the end of a run, all servers catch
+     * up. Each must then have the same state as a new state machine that replays the log.
      *
      * @param state a read-only function whose result has {@code equals} or is an array. An exception ends the run and
      *     is reported
@@ -175,7 +179,7 @@ public final class Simulation<M extends StateMachine> {
     }
 
     /**
-     * Sets the number of parallel runs. The default is one, on the calling thread. Does not affect the report.
+     * Sets the number of parallel runs, which does not affect the report. The default is one, on the calling thread.
      *
      * @param count 1 to 1024; more than the CPU count does not help
      */
@@ -269,7 +273,7 @@ public final class Simulation<M extends StateMachine> {
     /** The plan that this seed draws, overridden by the options. */
     Plan plan(long seed) {
         Plan plan = servers.isPresent() ? Plan.of(seed, servers.getAsInt()) : Plan.basic(seed);
-        return plan.withTraits(Set.of(Trait.BATCH_APPLY)); // the others need the built-in workload
+        return plan.withTraits(Set.of(Trait.BATCH_APPLY)); // other traits need the built-in workload
     }
 
     long firstSeed() {

@@ -42,13 +42,16 @@ public record SimulationFailure(
         /** A query's result differs from that of a replay on a new state machine. */
         READ,
         /**
-         * The state machine threw or returned null for a command on every replica, modified a returned result, or threw
-         * on close.
+         * On every replica, a command made the state machine throw or return null. This kind also covers a state
+         * machine that modified a result after returning it, or threw on close.
          */
         EXCEPTION,
         /** The supplier of state machines threw, or returned null or a state machine that is not new. */
         SUPPLIER,
-        /** The commands, queries or state function threw or returned an invalid value. */
+        /**
+         * A function passed to {@link Simulation#commands}, {@link Simulation#queries} or {@link Simulation#state}
+         * threw or returned an invalid value.
+         */
         OPTION,
         /** The library violated an invariant. No state machine should cause this: please report it. */
         LIBRARY

@@ -33,7 +33,7 @@ final class Findings {
                 failure.seed());
     }
 
-    /** Describes a failure of multi-group hosts, whose runs cannot be shrunk. */
+    /** Describes a failed run of multi-group hosts. Such a run cannot be shrunk. */
     static String ofHosts(Failure failure, String command) {
         return String.format(
                 Locale.ROOT,

@@ -6,10 +6,10 @@ import java.util.Optional;
 import java.util.function.BiFunction;
 
 /**
- * The kind of run that {@code --hosts} starts. By default the clients are embedded in the hosts; the tests of
+ * The hosts and clients that {@code --hosts} simulates. By default the clients are embedded in the hosts; the tests of
  * {@code raft-remote} substitute remote clients.
  *
- * @param command the shell command that starts the program with these runs, printed in failure reports
+ * @param command the shell command that starts this variant of the program; failure reports print it
  * @param runs creates the run for a seed and an optional trace
  */
 public record HostStack(String command, BiFunction<Long, Optional<Trace>, HostRun> runs) {

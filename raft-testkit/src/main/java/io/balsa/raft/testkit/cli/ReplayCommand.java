@@ -113,7 +113,9 @@ final class ReplayCommand implements Callable<Integer> {
         return Verdict.of(result).exitCode();
     }
 
-    /** Reads a scenario file. Throws an IllegalArgumentException that names the file if it is unreadable or invalid. */
+    /**
+     * Reads a scenario file. If the file is unreadable or invalid, throws an IllegalArgumentException that names it.
+     */
     static Scenario read(Path file) {
         try {
             return ScenarioText.read(Files.readString(file));

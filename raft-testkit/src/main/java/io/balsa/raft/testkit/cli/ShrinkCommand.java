@@ -34,7 +34,7 @@ final class ShrinkCommand implements Callable<Integer> {
             names = "--seconds",
             paramLabel = "S",
             defaultValue = "120",
-            description = "Time limit; keeps the smallest scenario so far. Default: ${DEFAULT-VALUE}.")
+            description = "Stop after this time with the smallest scenario found. Default: ${DEFAULT-VALUE}.")
     private long seconds;
 
     @Option(

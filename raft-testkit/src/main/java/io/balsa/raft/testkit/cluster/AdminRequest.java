@@ -18,9 +18,9 @@ import java.util.function.Function;
  * @param description the text for the trace and for violations
  * @param call sends the request
  * @param target the intended membership, if this is a membership change that may succeed
- * @param exact whether the result must equal the target, because no concurrent change is possible
+ * @param mustMatchTarget whether the result must equal the target, because no concurrent change is possible
  * @param uniqueAddress an address that only this request uses, if any
- * @param refusals the allowed refusals besides the transient ones; empty allows any
+ * @param refusals the reasons for which it may be refused, besides the transient ones; an empty set allows any reason
  * @param isLegal whether it may succeed
  * @param removed the members that it removes
  * @param stopsRemoved whether the removed members are stopped
@@ -49,7 +49,7 @@ record AdminRequest(
         return of(description, call, Optional.empty(), refusals, false);
     }
 
-    /** A request that is not repeated, and after which no server is stopped. */
+    /** A request that the operator neither retries nor follows by stopping a server. */
     static AdminRequest of(
             String description,
             Function<RaftNode, CompletableFuture<?>> call,
@@ -69,7 +69,10 @@ record AdminRequest(
                 Optional.empty());
     }
 
-    /** Returns a copy with a tag. If the request is refused, that address must not appear in any log. */
+    /**
+     * Returns a copy that is identified by this address. If the request is refused, the address must not appear in any
+     * log.
+     */
     AdminRequest withUniqueAddress(String address) {
         return new AdminRequest(
                 description,

@@ -43,7 +43,7 @@ final class AdminRequests {
         illegal = new IllegalRequests(servers, config.maxCommandBytes());
     }
 
-    /** Returns the requests in the order of sending; empty if none is possible. */
+    /** Returns the requests in the order in which to send them; empty if no request is possible. */
     List<AdminRequest> draw(AdminAction adminAction, RaftStatus status, Draws draws) {
         ActionKind kind = adminAction.kind();
         if (kind == ActionKind.ILLEGAL) {
@@ -142,7 +142,7 @@ final class AdminRequests {
                 kind == ActionKind.SEVERAL ? Optional.empty() : Optional.of(intended.change())));
     }
 
-    /** The unused address that identifies this change, if any. */
+    /** The address of the first member that this change adds, if any. No other change uses that address. */
     private static Optional<String> uniqueAddress(TargetMembership intended) {
         for (MembershipChange.Step step : intended.change().steps()) {
             if (step instanceof MembershipChange.Add add) {
@@ -166,8 +166,11 @@ final class AdminRequests {
     }
 
     /**
-     * The inputs of one step: a number for a new address, the server that gets the request, and the descriptions so
-     * far.
+     * The inputs for drawing one step of a membership change.
+     *
+     * @param addressVariant makes a new address unique
+     * @param recipient the server that gets the request
+     * @param descriptions collects a description of each step
      */
     private record StepContext(int addressVariant, NodeId recipient, List<String> descriptions) {}
 

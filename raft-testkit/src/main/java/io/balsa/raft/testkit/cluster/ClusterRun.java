@@ -132,7 +132,10 @@ public final class ClusterRun {
                 violation);
     }
 
-    /** Some seeds also run a scripted scenario on a separate cluster. Runs with a user's workload skip this. */
+    /**
+     * For some seeds, also runs a scripted scenario, such as an upgrade, on a separate cluster. Runs with a user's
+     * workload skip this.
+     */
     private void runLifecycleScenario() {
         if (!(workload instanceof RegisterWorkload)) {
             return;
@@ -181,7 +184,7 @@ public final class ClusterRun {
             new InvalidCommands(this).start();
         }
         long end = plan.timing().chaosNanos();
-        if (plan.timing().quietTail()) {
+        if (plan.timing().quietTail()) { // the clients pause for the last third of the chaos phase
             advance(end * 2 / 3);
             clients.forEach(SimulatedClient::stop);
             advance(end / 3);
@@ -195,7 +198,7 @@ public final class ClusterRun {
         operator.end();
     }
 
-    /** Advances time in a run whose faults the cluster must tolerate, so commits may pause only briefly (L6). */
+    /** Advances time in a run with only mild faults, during which commits may pause only briefly (L6). */
     private void advanceRequiringCommits(long nanos) {
         long bound = LivenessPhase.BOUND_IN_TIMEOUTS * plan.electionTimeoutMaxNanos();
         for (long end = world.nowNanos() + nanos; world.nowNanos() < end; ) {
@@ -247,8 +250,8 @@ public final class ClusterRun {
     }
 
     /**
-     * Runs other events while one server blocks on its disk. Only one server does so at a time, so calls nest at most
-     * once.
+     * Runs other events while one server blocks on its disk. If a second server blocks meanwhile, its call returns at
+     * once, which limits the nesting.
      */
     private void runWhileBlocked(long nanos) {
         if (serverIsBlocked) {

@@ -77,7 +77,7 @@ final class DataIntegrity {
 
     // --- queries ---
 
-    /** Whether this server is intact and its vote counts in this membership. */
+    /** Whether this server has no unrepaired loss, and still has the store that this membership records for it. */
     boolean isIntact(SimulatedServer server, Membership membership) {
         long recordedStoreId = membership.storeOf(server.id());
         boolean sameStore = recordedStoreId == 0 || server.storeId() == 0 || recordedStoreId == server.storeId();
@@ -119,8 +119,8 @@ final class DataIntegrity {
 
     /**
      * Whether a server may restart with an empty disk. The other servers must form a quorum and be able to detect its
-     * new store id. Also, the empty servers must not become a majority of the initial voters, which could bootstrap the
-     * cluster again.
+     * new store id. Also, the empty servers must not become a majority of the initial voters, because they could then
+     * bootstrap the cluster again.
      */
     boolean canBeWiped(SimulatedServer server) {
         int emptyVoters = 0;
@@ -133,7 +133,10 @@ final class DataIntegrity {
                 && isQuorumOfAll(other -> !other.equals(server));
     }
 
-    /** If its store id is not recorded, a wiped server counts as a voter at once, and could vote twice in a term. */
+    /**
+     * Whether some server might not know this server's store id. The server's vote would then count right after a wipe,
+     * so it could vote twice in a term.
+     */
     private boolean hasUnrecordedStore(SimulatedServer server) {
         for (Membership membership : tracker.possible()) {
             if (membership.isVoter(server.id()) && membership.storeOf(server.id()) == 0) {

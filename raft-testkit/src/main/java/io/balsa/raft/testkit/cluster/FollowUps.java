@@ -85,7 +85,8 @@ final class FollowUps {
 
     /**
      * While the added server is still a learner, removes it, changes its address, or removes an existing voter. The
-     * last case overtakes the waiting change, and counts as {@code CHANGES_PASSED}.
+     * first two withdraw the change that is waiting for the learner to catch up. The third overtakes that change, and
+     * counts as {@code CHANGES_PASSED}.
      */
     private void changeDuringCatchUp(AdminAction adminAction, NodeId added, Draws draws) {
         Optional<SimulatedServer> leader = nemesis.leader();
@@ -143,7 +144,9 @@ final class FollowUps {
         });
     }
 
-    /** Those of the members whose disk was wiped, each as the committed membership records it. */
+    /**
+     * Selects the members whose disk was wiped. Each result carries the old store id, from the committed membership.
+     */
     private List<Member> wiped(List<Member> members) {
         return members.stream()
                 .flatMap(member -> tracker.committed().member(member.id()).stream())

@@ -33,9 +33,9 @@ final class IllegalRequests {
     }
 
     /**
-     * Requests the removal of all members except the leader and a voter that lost its store, which would leave no
-     * usable quorum. Empty if that voter is already demoted, or if there is a new leader, which might not know of the
-     * loss.
+     * Returns a request to remove all voters except two: the leader, and a voter that lost its store. That change would
+     * leave no usable quorum. The result is empty if that voter is already demoted, or if a new leader might be unaware
+     * of the loss.
      */
     static Optional<AdminRequest> removeIntactVoters(RaftStatus leader, long term, Notice.StoreLost lost) {
         Membership current = leader.membership();
@@ -131,8 +131,8 @@ final class IllegalRequests {
     }
 
     /**
-     * Returns a request that must be refused for this reason, unless the membership changes first or a transient
-     * refusal applies. Returns none while the membership is joint.
+     * Returns one request that must be refused, for this reason or a transient one, such as a concurrent membership
+     * change. Returns an empty list while the membership is joint.
      */
     private static List<AdminRequest> refused(
             String description, MembershipChange change, RaftStatus status, ChangeRefusal reason) {

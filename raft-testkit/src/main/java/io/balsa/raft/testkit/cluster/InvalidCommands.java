@@ -51,7 +51,10 @@ final class InvalidCommands {
         return plan.has(Trait.VALIDATOR) ? List.of(validator) : List.of();
     }
 
-    /** Examines the end of the payload, because a session request ends with its command. */
+    /**
+     * Whether this server's validator refuses the command. Only the end of the payload matters, because a session
+     * request ends with its command.
+     */
     private static boolean isInvalid(ByteBuffer payload, int server) {
         int last = payload.limit() - 1;
         return payload.remaining() > PREFIX.length

@@ -24,11 +24,12 @@ import java.util.function.Supplier;
 /**
  * The phase after the faults, which checks liveness.
  *
- * <p>First a randomly drawn set of servers that contains a quorum, the <i>core</i>, runs while all others are down or
- * partitioned. It must elect a leader (L1), serve clients (L2) and converge (L3). In some runs the leader must then
- * stay in place although the partitioned servers keep campaigning (L4). Next all servers return, converge, and complete
- * every pending request. Finally, a server that receives no messages must not depose the leader, and the cluster must
- * survive the loss of a minority ({@link MinorityChecks}).
+ * <p>First only the <i>survivors</i> run, while all other servers are down or partitioned. The survivors are a random
+ * set of servers that contains a quorum; traces and violations call this set "the core". The survivors must elect a
+ * leader (L1), serve clients (L2) and converge (L3). In some runs the leader must then stay in place although the
+ * partitioned servers keep campaigning (L4). Next all servers return, converge, and complete every pending request.
+ * Finally, a server that receives no messages must not depose the leader, and the cluster must survive the loss of a
+ * minority ({@link MinorityChecks}).
  */
 final class LivenessPhase {
 
@@ -99,8 +100,8 @@ final class LivenessPhase {
     }
 
     /**
-     * Chooses the core from the intact servers. It must include a server that can be elected, and form a quorum of
-     * every membership that may still take effect. Sometimes more servers are added.
+     * Chooses the survivors from the intact servers. They must include a server that can be elected, and form a quorum
+     * of every membership that may still take effect. Sometimes more servers are added.
      *
      * <p>Returns false if there is no such set. For example, a learner may hold an uncommitted entry from a server that
      * has since lost data. The cluster is then stuck if it needs the learner's vote in a membership that the learner
@@ -141,8 +142,8 @@ final class LivenessPhase {
     }
 
     /**
-     * Stops or partitions the servers outside the core. They may keep sending only with CheckQuorum, because otherwise
-     * a leader among them would never step down.
+     * Stops or partitions the servers other than the survivors. Partitioned servers may keep sending only with
+     * CheckQuorum, because otherwise a leader among them would never step down.
      */
     private void isolateCore() {
         boolean canSend = mayKeepSending();
@@ -174,8 +175,9 @@ final class LivenessPhase {
     }
 
     /**
-     * Whether a server that cannot receive may keep sending. Without PreVote it could block elections forever if it has
-     * a higher priority than the others: each of them grants the vote and resets its own election timer.
+     * Whether a server that cannot receive may keep sending. Without PreVote, such a server could block elections
+     * forever if it has the highest priority: each other server would grant it the vote and reset its own election
+     * timer.
      */
     private boolean mayKeepSending() {
         Set<ActionKind> kinds = run.plan().operatorProfile().actionKinds();
@@ -198,7 +200,7 @@ final class LivenessPhase {
         return run.nemesis().leader().filter(core::contains);
     }
 
-    /** Checks that the core serves writes and reads. */
+    /** Checks that the survivors serve writes and reads. */
     private void requireService() {
         OutcomeCounts outcomes = run.workload().ledger().outcomes();
         long writes = outcomes.of(OutcomeCounts.Kind.ACKNOWLEDGED) + REQUESTS_TO_SERVE;
@@ -258,8 +260,8 @@ final class LivenessPhase {
     }
 
     /**
-     * Repeatedly gives one server a false report that the leader's process is gone, and all servers such a report about
-     * a follower. The leader must stay in place.
+     * Repeatedly sends false reports that a process is gone. One server is misled about the leader, and all servers
+     * about one follower. The leader must stay in place.
      */
     private void sendFalseDeathReports(SimulatedServer leader) {
         Draws reportDraws = Draws.stream(run.plan().seed(), "rumours");

@@ -242,7 +242,7 @@ final class MembershipTracker {
         return ledTerms.getOrDefault(id, 0L);
     }
 
-    /** Whether a server has appended no entry since its disk was last empty. */
+    /** Whether a server has stored no entry since it was created or wiped. */
     boolean hasEmptyLog(NodeId id) {
         Log log = logs.get(id);
         return log == null || !log.hasEntries;

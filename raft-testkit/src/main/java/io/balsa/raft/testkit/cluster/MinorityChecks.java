@@ -52,8 +52,8 @@ final class MinorityChecks {
     }
 
     /**
-     * Waits until no node has reported a problem for two heartbeats, the maximum age of a leader's view of its
-     * followers.
+     * Waits until no node has reported a problem for two heartbeat intervals. A leader's view of its followers can be
+     * that old.
      */
     private boolean awaitCleanHealth() {
         long heartbeatNanos = run.plan().config().heartbeatInterval().toNanos();
@@ -115,7 +115,7 @@ final class MinorityChecks {
         return run.tracker().possible().stream().anyMatch(membership -> membership.isVoter(server.id()));
     }
 
-    /** Counts voters as an operator would, without regard to lost data. */
+    /** Whether these servers form a quorum of every possible membership. Like an operator, this ignores lost data. */
     private boolean isQuorum(List<SimulatedServer> servers) {
         for (Membership membership : run.tracker().possible()) {
             if (!isMajority(servers, membership.voters())

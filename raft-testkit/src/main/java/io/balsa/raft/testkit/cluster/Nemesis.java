@@ -99,7 +99,7 @@ final class Nemesis {
         }
     }
 
-    /** Floods a partitioned leader with requests, so that its log outgrows the others until it reconnects. */
+    /** Floods a partitioned leader with requests, so that its log grows longer than those of the other servers. */
     private void flood(SimulatedServer victim, Draws faultDraws) {
         if (victim.leads() && faultDraws.chance(0.7)) {
             flood.accept(victim, faultDraws);
@@ -187,8 +187,8 @@ final class Nemesis {
     }
 
     /**
-     * Partitions a new leader once a follower knows that the first entry of its term is committed. The next leader then
-     * sends that commit index to the paused server, which has received only that entry.
+     * Partitions a new leader once a follower knows that the first entry of the new term is committed. The next leader
+     * then sends that commit index to the paused former leader, which has received only that entry.
      */
     private void isolateAfterFirstCommit(SimulatedServer leader, long term, long oldCommitIndex, long untilNanos) {
         boolean leads = !ended && leader.leads() && leader.term() == term;
@@ -206,8 +206,8 @@ final class Nemesis {
     }
 
     /**
-     * With CheckQuorum, a leader that receives no messages must step down in time, unless it is a quorum by itself
-     * (L7).
+     * Checks L7: with CheckQuorum, a leader that receives no messages steps down in time, unless it is a quorum by
+     * itself.
      */
     private void requireToStepDown(SimulatedServer leader, Cut cut) {
         boolean receivesNothing = cut.shape() == Fault.DEAFNESS || cut.shape() == Fault.ISOLATION;
@@ -259,7 +259,10 @@ final class Nemesis {
         }
     }
 
-    /** Redelivers snapshots at the moments that are most likely to expose a bug, if the plan allows it. */
+    /**
+     * Watches each message for a moment at which a redelivered snapshot is likely to expose a bug. The plan must allow
+     * redelivery.
+     */
     void onSent(Message message) {
         if (!ended
                 && (plan.networkProfile().duplication() > 0
@@ -333,8 +336,8 @@ final class Nemesis {
     }
 
     /**
-     * Whether this fault may hit this server now. The server must be up, unless it is wiped, and the cluster must
-     * tolerate the loss.
+     * Whether this fault may hit this server now. The cluster must tolerate the loss, and only a wipe may hit a server
+     * that is down.
      */
     private boolean canTakeDown(Fault fault, SimulatedServer victim) {
         boolean wiped = fault == Fault.WIPE;
@@ -357,7 +360,7 @@ final class Nemesis {
             case CRASH -> supervisor.crash(victim, CrashModes.any(faultDraws));
             case RESTART -> supervisor.close(victim);
             case POWER_CUT -> {
-                victim.diskFaults().cutPowerAfterHardState(); // may never fire, so also arm another
+                victim.diskFaults().cutPowerAfterHardState(); // may never trigger, so add a second cut
                 switch (faultDraws.nextInt(5)) {
                     case 0 -> victim.diskFaults().cutPowerInHardState();
                     case 1 -> victim.diskFaults().cutPowerInLog();

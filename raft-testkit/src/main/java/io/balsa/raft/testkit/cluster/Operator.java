@@ -28,8 +28,10 @@ final class Operator {
     private record WaitingAction(AdminAction adminAction, long untilNanos) {}
 
     /**
-     * A fault that waits for a joint membership to take effect: on the victim as leader or, if {@code atFollower} is
-     * set, on one of the victim's followers.
+     * A fault that waits until a joint membership takes effect while the victim leads.
+     *
+     * @param victim the number of the server that the fault hits
+     * @param atFollower whether to wait for the membership to take effect on a follower, rather than on the victim
      */
     private record JointPhaseFault(int victim, boolean atFollower, long untilNanos, long delayNanos, Runnable action) {}
 
@@ -134,8 +136,8 @@ final class Operator {
     }
 
     /**
-     * Called when a leader finds that a voter lost its store. The leader demotes that voter at its next heartbeat.
-     * Until then, an operator that sends illegal requests tries to remove the intact voters.
+     * Called when a leader finds that a voter lost its store. The leader demotes that voter at its next heartbeat. If
+     * this operator has sent illegal requests before, it tries to remove the intact voters before that heartbeat.
      */
     void onStoreLost(SimulatedServer leader, Notice.StoreLost lost) {
         if (lastIllegalAction.isPresent() && !ended) {
@@ -207,8 +209,8 @@ final class Operator {
     }
 
     /**
-     * During some replacements, partitions one voter until the added server leads. It then meets a leader that is not
-     * in its membership.
+     * During some replacements, partitions one voter until the added server leads. The voter then hears from a leader
+     * that its own membership does not list.
      */
     private void partitionOneVoter(AdminAction adminAction, RaftStatus status, Membership target) {
         Draws draws = Draws.stream(adminAction.seed(), "absence");
@@ -244,7 +246,10 @@ final class Operator {
         }
     }
 
-    /** Stops some removed servers. The others might not know that they were removed, and keep campaigning. */
+    /**
+     * Stops the removed servers, if the request says so. A removed server that keeps running might be unaware of its
+     * removal, and keep campaigning.
+     */
     private void stopRemovedServers(AdminRequest request) {
         for (SimulatedServer server : servers) {
             boolean removed = request.removes(server.id())

@@ -70,7 +70,9 @@ final class Partitions {
         return cut;
     }
 
-    /** Applies a cut for the given time. Does nothing once faults have ended, or flapping would continue. */
+    /**
+     * Applies a cut for the given time. Once faults have ended it does nothing, which also ends a flapping partition.
+     */
     private void cutFor(Cut cut, long nanos) {
         if (network.isFaultFree()) {
             return;

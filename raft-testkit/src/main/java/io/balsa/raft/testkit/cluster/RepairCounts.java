@@ -9,7 +9,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Predicate;
 
-/** Counts the kinds of corruption found at startup, and those that a leader then repaired. */
+/** Counts the corruption that servers find at startup, and the repairs that follow. */
 final class RepairCounts {
 
     private final Coverage coverage;

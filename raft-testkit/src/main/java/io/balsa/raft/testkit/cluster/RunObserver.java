@@ -146,7 +146,9 @@ final class RunObserver implements SimulatedNetwork.Watcher {
         oracle.onTransaction(server.id());
     }
 
-    /** The database holds these records, and data up to the command at this index. */
+    /**
+     * Checks a database that holds these library records, and application data up to the command at {@code dataIndex}.
+     */
     void onDatabaseRead(SimulatedServer server, Map<Long, byte[]> records, long dataIndex) {
         replay.orElseThrow().check(server.id(), records, dataIndex);
     }

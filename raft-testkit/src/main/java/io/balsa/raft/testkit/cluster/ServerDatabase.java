@@ -50,7 +50,7 @@ final class ServerDatabase {
         }
     }
 
-    /** Empty unless the plan has a durable state machine. */
+    /** Connects the state machine to the database. The result is empty unless the plan has a durable state machine. */
     Optional<SimulatedDatabase.Connection> connect(StateMachine machine) {
         if (setup.plan().has(Trait.DURABLE)) {
             check();
@@ -75,7 +75,7 @@ final class ServerDatabase {
         if (step == SimulatedDatabase.Step.COMMIT) {
             setup.observer().onTransaction(server);
             if (!draws.chance(0.05)) {
-                return; // otherwise the next commit would trigger every armed fault
+                return; // commits are so frequent that they would otherwise trigger almost every armed fault
             }
         }
         if (step != SimulatedDatabase.Step.COMMIT || draws.chance(0.2)) {

@@ -158,7 +158,7 @@ final class ServerSupervisor {
     void onPowerCut() {
         for (SimulatedServer server : servers) {
             if (server.diskFaults().hasLostPower()) {
-                boolean isCounted = counters.isBetweenWrites(server.id()); // the crash itself will count it
+                boolean isCounted = counters.isBetweenWrites(server.id()); 
                 boolean betweenWrites = server.diskFaults().lostPowerBetweenWrites() && !isCounted;
                 coverage.count(Counter.CRASHES_BETWEEN_WRITES, betweenWrites ? 1 : 0);
                 losesPowerOnStart.set(server.number(), draws.chance(0.4));
@@ -224,8 +224,8 @@ final class ServerSupervisor {
     // --- starting servers ---
 
     /**
-     * Starts a server. The start must succeed unless the term or vote is corrupt, in which case the node must report
-     * that.
+     * Starts a server. A start may fail only because of an injected disk fault, or because the node reports a corrupt
+     * term or vote.
      */
     void start(SimulatedServer server) {
         if (server.isUp() || integrity.cannotStart(server)) {

@@ -12,7 +12,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** A client that sends one request at a time, each to a random server. */
+/**
+ * A client that sends one request at a time, each to a random server. A <i>step</i> is a pause followed by one request.
+ */
 final class SimulatedClient {
 
     private static final long TIMEOUT_NANOS = 3_000_000_000L;

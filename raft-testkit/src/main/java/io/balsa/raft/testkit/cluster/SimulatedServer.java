@@ -76,7 +76,7 @@ final class SimulatedServer extends SimulatedProcess {
 
     private static final long LONGEST_SYNC_NANOS = 5_000_000_000L;
 
-    private static final long SCRUB_BYTES_PER_SECOND = 64 * 1024; // per second
+    private static final long SCRUB_BYTES_PER_SECOND = 64 * 1024;
     private static final String NO_SPACE = "No space left on device"; // the disk's error message
 
     private final Setup setup;
@@ -154,7 +154,7 @@ final class SimulatedServer extends SimulatedProcess {
      * Replaces the disk with an empty one. The server must be down.
      *
      * @param joins whether it restarts as a joining node; a server outside the initial membership always does
-     * @param seedMembers the members from which its seeds are chosen
+     * @param seedMembers the members from which to choose the ones that it contacts in order to join
      */
     void wipe(boolean joins, Membership seedMembers) {
         disks++;
@@ -166,7 +166,10 @@ final class SimulatedServer extends SimulatedProcess {
         initialMembership = bootstraps ? setup.plan.initialMembership() : seedsAmong(seedMembers);
     }
 
-    /** A joining node is given all voters, or in half of the cases only one, which need not be the leader. */
+    /**
+     * Chooses the members that a joining node contacts: all voters, or half of the time a single voter, which need not
+     * be the leader.
+     */
     private Membership seedsAmong(Membership cluster) {
         Membership all = Plan.joinSeeds(cluster, id);
         Draws ownDraws = Draws.stream(setup.plan.seed(), "seeds " + disks + " of " + id);
@@ -365,7 +368,7 @@ final class SimulatedServer extends SimulatedProcess {
         }
     }
 
-    /** Rethrows a power cut that the node has caught, because the power cut must still crash the machine. */
+    /** Rethrows a power cut that the node has caught, so that the machine still crashes. */
     private void requirePower() {
         if (diskFaults().hasLostPower()) {
             throw new SimulatedDisk.PowerCut(0);

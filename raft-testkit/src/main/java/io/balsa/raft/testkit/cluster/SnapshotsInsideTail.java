@@ -8,8 +8,9 @@ import io.balsa.raft.testkit.world.SimulatedNetwork;
 import io.balsa.raft.testkit.world.World;
 
 /**
- * Sends a follower a snapshot such that {@code commitIndex < snapshot index < acknowledged index}. The follower must
- * keep the entries after the snapshot.
+ * Sends a follower a snapshot that ends inside the <i>tail</i> of its log, the entries that it has acknowledged but
+ * does not know to be committed: {@code commitIndex < snapshot index < acknowledged index}. The follower must keep the
+ * entries after the snapshot.
  *
  * <p>Normal traffic almost never produces this, because the request that carries those entries also carries the commit
  * index. This class therefore restarts the follower, which resets its commit index, and delivers the leader's snapshot

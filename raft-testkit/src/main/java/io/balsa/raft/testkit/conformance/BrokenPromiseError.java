@@ -2,7 +2,9 @@ package io.balsa.raft.testkit.conformance;
 
 import org.jspecify.annotations.Nullable;
 
-/** A storage violated a {@link StoragePromise}. The message begins with its name and description. */
+/**
+ * Thrown when a storage violates a {@link StoragePromise}. The message begins with the promise's name and description.
+ */
 public final class BrokenPromiseError extends AssertionError {
 
     private static final long serialVersionUID = 1L;

@@ -13,7 +13,7 @@ import java.util.List;
 /** Checks the log and hard state that are recovered after a crash. */
 final class CrashChecks {
 
-    private static final int BEFORE_SECOND_SYNC_OF_TERM_3 = 13; // a number of LogScenario's steps
+    private static final int BEFORE_SECOND_SYNC_OF_TERM_3 = 13; // counts steps of LogScenario
 
     static final List<StoragePromise> ALL = List.of(
             promise(
@@ -171,7 +171,10 @@ final class CrashChecks {
         Expect.that(!hit[0], "Opening takes more than " + Crashes.MAX_OPERATIONS + " operations.");
     }
 
-    /** Crashes in the middle of the scenario, and again during recovery. */
+    /**
+     * Crashes in the middle of the scenario, and again at this operation of the recovery. Returns whether the recovery
+     * reached that operation.
+     */
     private static boolean crashDuringRecovery(StorageFixture fixture, int operation, int seed) {
         LogScenario scenario = new LogScenario((history, opened, found) -> {
             syncedEntriesSurvive(history, opened, found);

@@ -12,7 +12,7 @@ import java.util.function.Supplier;
  */
 final class Crashes {
 
-    /** The number of crash modes tried at each point. */
+    /** The number of crash seeds tried at each point: one for each crash mode. */
     static final int SEEDS = 9;
 
     /** More operations than any scenario needs; a storage that exceeds it is assumed to loop forever. */
@@ -67,7 +67,10 @@ final class Crashes {
         return hit;
     }
 
-    /** Schedules a power cut at this operation and makes the calls. Returns whether they reached it; the power is then off. */
+    /**
+     * Schedules a power cut at this operation and makes the calls. Returns whether the calls reached the operation, in
+     * which case the power is off.
+     */
     static boolean cutPowerDuring(StorageFixture fixture, int operation, Runnable calls) {
         fixture.store().crashAt(operation);
         try {

@@ -90,7 +90,7 @@ final class DatabaseFixture<M extends DurableStateMachine> implements AutoClosea
 
     private static void copy(Path from, Path to) throws IOException {
         if (Files.isRegularFile(from) && Files.size(from) == 0) {
-            Files.createFile(to); // reading a lock file fails or releases the lock
+            Files.createFile(to); // reading a lock file would fail, or release the lock
         } else {
             Files.copy(from, to);
         }
@@ -167,11 +167,13 @@ final class DatabaseFixture<M extends DurableStateMachine> implements AutoClosea
             return new Command(applied, 1, ByteBuffer.wrap(subject.command(applied)));
         }
 
-        void commitPosition() {
+        /** Commits the transaction with one new record, which stands for the applied index that a node would store. */
+ void commitPosition() {
             commit(new RecordChanges(false, List.of(), Map.of(nextKey++, new byte[] {(byte) applied})));
         }
 
-        void commitRebuilt(int index) {
+        /** Commits as a node does after a clear or restore: one record for this index replaces all others. */
+ void commitRebuilt(int index) {
             applied = index;
             records.clear();
             commit(new RecordChanges(true, List.of(), Map.of(nextKey++, new byte[] {(byte) applied})));

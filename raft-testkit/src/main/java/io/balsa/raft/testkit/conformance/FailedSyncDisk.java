@@ -7,8 +7,8 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * A disk on which a retried sync of a file or the directory succeeds without making anything durable. Linux behaves
- * like this, because it marks a page clean after a failed write. Not thread-safe.
+ * A disk on which retrying a failed sync reports success, but makes nothing durable. Linux behaves like this, because
+ * it marks a page clean after a failed write. Not thread-safe.
  */
 final class FailedSyncDisk extends SyncFilterDisk {
 

@@ -13,7 +13,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A file-set snapshot that shares files with its databases through hard links, as the file storage does. */
+/**
+ * A snapshot that consists of files. As in the file storage, it shares them through hard links with the database that
+ * it was captured from, and with any database restored from it.
+ */
 final class LinkedSnapshot {
 
     private final Path directory;

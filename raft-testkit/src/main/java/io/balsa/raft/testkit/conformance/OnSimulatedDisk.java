@@ -22,7 +22,7 @@ import java.util.function.Function;
  * }</pre>
  *
  * <p>Crash checks repeat for every file or directory {@link Operation}, so use small segments to keep them fast.
- * Immutable.
+ * Instances are immutable.
  */
 public final class OnSimulatedDisk implements StorageUnderTest {
 

@@ -20,7 +20,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 
-/** Checks snapshots of the server's own state machine. */
+/** Checks how locally taken snapshots are written and read. */
 final class SnapshotChecks {
 
     static final List<StoragePromise> ALL = List.of(

@@ -59,7 +59,9 @@ final class SnapshotCrashChecks {
                 name, sentence, storage -> Crashes.atEveryPoint(storage, scenarios), Ability.CRASH);
     }
 
-    /** Takes one snapshot, and then another. */
+    /**
+     * Takes two snapshots in turn. Checks either that committed snapshots are durable, or that each snapshot is atomic.
+     */
     private static final class Taking implements CrashScenario {
 
         private static final String FIRST = "first";
@@ -159,7 +161,10 @@ final class SnapshotCrashChecks {
         }
     }
 
-    /** Receives a snapshot that conflicts with the log, installs it, and appends an entry after it. */
+    /**
+     * Receives a snapshot that conflicts with the log, installs it, and appends an entry after it. Checks either that a
+     * synced installation is durable, or that the installation is atomic.
+     */
     private static final class Installing implements CrashScenario {
 
         private static final LogPosition LAST = at(5, 3);

@@ -52,7 +52,7 @@ public final class StorageConformance {
     /**
      * Checks all applicable promises in order, on the calling thread.
      *
-     * @throws BrokenPromiseError for the first violation, with later ones suppressed
+     * @throws BrokenPromiseError for the first violation; later violations are attached as suppressed exceptions
      */
     public static void assertKept(StorageUnderTest storage) {
         List<BrokenPromiseError> broken = promises(storage).stream()

@@ -55,14 +55,14 @@ public final class StoragePromise {
         return needs;
     }
 
-    /** Whether it can be checked on this storage. */
+    /** Whether this storage has the abilities that the check needs. */
     public boolean canBeCheckedOn(StorageUnderTest storage) {
         return storage.abilities().containsAll(needs);
     }
 
     /**
-     * Runs the check on the calling thread, creating and closing stores as needed. One promise also starts a reader
-     * thread.
+     * Runs the check on the calling thread, creating and closing stores as needed. The check of concurrent reads also
+     * starts a reader thread.
      *
      * @throws BrokenPromiseError if the storage breaks the rule or throws unexpectedly
      * @throws IllegalArgumentException if the storage lacks a required ability

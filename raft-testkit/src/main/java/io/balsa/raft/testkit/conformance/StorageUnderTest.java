@@ -69,8 +69,8 @@ public interface StorageUnderTest {
         }
 
         /**
-         * Schedules a power loss: that operation and all later ones throw and have no effect until {@link #crash}. The
-         * store defines what an operation is, such as a write, sync or rename.
+         * Schedules a power loss: the given operation and all later ones throw and have no effect until {@link #crash}.
+         * The store defines what an operation is, such as a write, sync or rename.
          *
          * @param operation how many operations succeed first, 0 or more
          */

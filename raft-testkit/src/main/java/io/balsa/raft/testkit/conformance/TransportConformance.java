@@ -83,9 +83,9 @@ public final class TransportConformance {
     }
 
     /**
-     * Further checks for a transport over reliable, ordered connections such as TCP. They expect it to deliver each frame exactly
-     * once while connected, to queue 10,000 small frames per lane, and to report a closed peer as unreachable. Some send from
-     * other threads, so they do not suit a simulated network.
+     * Further checks for a transport over reliable, ordered connections such as TCP. They expect the transport to
+     * deliver each frame exactly once while connected, to queue 10,000 small frames per lane, and to report a closed
+     * peer as unreachable. Some checks send from other threads, so they do not suit a simulated network.
      */
     public static List<Check> connectionChecks() {
         return ConnectionChecks.all();

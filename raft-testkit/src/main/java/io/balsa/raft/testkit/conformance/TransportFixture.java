@@ -17,7 +17,7 @@ import java.util.function.Consumer;
 /** The transports of one conformance check and the frames they received. Used by the checking thread. */
 final class TransportFixture implements AutoCloseable {
 
-    /** A group that nodes do not use, so any payload is valid in it. */
+    /** A group id that nodes do not use, so its frames may carry any payload. */
     static final int GROUP = 7;
 
     record Received(NodeId from, int group, ByteBuffer payload) {}
@@ -95,7 +95,10 @@ final class TransportFixture implements AutoCloseable {
         return new Frame(GROUP, lane, List.of(ByteBuffer.allocate(Long.BYTES).putLong(0, ++frames)));
     }
 
-    /** Repeats a new frame until it arrives: a transport may drop frames while it connects. */
+    /**
+     * Waits until the link works, by resending a new frame until it arrives. A transport may drop frames while it
+     * connects.
+     */
     void awaitLink(Peer from, Peer to, Lane lane) {
         Frame frame = newFrame(lane);
         await(from.id + " does not reach " + to.id + " in lane " + lane, () -> {

@@ -24,7 +24,10 @@ public interface TransportUnderTest {
         return Duration.ofSeconds(20);
     }
 
-    /** Whether frames of one lane keep their order, as they should. The order is not checked if this is false. */
+    /**
+     * Whether the frames of one lane arrive in order. A transport should keep the order; returning false skips that
+     * check.
+     */
     default boolean keepsOrder() {
         return true;
     }

@@ -7,8 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The writes made to a store without snapshots: every state of the log and the hard state, and which of them a sync has made
- * durable.
+ * Writes to a store, and remembers every version of its log and hard state, and the last synced version of each. It
+ * does not support snapshots.
  */
 final class WriteHistory {
 

@@ -6,8 +6,8 @@ import java.util.Locale;
  * The events that a sweep counts, each with its floor: its minimum for {@value #SEEDS} seeds. Sweeps print the names
  * and labels, so those must not change.
  *
- * <p>Only actual effects in nodes, storage and network count, not faults that were planned and had none.
- * {@link CoverageWatch} derives most counters; its comment lists the rest.
+ * <p>Only actual effects in the nodes, storage and network count. A planned fault that had no effect is not counted.
+ * {@link CoverageWatch} derives most counters, and the simulator counts the rest itself.
  */
 public enum Counter {
     /** A server became leader. */
@@ -41,16 +41,19 @@ public enum Counter {
     SNAPSHOTS_SENT("snapshots sent", 500),
     /** A snapshot replaced a log. */
     SNAPSHOTS_INSTALLED("snapshots installed", 500),
-    /** A chunk arrived that belongs to an unneeded snapshot, or came from the leader of an earlier term. */
+    /**
+     * A snapshot chunk was stale: the receiver had already committed the entries that it covers, or was in a later
+     * term.
+     */
     SNAPSHOTS_STALE("snapshot install rejected as stale", 50),
-    /** A chunk came from the current leader, to which the receiver had acknowledged entries after the snapshot. */
+    /** The current leader's snapshot chunk arrived after the receiver had acknowledged entries beyond that snapshot. */
     SNAPSHOTS_BEHIND_TAIL("snapshot chunk behind the acknowledged tail", 2_000),
     /**
      * Like {@link #SNAPSHOTS_BEHIND_TAIL}, but the snapshot ended above the receiver's commit index. The receiver then
      * keeps its later entries only because its log has the snapshot's last entry.
      */
     SNAPSHOTS_INSIDE_TAIL("snapshot chunk inside the uncommitted, acked tail", 200),
-    /** A transfer resumed from data received from another leader or before a crash. */
+    /** A snapshot transfer resumed, using data that was received from another leader or before a crash. */
     SNAPSHOTS_RESUMED("snapshot interrupted and resumed", 50),
     /** A snapshot was received by a server whose log extended beyond it. */
     SNAPSHOTS_ON_LONGER_LOG("snapshot install on a node with a longer log", 20),
@@ -70,11 +73,11 @@ public enum Counter {
     /** An operator repeated a change, and it succeeded. */
     CHANGES_REPEATED("changes repeated", 200),
     /**
-     * An operator withdrew the addition of a voter, by removing it or changing its address while it was still a
-     * learner.
+     * An operator withdrew the addition of a voter, by removing that server or changing its address while it was still
+     * a learner.
      */
     CHANGES_WITHDRAWN("changes withdrawn", 20),
-    /** An operator removed a voter while the addition of another was still waiting for it to catch up. */
+    /** An operator removed a voter while an earlier change was still waiting for a new server to catch up. */
     CHANGES_PASSED("changes that passed a waiting one", 10),
     /** A committed membership promoted a learner. */
     LEARNERS_PROMOTED("learner promoted", 100),
@@ -103,13 +106,19 @@ public enum Counter {
     CRASHES_BEFORE_LOG_TRUNCATION("crash between snapshot rename and log truncation", 50),
     /** A sync failed, and the node stopped. */
     SYNC_FAILURES("fsync EIO => fail-stop", 50),
-    /** The sync that publishes a received snapshot failed, and the node stopped although it had nothing to append. */
+    /**
+     * The sync that publishes a received snapshot failed. The node stopped at once, without waiting for an append to
+     * fail.
+     */
     RECEPTION_SYNC_FAILURES("fsync EIO of a received snapshot => fail-stop", 100),
     /** The disk was full, and the node resumed by itself once space was free. */
     DISK_FULL_RECOVERED("ENOSPC recovered", 50),
     /** Corrupt bytes were detected. */
     BIT_ROT_DETECTED("bit rot detected", 50),
-    /** A corrupt record was followed by synced ones. The log was refused, or truncated with its former end recorded. */
+    /**
+     * A corrupt record was followed by synced ones. The server either refused to start, or truncated the log and
+     * recorded where it had ended.
+     */
     CRC_FAILURES_REFUSED("CRC failure in the middle of the log refused", 20),
     /** A leader restored the entries lost to corruption, and the server votes again. */
     LOGS_MENDED("corrupt logs repaired by a leader", 20),
@@ -186,11 +195,14 @@ public enum Counter {
     /** A rolling upgrade ended with all nodes at the new levels. */
     LEVELS_ACTIVATED("feature levels activated", 50),
 
-    /** A durable state machine continued from its own position. */
+    /** A durable state machine continued from the applied index in its database. */
     DATABASES_RESUMED("databases resumed at startup", 500),
-    /** A database was ahead of a corrupt log, and waited until the repaired log confirmed its position. */
+    /**
+     * A database was ahead of a corrupt log. The node used it only after the repaired log had confirmed its applied
+     * index.
+     */
     DATABASES_HELD("databases resumed after a log repair", 10),
-    /** A crash lost committed transactions, independently of the log. */
+    /** A crash lost a database's latest committed transactions, whether or not the log lost entries. */
     DATABASE_TAILS_LOST("databases that lost transactions", 300),
     /**
      * A database was refused and left unchanged: it belonged to another store, was ahead of the log, or conflicted with

@@ -40,7 +40,7 @@ public final class CoverageWatch {
     private final Coverage coverage = new Coverage();
     private final TermLog committedLog = new TermLog();
     private final long electionTimeoutNanos;
-    private final List<WatchedServer> byNumber = new ArrayList<>(); // from 1
+    private final List<WatchedServer> byNumber = new ArrayList<>(); // server 1 is first
     private final EventMarks marks = new EventMarks(coverage);
     private final MessageMarks sent = new MessageMarks(coverage, true);
     private final MessageMarks received = new MessageMarks(coverage, false);
@@ -54,8 +54,7 @@ public final class CoverageWatch {
     public CoverageWatch(Membership initialMembership, RaftConfig config, int servers) {
         this.electionTimeoutNanos = config.electionTimeout().toNanos();
         if (servers >= MAX_SERVERS || initialMembership.members().lastKey().value() > servers) {
-            throw new IllegalArgumentException("servers have numbers below " + MAX_SERVERS + ", and those of "
-                    + initialMembership + " are among " + servers);
+            throw new IllegalArgumentException("cannot watch " + servers + " servers: there must be fewer than " + MAX_SERVERS + ", including all members of " + initialMembership);
         }
         elections = new ElectionCounts(coverage, config.maxSyncDelay().toNanos());
         memberships = new MembershipCounts(coverage, initialMembership);
@@ -85,7 +84,10 @@ public final class CoverageWatch {
         return coverage;
     }
 
-    /** Whether an entry of an earlier term than the present leader's is on a majority and not known to be committed. */
+    /**
+     * Whether the cluster is in the state from which figure 8 of the paper arises: an entry of a term before the
+     * current leader's is on a majority, but is not known to be committed.
+     */
     public boolean isFigure8Near() {
         long term = majorities.termAt(committedLog.last() + 1L);
         return term != 0 && term < elections.highestLeaderTerm();
@@ -195,7 +197,10 @@ public final class CoverageWatch {
 
     // --- requests ---
 
-    /** Records a refused snapshot request. The core's notices report all other refusals. */
+    /**
+     * Records a refused admin request. Only refused snapshot requests depend on this, because the core's notices report
+     * the other refusals too.
+     */
     public void onSnapshotRefused(ChangeRefusal reason) {
         marks.onRefusal(reason);
     }
@@ -264,8 +269,8 @@ public final class CoverageWatch {
     }
 
     /**
-     * The counter to increase if this pre-vote is refused. A request of an earlier term gets
-     * {@link Counter#MESSAGES_A_TERM_LATE}, which stands for no counter, because its term alone explains the refusal.
+     * The counter to increase if this pre-vote is refused. Empty for a request of an earlier term, because the term
+     * alone explains that refusal.
      */
     private static Counter refusalCounter(RaftCore core, PreVote request) {
         if (request.term() < core.currentTerm()) {

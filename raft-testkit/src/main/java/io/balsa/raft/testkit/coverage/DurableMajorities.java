@@ -7,8 +7,8 @@ import java.util.List;
 
 /**
  * Tracks entries that were durable on a majority, and counts those that were later overwritten. Figure 8 of the paper
- * (3.7 of the dissertation) shows that this can happen if no entry of the leader's own term follows them on that
- * majority.
+ * (3.7 of the dissertation) shows that such entries can be overwritten until an entry of the leader's own term also
+ * reaches a majority.
  */
 final class DurableMajorities {
 
@@ -72,7 +72,8 @@ final class DurableMajorities {
     }
 
     /**
-     * Counts figure 8 if the entries from this index on, which are being overwritten, include one that a majority had.
+     * Called when the entries from this index on are overwritten. Counts a figure 8 situation if a majority had one of
+     * them.
      */
     private void countOverwritten(TermLog durable, int first) {
         boolean overwritten = false;

@@ -18,7 +18,7 @@ final class ElectionCounts {
     private final long maxSyncNanos;
     private final Map<Long, Term> terms = new TreeMap<>();
     private long highestLeaderTerm;
-    private boolean lostInFlight; // since the last election, a leader has stepped down with proposals in flight
+    private boolean lostInFlight; // since the last election
 
     ElectionCounts(Coverage coverage, long maxSyncNanos) {
         this.coverage = coverage;
@@ -52,7 +52,7 @@ final class ElectionCounts {
             server.candidacyTerm = change.term();
         }
         if (server.role == RaftRole.LEADER && change.role() != RaftRole.LEADER) {
-            // A leader also steps down in its own term if it loses its vote or its disk is too slow.
+            // Exclude the other reasons to step down within a term: no longer being a voter, or a slow disk.
             if (change.term() == server.term && server.isVoter() && !server.waitsForDisk(maxSyncNanos)) {
                 coverage.count(Counter.CHECK_QUORUM_STEP_DOWNS);
             }
@@ -87,7 +87,7 @@ final class ElectionCounts {
         highestLeaderTerm = Math.max(highestLeaderTerm, term);
     }
 
-    /** Ends the run: terms without a winner will not get one. */
+    /** Counts the split votes. They are known only at the end of the run, when no term can still get a leader. */
     void finish() {
         for (Term term : terms.values()) {
             if (term.contested && !term.hadLeader) {

@@ -5,7 +5,10 @@ import io.balsa.raft.cluster.RaftRole;
 import io.balsa.raft.core.Input;
 import io.balsa.raft.core.Notice;
 
-/** Records the marks of inputs, notices and roles. A new kind does not compile until it has a mark. */
+/**
+ * Records the marks of inputs, notices and roles. Adding a kind of event breaks the compilation of this class until the
+ * kind has a mark.
+ */
 final class EventMarks implements Input.Handler, Notice.Handler {
 
     private final Coverage coverage;

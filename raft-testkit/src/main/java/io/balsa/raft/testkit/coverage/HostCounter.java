@@ -8,9 +8,9 @@ public enum HostCounter {
     SESSION_COMMANDS("session commands acknowledged", 40_000),
     /** A client died while it waited for a result. */
     CLIENTS_KILLED_IN_FLIGHT("clients killed with requests in flight", 800),
-    /** Dead clients left as many sessions as a group keeps. */
+    /** The sessions of dead clients reached a group's session limit. */
     SESSION_QUOTAS("session quotas filled by dead clients", 30),
-    /** Dead clients left as many unacknowledged results as a group keeps. */
+    /** The unacknowledged results of dead clients reached a group's limit. */
     RESULT_QUOTAS("result quotas filled by dead clients", 120),
     /** Clients with short deadlines switched away from a leader that had stopped replying. */
     SILENT_HOSTS("silent leaders left by impatient clients", 200),
@@ -29,7 +29,7 @@ public enum HostCounter {
     QUIESCED("replicas quiesced", 20_000),
     /** A quiescent replica restarted its timers. */
     RESUMED("replicas resumed", 20_000),
-    /** A host, which limits concurrent elections, allowed a replica to campaign. */
+    /** A replica got its turn to campaign. Each host limits how many of its replicas campaign at once. */
     ELECTION_TURNS("election turns", 10_000),
     /** A quiescent group replaced its leader without any request. */
     IDLE_FAILOVERS("failovers without client traffic", 1_000),
@@ -55,9 +55,9 @@ public enum HostCounter {
     PROMPT_DELETIONS("replicas deleted right after their removal", 50),
     /** A replica that was down during its removal learned of it later, and became quiescent. */
     MISSED_REMOVALS("replicas that missed their removal", 50),
-    /** A host refused to delete an empty replica, because its group had it as a member. */
+    /** A host refused to delete an empty replica, because the replica was already a member of its group. */
     JOINERS_KEPT("deletions of a joining member refused", 50),
-    /** The shared log made a group drop its trailing entries. */
+    /** A group dropped the entries that it normally keeps behind its snapshot, so that the shared log could shrink. */
     COMPACTIONS("compactions for the shared log", 10_000),
     /** A replica started without entries that it once had. */
     REPAIRS("replicas that lost entries to corruption", 40),
@@ -87,7 +87,7 @@ public enum HostCounter {
     ACTIVATIONS_OVERWRITTEN("activations overwritten", 150),
     /** A stopped host lost a sector of its log. */
     SECTORS_LOST("log sectors lost", 80),
-    /** The snapshot of an idle leader got a flipped bit. */
+    /** A bit was flipped in the snapshot of an idle leader. */
     SNAPSHOTS_CORRUPTED("idle snapshots corrupted", 150),
     /** An idle replica replaced the snapshot that its scrubber found corrupt. */
     SNAPSHOTS_SCRUBBED("snapshots replaced after scrubbing", 30),
@@ -99,7 +99,7 @@ public enum HostCounter {
     CONGESTED_WRITES("prompt writes on congested links", 200),
     /** A host or replica failed while its host-level liveness and quiescence messages were in flight. */
     FAILURES_BEFORE_SIGNALS("failures before the signals arrived", 150),
-    /** A host or replica failed and restarted while such messages were in flight. */
+    /** A host or replica failed and restarted while its liveness and quiescence messages were in flight. */
     RESTARTS_BEFORE_SIGNALS("restarts before the signals arrived", 60),
     /** A peer was reported gone after it had restarted. */
     LATE_DEATH_REPORTS("deaths reported after the restart", 30);
@@ -117,7 +117,7 @@ public enum HostCounter {
         return label;
     }
 
-    /** The floor for this many seeds; 0 if they are too few to expect it reliably. */
+    /** The floor for this many seeds; 0 if there are too few seeds to expect the event reliably. */
     public long floorFor(long seeds) {
         return seeds < 100 ? 0 : floor * seeds / Counter.SEEDS;
     }

@@ -114,7 +114,7 @@ public enum Mark {
     SENT_FORWARDED_RESULT,
     SENT_FORWARDED_FAILURE,
     SENT_HASH_REPORT,
-    /** Marks a {@code HashRequest}, which is sent only after state machines diverge. Simulated ones do not. */
+    /** Marks a {@code HashRequest}. It is sent only after state machines diverge, which simulated ones never do. */
     SENT_HASH_QUESTION(Reachability.OUT_OF_REACH),
     /** Marks a {@code HashReply}. */
     SENT_HASH_ANSWER(Reachability.OUT_OF_REACH),
@@ -160,7 +160,7 @@ public enum Mark {
         this.reachability = reachability;
     }
 
-    /** Why the simulation cannot reach this mark; {@link Reachability#REACHABLE} if it can. */
+    /** Whether the simulation can reach this mark. */
     public Reachability reachability() {
         return reachability;
     }

@@ -26,7 +26,10 @@ import io.balsa.raft.message.RequestVoteReply;
 import io.balsa.raft.message.StateDiverged;
 import io.balsa.raft.message.TimeoutNow;
 
-/** Records the marks of messages in one direction. A new kind does not compile until it has marks. */
+/**
+ * Records the marks of either sent or received messages. Adding a message type breaks the compilation of this class
+ * until the type has marks.
+ */
 final class MessageMarks implements Message.Handler {
 
     private final Coverage coverage;

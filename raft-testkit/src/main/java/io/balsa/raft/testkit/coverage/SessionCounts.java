@@ -10,7 +10,7 @@ import io.balsa.raft.storage.EntryRun;
 final class SessionCounts {
 
     private final Coverage coverage;
-    private long last; // index of the last entry of a session that was applied anywhere
+    private long last; // the last session entry that any server applied
 
     SessionCounts(Coverage coverage) {
         this.coverage = coverage;

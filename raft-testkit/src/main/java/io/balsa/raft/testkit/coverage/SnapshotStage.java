@@ -2,7 +2,7 @@ package io.balsa.raft.testkit.coverage;
 
 /** The stages between a snapshot becoming durable and the truncation of the log. */
 enum SnapshotStage {
-    /** There is no such snapshot. */
+    /** No durable snapshot is waiting for a truncation. */
     NONE,
     /** The snapshot is durable, and the core has not been notified. */
     PUBLISHED,

@@ -56,7 +56,9 @@ final class TermLog {
         base = Math.min(base, last);
     }
 
-    /** Drops the entries up to this index, which a snapshot covers. A shorter log is dropped entirely. */
+    /**
+     * Drops the entries up to this index, which a snapshot covers. If the log ends before the index, it becomes empty.
+     */
     void beginAfter(long index) {
         base = (int) index;
         last = Math.max(last, base);

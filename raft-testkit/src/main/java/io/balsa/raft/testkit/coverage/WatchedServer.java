@@ -27,7 +27,7 @@ final class WatchedServer {
     final LoggedMemberships memberships; // in its log
     final Deque<Write> unsynced = new ArrayDeque<>();
     final List<EntryRun> written = new ArrayList<>(); // since the last sync
-    final Deque<Counter> preVotes = new ArrayDeque<>(); // for each unanswered pre-vote, the counter for its refusal
+    final Deque<Counter> preVotes = new ArrayDeque<>(); // one per unanswered request
     int hardStatesWritten; // since the last sync
     int incarnations;
     RaftRole role = RaftRole.FOLLOWER;
@@ -38,9 +38,9 @@ final class WatchedServer {
     long commitIndex;
     long nowNanos;
     long storeId;
-    long heartbeatTerm; // of the last leader whose heartbeat it got
-    long acknowledgedTerm;
-    long acknowledgedIndex; // in its last reply to the leader of that term
+    long heartbeatTerm; // the term of the last heartbeat that it received
+    long acknowledgedTerm; // the term of its last AppendEntriesAccepted
+    long acknowledgedIndex; // the match index in that reply
     SnapshotStage snapshotStage = SnapshotStage.NONE;
 
     WatchedServer(NodeId id, Membership initialMembership, TermLog committedLog) {

@@ -12,8 +12,8 @@ final class BlockingPoint {
     private @Nullable Runnable armed;
 
     /**
-     * Blocks the next worker that reaches this point while the action runs. The action must not crash that worker's
-     * host.
+     * Makes the next worker that reaches this point block until the action has run. The action must not crash that
+     * worker's host.
      */
     CompletableFuture<Void> blockDuring(Runnable action) {
         return CompletableFuture.runAsync(action, task -> armed = task);

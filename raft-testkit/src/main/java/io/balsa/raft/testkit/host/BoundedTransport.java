@@ -19,7 +19,7 @@ import java.util.TreeMap;
  * peer and lane, and leave in the order of the lanes' priority. Snapshot chunks have a stream of their own, as in the
  * HTTP transport.
  *
- * <p>Like the segments of the log, the queues are scaled down, so that a few kilobytes congest a link.
+ * <p>The queues are much smaller than real ones, so that a few kilobytes congest a link.
  */
 final class BoundedTransport implements Transport {
 

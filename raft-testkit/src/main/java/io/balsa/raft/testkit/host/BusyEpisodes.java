@@ -71,7 +71,8 @@ final class BusyEpisodes {
     }
 
     /**
-     * A burst wakes all groups, and their messages wait longer than an election timeout. No leader may be deposed (L4).
+     * A burst of writes wakes all groups, and some hosts take longer than an election timeout to process the messages.
+     * No leader may be deposed (L4).
      */
     void overloadHosts() {
         List<SimulatedReplica> leaders = cluster.groups.stream()
@@ -111,8 +112,8 @@ final class BusyEpisodes {
     }
 
     /**
-     * Flips a bit in a host's log, which its peers must repair. Skipped if a group has no majority without that host,
-     * because a store with an unrepairable group does not open.
+     * Flips a bit in a host's log, which its peers must repair. The flip is skipped if some group has no majority
+     * without that host: the group could not be repaired, so the host's store would refuse to open.
      */
     void corruptLog() {
         writeToAll(8);

@@ -9,7 +9,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/** The application behind one {@link HostClient}. It reports every outcome to its group's history. */
+/** Sends requests through one {@link HostClient}, and has each group's {@link CounterHistory} check the outcomes. */
 final class CheckedClient {
 
     /** The index of an acknowledged command, and the state that a later read must include. */
@@ -34,7 +34,10 @@ final class CheckedClient {
         return propose(group, group.history.newCommand());
     }
 
-    /** Proposes a command with the same bytes as other clients'. */
+    /**
+     * Proposes a command whose bytes are not unique, so that only the session can distinguish it from other clients'
+     * commands.
+     */
     CompletableFuture<?> writeAnonymously(SimulatedGroup group) {
         return propose(group, group.history.newAnonymousCommand());
     }

@@ -57,7 +57,9 @@ final class CheckedListener implements LeadershipListener {
         removed = true;
     }
 
-    /** Whether the last callback matches the replica's role. Always true after a crash, which ends the callbacks. */
+    /**
+     * Whether the last callback matches the replica's role. Always true after a crash, because no callback can follow.
+     */
     boolean isCurrent() {
         return hasCrashed() || heldTerm == (removed || !replica.isRunning() ? NONE : leadingTerm());
     }

@@ -34,8 +34,8 @@ final class ClientEpisodes {
     }
 
     /**
-     * Kills short-lived clients (jobs) before they acknowledge their results, until they exceed a session quota. The
-     * remaining clients must still be served (L2).
+     * Starts short-lived clients (jobs), and kills each before it acknowledges its results, until the group reaches a
+     * session limit. The remaining clients must still be served (L2).
      */
     private void killClients() {
         SimulatedGroup group = cluster.pick(cluster.groups);

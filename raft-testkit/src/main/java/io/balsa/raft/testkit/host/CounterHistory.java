@@ -10,8 +10,8 @@ import java.util.Set;
 
 /**
  * Compares the results that a group's clients receive with what its replicas apply. Each command increments a counter
- * and returns it, so a history is linearizable if no command counts twice and no operation misses one that completed
- * before it began.
+ * and returns it, so a history is linearizable under two conditions. No command is counted twice, and each operation
+ * sees every command that completed before the operation began.
  */
 final class CounterHistory {
 
@@ -94,7 +94,10 @@ final class CounterHistory {
         observe("a read", count, survivingCount(start));
     }
 
-    /** Records a restore from a backup with this count, or a new bootstrap if it is 0. Later commands are lost. */
+    /**
+     * Records a restore from a backup with this count; a count of 0 means a new bootstrap. The commands after that
+     * count are lost.
+     */
     void onRestored(long count) {
         countByCommand.values().removeIf(later -> later > count);
         anonymousCounts.removeIf(later -> later > count);
@@ -103,7 +106,7 @@ final class CounterHistory {
         highestObserved = count;
     }
 
-    /** Returns the start's count, lowered to the count of any backup that was restored since. */
+    /** Returns how many of the commands counted at the start still exist. A restore since then may have undone some. */
     long survivingCount(Start start) {
         return restoredCounts.stream().skip(start.restores).reduce(start.count, Math::min);
     }

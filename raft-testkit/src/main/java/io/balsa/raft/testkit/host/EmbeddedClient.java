@@ -29,7 +29,7 @@ final class EmbeddedClient implements HostClient {
     private final long timeoutNanos;
     private final Map<Integer, CompletableFuture<RaftSession>> sessions = new HashMap<>();
     private final Map<Integer, Integer> targets = new HashMap<>(); // by group: the index of the host to try next
-    private long deadlineNanos; // of the latest command
+    private long deadlineNanos; // when retries of the latest command end
     private boolean killed;
 
     EmbeddedClient(HostCluster cluster, long timeoutNanos) {

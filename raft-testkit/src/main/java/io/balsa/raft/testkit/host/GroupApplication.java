@@ -33,7 +33,7 @@ final class GroupApplication {
     private final byte[] padding;
     private final List<CheckedListener> listeners = new ArrayList<>();
     private @Nullable FullReplay replay;
-    private @Nullable SafetyOracle replayedHistory;
+    private @Nullable SafetyOracle replayedHistory; // a restore gives the group a new oracle, which ends the replay
 
     GroupApplication(HostCluster cluster, SimulatedGroup group) {
         this.cluster = cluster;
@@ -44,7 +44,7 @@ final class GroupApplication {
                 traits.add(trait);
             }
         }
-        // No large snapshots if their rate is limited: sending them would exceed every deadline.
+        // Snapshots stay small if the transfer rate is limited, because a large one would exceed every deadline.
         boolean large = cluster.plan.config().snapshots().bytesPerSecond() == 0 && draws.chance(0.2);
         padding = new byte[large ? SMALL_SNAPSHOT_BYTES + 1000 : has(Trait.FILE_SNAPSHOTS) ? 3200 : 0];
         for (int i = 0; i < padding.length; i++) {

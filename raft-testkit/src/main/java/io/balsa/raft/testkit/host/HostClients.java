@@ -14,7 +14,10 @@ import java.util.function.Supplier;
 /** The session clients of a {@link HostRun}. A few long-lived ones add traffic to the episodes. */
 final class HostClients {
 
-    /** Outlasts a failover, and leaves time for another request within {@link HostCluster#MAX_WAIT}. */
+    /**
+     * A request timeout that outlasts a failover, and leaves time for another request within
+     * {@link HostCluster#MAX_WAIT}.
+     */
     static final long LONG_CLIENT_TIMEOUT = 10 * ELECTION_TIMEOUT;
 
     private static final int LONG_LIVED_CLIENTS = 3;

@@ -81,8 +81,8 @@ final class HostCluster {
     }
 
     /**
-     * Records a failure for the run to throw after the current event. If it were thrown inside a host, the host would
-     * catch it.
+     * Records a failure, which the run throws after the current event. Throwing at once would not work, because the
+     * host would catch it.
      */
     void fail(Object where, Throwable cause) {
         if (violation == null) {

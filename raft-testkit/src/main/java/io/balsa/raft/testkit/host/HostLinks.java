@@ -11,7 +11,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Decides what happens to the frames between simulated hosts. Bundles are opaque, so a fault hits all groups in one.
+ * Decides what happens to the frames between simulated hosts. A frame may be a bundle of several groups' messages, and
+ * a fault then hits all those groups.
  */
 final class HostLinks implements Fates {
 
@@ -57,7 +58,7 @@ final class HostLinks implements Fates {
         bytesPerSecond.put(from.number, rate);
     }
 
-    /** Returns how long this frame occupies its stream; 0 if the bandwidth is unlimited. */
+    /** Returns how long a frame of this size occupies its stream; 0 if the bandwidth is unlimited. */
     long transmit(SimulatedHost from, int bytes) {
         Long rate = bytesPerSecond.get(from.number);
         return rate == null ? 0 : recordArrival(bytes * 1_000_000_000L / rate);

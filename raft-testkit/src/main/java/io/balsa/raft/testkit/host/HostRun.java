@@ -87,8 +87,8 @@ public final class HostRun {
     }
 
     /**
-     * Ends an episode. With the given probability it first runs one of the {@link MinorityCheck} checks; only one can
-     * run, because each changes the state.
+     * Ends an episode. With the given probability, it first runs one of the two checks of {@link MinorityCheck}. It
+     * cannot run both, because each changes the cluster's state.
      */
     private void recover(double probability) {
         if (cluster.draws.chance(probability)) {

@@ -71,7 +71,7 @@ final class IdleEpisodes {
         } else {
             victim.crash();
         }
-        if (draws.chance(0.7)) { // otherwise it is back before its beats are missed
+        if (draws.chance(0.7)) { // otherwise it restarts before its peers miss its beats
             awaitFailover(victim, led);
             awaitQuiescenceWithout(victim);
         }
@@ -101,7 +101,7 @@ final class IdleEpisodes {
     void partitionHost() {
         SimulatedHost victim = pickLeadingHost();
         List<SimulatedGroup> led = ledBy(victim);
-        // Raft itself needs both options to tolerate a node that sends but cannot receive.
+        // Raft itself needs both PreVote and CheckQuorum to tolerate a node that sends but cannot receive.
         boolean sends = config.preVote() && config.checkQuorum() && draws.nextBoolean();
         boolean receives = !sends && draws.nextBoolean();
         cluster.world.log(victim, () -> "is partitioned; sends: " + sends + ", receives: " + receives);
@@ -140,7 +140,10 @@ final class IdleEpisodes {
         }
     }
 
-    /** One group's write hangs. The peers must stop waiting for this host in all groups. */
+    /**
+     * One group's sync hangs, which stalls the host's shared log. In every group, the peers must stop waiting for this
+     * host.
+     */
     void stallDisk() {
         SimulatedGroup group = cluster.groups.get(0);
         SimulatedReplica victim = cluster.pick(group.replicasOn(group.hosts));

@@ -47,9 +47,9 @@ final class LeaderEpisodes {
     }
 
     /**
-     * A leader appends an entry that activates a level and is partitioned, and its successor overwrites the entry. The
-     * request must fail, no replica may count that level as active or pending, and a repeated request must succeed
-     * (F3).
+     * A leader appends an entry that activates a feature level. The leader is then partitioned, and its successor
+     * overwrites the entry. The request must fail, no replica may count that level as active or pending, and a repeated
+     * request must succeed (F3).
      */
     void overwriteActivation() {
         SimulatedGroup group = ServerEpisodes.pickReplicated(cluster);
@@ -85,7 +85,8 @@ final class LeaderEpisodes {
     }
 
     /**
-     * In a large group, one follower may still receive the entry. It then survives only if that follower is elected.
+     * Partitions the leader. In a group of five, one follower may still receive the entry, which then survives only if
+     * that follower is elected.
      */
     private void isolate(SimulatedGroup group, SimulatedHost leader) {
         SimulatedHost spared = group.hosts.size() == 5 ? cluster.pick(group.hosts) : leader;

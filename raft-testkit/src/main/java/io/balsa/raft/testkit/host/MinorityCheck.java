@@ -61,9 +61,9 @@ final class MinorityCheck {
     }
 
     /**
-     * Chooses the minority to stop. Only one can be tried, because the elections that follow may repair the defect. It
-     * prefers a minority without which the stored state allows no election, and otherwise takes a largest one that
-     * includes a leader.
+     * Chooses the minority to stop. Only one can be tried, because the elections that follow may repair the defect. The
+     * first choice is a minority whose loss leaves no electable server, according to the stored state. The second is a
+     * minority of maximum size that includes a leader.
      */
     private List<SimulatedHost> chooseVictims() {
         List<List<SimulatedHost>> fatal = new ArrayList<>();

@@ -41,7 +41,7 @@ final class ReplicaDatabase {
         if (step == SimulatedDatabase.Step.COMMIT) {
             group.oracle.onTransaction(host.member.id());
             if (!draws.chance(0.1)) {
-                return; // otherwise the next commit would trigger every armed fault
+                return; // commits are so frequent that they would otherwise trigger almost every armed fault
             }
         }
         check();

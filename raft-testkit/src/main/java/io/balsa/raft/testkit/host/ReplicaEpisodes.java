@@ -69,8 +69,8 @@ final class ReplicaEpisodes {
     }
 
     /**
-     * Removes the host from the group. In half of the cases it is down at the time, and returns with an obsolete
-     * replica.
+     * Removes the host from the group. Half of the time the host is down during the removal, and restarts with an
+     * obsolete replica.
      */
     private void remove(SimulatedGroup group, SimulatedHost host) {
         MembershipChange removal = MembershipChange.begin().remove(host.member.id());
@@ -120,7 +120,8 @@ final class ReplicaEpisodes {
     }
 
     /**
-     * A learner is added while its host cannot receive, and knows only one seed. It must catch up without traffic (G2).
+     * A learner is added while its host cannot receive messages. It starts with the address of only one member, and
+     * must catch up without client traffic (G2).
      */
     void joinLate() {
         SimulatedGroup group = cluster.pick(cluster.groups);

@@ -109,7 +109,10 @@ final class RestoreEpisode {
         return new Backup(group, file, minCount, cluster.pick(group.hosts));
     }
 
-    /** Also cuts the clients' links, so that no command changes a restored count before it is checked. */
+    /**
+     * Wipes all hosts, and cuts the clients' links so that no command changes a restored count before that count is
+     * checked.
+     */
     private void loseAllDisks() {
         cluster.world.log("all hosts", () -> "lose their disks");
         cluster.hosts.forEach(SimulatedHost::crash);
@@ -145,7 +148,7 @@ final class RestoreEpisode {
         cluster.coverage.count(HostCounter.RESTORES);
     }
 
-    /** Seeds a store from the backup, like {@code balsa restore}. */
+    /** Creates a store from the backup, like {@code balsa restore}. */
     private void seed(Backup backup) {
         SimulatedHost host = backup.host;
         OfflineStore store = OfflineStore.on(host.disk(), backup.group.id);

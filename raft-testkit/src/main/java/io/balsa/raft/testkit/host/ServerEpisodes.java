@@ -40,7 +40,10 @@ final class ServerEpisodes {
                 new Episode("overwritten activation", leaders::overwriteActivation));
     }
 
-    /** A group that survives the loss of any host. The first group always does. */
+    /**
+     * Picks a group that survives the loss of any host. There is always one, because the first group has at least three
+     * hosts.
+     */
     static SimulatedGroup pickReplicated(HostCluster cluster) {
         return cluster.pick(
                 cluster.groups.stream().filter(group -> group.hosts.size() >= 3).toList());

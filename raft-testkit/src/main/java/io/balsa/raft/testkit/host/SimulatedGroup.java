@@ -66,7 +66,10 @@ final class SimulatedGroup {
         history.onRestored(0);
     }
 
-    /** All replicas are lost, and one is about to start from a backup at this index and a forced membership. */
+    /**
+     * All replicas are lost, and one is about to be restored from a backup at this index. The restore makes it the only
+     * voter.
+     */
     void forkHistory(long index) {
         oracle = oracle.forkAt(index);
     }
@@ -101,7 +104,10 @@ final class SimulatedGroup {
         return 2 * without(lost).size() > hosts.size();
     }
 
-    /** Whether each of its hosts runs a replica that is a voter and whose current store id is recorded. */
+    /**
+     * Whether every host of the group runs a voting replica, and the membership records that replica's current store
+     * id.
+     */
     boolean isComplete() {
         List<SimulatedReplica> replicas = replicasOn(hosts);
         return replicas.size() == hosts.size() && replicas.stream().allMatch(SimulatedReplica::votesWithCurrentStore);
@@ -156,7 +162,10 @@ final class SimulatedGroup {
                 leader -> leader.host.equals(host) ? write(leader) : leader.node.transferLeadership(host.number));
     }
 
-    /** Changes the membership. An attempt with an unknown outcome may have made the change; a write then commits it. */
+    /**
+     * Changes the membership. If an earlier attempt with an unknown outcome has already appended the change, a write
+     * commits it.
+     */
     private void change(Predicate<Membership> isMade, Function<MembershipAdmin, CompletableFuture<?>> request) {
         retryUntilDone(
                 hosts,
@@ -246,7 +255,7 @@ final class SimulatedGroup {
         }
     }
 
-    /** Runs a check and records its failure, because the calling future or node would swallow it. */
+    /** Runs a check and records any failure. The future or node that calls this method would swallow an exception. */
     private void check(Runnable rule) {
         try {
             rule.run();

@@ -42,7 +42,10 @@ final class SimulatedHost extends SimulatedProcess {
     private static final int SCRUBBED_BYTES_PER_SECOND = 64 << 10;
     private static final int MAX_LIVE_BYTES = 2 * SEGMENT_BYTES;
 
-    /** The live entries, as many dead ones, three segments in use, and two more for the unused ends of segments. */
+    /**
+     * The largest size of a compacted log. It allows for the live entries, an equal amount of obsolete ones, three
+     * segments in use, and two segments' worth of unused space at segment ends.
+     */
     static final int MAX_LOG_BYTES = 2 * MAX_LIVE_BYTES + 5 * SEGMENT_BYTES;
 
     final HostCluster cluster;
@@ -196,7 +199,7 @@ final class SimulatedHost extends SimulatedProcess {
         return pausedUntilNanos() > cluster.world.nowNanos();
     }
 
-    /** Shuts the host down cleanly, which must report the loss of every leadership to the listeners (E2). */
+    /** Shuts the host down cleanly. It must notify the listeners of every leadership that it loses (E2). */
     void close() {
         listeners.stopDelaying();
         runtime().close();
@@ -226,7 +229,10 @@ final class SimulatedHost extends SimulatedProcess {
         }
     }
 
-    /** Crashes the host after a disk fault. It cannot crash at the fault itself, because the workers catch it. */
+    /**
+     * Crashes the host if a disk fault has occurred. The fault's exception cannot do that, because the workers catch
+     * it.
+     */
     void crashIfDiskFailed() {
         if (diskFaults().hasLostPower()) {
             cluster.coverage.count(HostCounter.POWER_CUTS);

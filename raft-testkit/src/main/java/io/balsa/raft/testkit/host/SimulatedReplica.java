@@ -134,7 +134,7 @@ final class SimulatedReplica implements Probe {
         return node.onLeadership(added, host.listenerExecutor());
     }
 
-    /** Removes the leadership listener and adds another, in whatever role the replica is. */
+    /** Removes the leadership listener and adds another, whatever the replica's current role. */
     void replaceListener() {
         listener.onRemoved();
         registration.close();
@@ -146,7 +146,10 @@ final class SimulatedReplica implements Probe {
         return listener.isCurrent();
     }
 
-    /** Runs the action when this replica next appends an activation, before it sends the entry. */
+    /**
+     * Runs the action when this replica next appends an entry that activates a feature level, before it sends the
+     * entry.
+     */
     CompletableFuture<Void> onNextActivation(Runnable action) {
         return CompletableFuture.runAsync(action, task -> onActivation = task);
     }
@@ -168,7 +171,7 @@ final class SimulatedReplica implements Probe {
         cluster.world.log(this, () -> "fails");
         failing = true;
         running = false;
-        node.batching(cluster.plan.config().batching());
+        node.batching(cluster.plan.config().batching()); // changes nothing, but makes the agent run a step
     }
 
     boolean isRunning() {
@@ -211,8 +214,8 @@ final class SimulatedReplica implements Probe {
     }
 
     /**
-     * Whether its snapshot or log has a membership in which it is the only voter. After losing later entries, it would
-     * believe that it still is.
+     * Whether its snapshot or log has a membership in which it is the only voter. If it lost the later entries, it
+     * would believe that it is still the only voter.
      */
     boolean hasPeersOnlyInLog() {
         return peersOnlyInLog;
@@ -280,7 +283,7 @@ final class SimulatedReplica implements Probe {
     @Override
     public void onSend(Message message) {
         sent++;
-        if (!(message instanceof PreVote && RemovalInquiry.matches(message))) { // an inquiry only looks like a pre-vote
+        if (!(message instanceof PreVote && RemovalInquiry.matches(message))) { // an inquiry is not a real pre-vote
             oracle.onSent(message);
         }
     }

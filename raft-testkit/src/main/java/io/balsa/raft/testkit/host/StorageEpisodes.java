@@ -26,7 +26,8 @@ final class StorageEpisodes {
      * votes (G6), even if the leaders do not change and have nothing to write.
      *
      * <p>The store would not open if a group had no peers to repair it from. The episode is therefore skipped if a
-     * group needs this host, and takes a snapshot first if the peers appear only in entries that may be lost.
+     * group has no majority without this host. A replica also takes a snapshot first if only its log entries, which may
+     * be lost, name its peers.
      */
     void loseSector() {
         cluster.groups.forEach(group -> group.retryUntilDone(group.hosts, group::write));
@@ -54,8 +55,8 @@ final class StorageEpisodes {
     }
 
     /**
-     * Corrupts an idle leader's snapshot. The leader must replace it (G6), even if the majority depends on a follower
-     * that needs it.
+     * Corrupts an idle leader's snapshot. The leader must replace the snapshot (G6), even if it can reach a majority
+     * only with a follower that needs that snapshot.
      */
     void corruptSnapshot() {
         SimulatedGroup group = ServerEpisodes.pickReplicated(cluster);
@@ -98,8 +99,8 @@ final class StorageEpisodes {
     }
 
     /**
-     * A host is down while its groups compact their logs. It then receives all their snapshots at once, while its
-     * databases fail.
+     * A host is down while its groups compact their logs. It then receives all their snapshots at once. Meanwhile it
+     * may lose power, and its databases may be discarded.
      */
     void catchUp() {
         SimulatedHost host = cluster.pick(cluster.hosts);
@@ -138,7 +139,7 @@ final class StorageEpisodes {
         for (SimulatedGroup group : groups) {
             group.retryUntilDone(group.hosts, group::write);
             group.retryUntilDone(group.hosts, group::write);
-            // The leader keeps entries for a follower until it has been silent for an election timeout.
+            // The leader keeps entries for a follower until that follower has been silent for an election timeout.
             group.awaitQuiescence();
             group.replicasOn(group.hosts).forEach(replica -> compact(group, replica));
         }

@@ -35,19 +35,20 @@ import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * A JUnit 5 and 6 extension that runs a fresh cluster for each test: real nodes and threads, with storage and network in
- * memory. Node ids start at 1.
+ * A JUnit 5 and 6 extension that runs a fresh cluster for each test: real nodes and threads, with storage and network
+ * in memory. Node ids start at 1.
  *
  * <pre>
  * &#64;RegisterExtension
  * final RaftCluster&lt;Ledger&gt; cluster = RaftCluster.of(3, Ledger::new);
  * </pre>
  *
- * <p>The cluster is also a client: commands take effect exactly once, and requests are retried at the current leader until
- * the {@link #timeout}. After each test the extension fails it if a running node has failed or diverged, so {@link #kill}
- * any node that is expected to fail.
+ * <p>The cluster is also a client: commands take effect exactly once, and requests are retried at the current leader
+ * until the {@link #timeout}. The extension fails a test if, at its end, a running node has failed or diverged.
+ * Therefore {@link #kill} any node that is expected to fail.
  *
- * <p>Requests may come from any thread. Control the cluster from one thread, and do not share it between parallel tests.
+ * <p>Requests may come from any thread. Control the cluster from one thread, and do not share it between parallel
+ * tests.
  *
  * @param <S> the state machine
  */

@@ -53,13 +53,14 @@ public final class History<I, O> {
 
     /**
      * Records an unknown outcome, as after a crash or timeout. The operation may take effect at any time after its
-     * invocation, or never; so may any that is still pending at the end. The client may continue.
+     * invocation, or never. The client may invoke its next operation. An operation that is still pending at the end of
+     * the history also has an unknown outcome.
      */
     public void unknown(long id) {
         pending.remove(pending(id).process());
     }
 
-    /** Discards an operation that certainly has no effect, including a read without a response. */
+    /** Discards an operation that certainly had no effect. A read that got no response is such an operation. */
     public void failed(long id) {
         pending.remove(pending(id).process());
         operations.remove(id);

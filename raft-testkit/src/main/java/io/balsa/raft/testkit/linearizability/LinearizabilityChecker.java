@@ -23,8 +23,8 @@ public final class LinearizabilityChecker {
     /**
      * Checks a history against a model.
      *
-     * @param limit the maximum model steps per partition, each using up to about 250 bytes. A million is ample for a
-     *     few thousand operations from ten clients
+     * @param limit the maximum number of model steps per partition. Each step takes up to about 250 bytes of memory. A
+     *     million is ample for a few thousand operations from ten clients
      */
     public static <S, I, O> Verdict check(History<I, O> history, Model<S, I, O> model, long limit) {
         return check(history, model, limit, true);
@@ -37,7 +37,7 @@ public final class LinearizabilityChecker {
 
     private static <S, I, O> Verdict check(History<I, O> history, Model<S, I, O> model, long limit, boolean useHints) {
         if (limit < 1) {
-            throw new IllegalArgumentException("limit " + limit);
+            throw new IllegalArgumentException("the limit must be at least 1, not " + limit);
         }
         Map<String, List<Operation<I, O>>> partitions = new TreeMap<>();
         for (Operation<I, O> recorded : history.operations()) {

@@ -28,15 +28,15 @@ public interface Model<S, I, O> {
     S effect(S state, I input);
 
     /**
-     * Whether an operation with this output never changes the state, which speeds up the search. The default, false, is
-     * always safe.
+     * Whether an operation with this output never changes the state. Identifying such reads speeds up the search. The
+     * default, false, is always safe.
      */
     default boolean isRead(I input, O output) {
         return false;
     }
 
     /**
-     * The partition that an operation touches, usually a key. If no operation spans two, they can be checked
+     * The partition that an operation touches, usually a key. If no operation spans two partitions, each can be checked
      * separately, which is much faster (P-compositionality: Horn and Kroening 2015). A state describes one partition.
      * By default there is only one.
      */

@@ -23,9 +23,10 @@ import org.jspecify.annotations.Nullable;
  * <p>A read whose response matches the current state is placed at once, with no alternatives tried, because it cannot
  * invalidate another operation.
  *
- * <p>Operations with unknown outcomes are optional, and each one doubles the search space. They are placed only where
- * the completed operations alone reach a dead end, fewest first. A configuration is skipped if a visited one differs
- * only in having placed fewer of them, because an unplaced one can only add options.
+ * <p>Operations with unknown outcomes are optional, and each one doubles the search space. The search places them only
+ * where the completed operations alone reach a dead end, and tries the smallest number first. It skips a configuration
+ * if it has visited the same one with only a subset of these operations placed, because leaving an operation unplaced
+ * can only add options.
  */
 final class Search<S, I, O> {
 
@@ -34,10 +35,10 @@ final class Search<S, I, O> {
     private final long limit;
     private final List<Operation<I, O>> completed = new ArrayList<>(); // in the order of their invocations
     private final List<Operation<I, O>> unknown = new ArrayList<>(); // in the same order
-    private final BitSet reads = new BitSet(); // positions in answered
+    private final BitSet reads = new BitSet(); // positions in completed
     private final int[] previousWithSameInput; // positions in unknown, or -1
 
-    private final BitSet placed = new BitSet(); // positions in answered
+    private final BitSet placed = new BitSet(); // positions in completed
     private final Deque<Level> levels = new ArrayDeque<>(); // one for each placed operation, plus the root
     private final Map<Visit<S>, List<BitSet>> visited = new HashMap<>(); // never iterated
     private Configuration<S, I, O> deepest;
@@ -52,7 +53,12 @@ final class Search<S, I, O> {
             @Nullable Configuration<S, I, O> before,
             @Nullable Operation<I, O> last) {}
 
-    /** A memoization key: the state, and the placed completed operations as a prefix length plus a set of later positions. */
+    /**
+     * A memoization key: the state and the set of completed operations that are placed.
+     *
+     * @param prefix the first {@code prefix} operations are all placed
+     * @param others the other placed operations, counted from the end of the prefix
+     */
     private record Visit<S>(int prefix, BitSet others, S state) {}
 
     /** Takes the operations in invocation order. */
@@ -154,7 +160,7 @@ final class Search<S, I, O> {
     /** One level of the search: iterates over the ways to place the next completed operation. */
     private final class Level {
 
-        private final List<Integer> candidates = new ArrayList<>(); // positions in answered
+        private final List<Integer> candidates = new ArrayList<>(); // positions in completed
         // those with the fewest unknown operations come first
         private final List<Configuration<S, I, O>> configurations = new ArrayList<>();
         private long firstReturn = Operation.NEVER;
@@ -208,7 +214,10 @@ final class Search<S, I, O> {
             return model.step(from.state, operation.input(), output);
         }
 
-        /** Tries each unknown operation that changes the state, but only one of those with equal inputs. */
+        /**
+         * Tries each operation with an unknown outcome that changes the state. Among operations with equal inputs, it
+         * tries only the earliest unplaced one.
+         */
         private void placeUnknownOperations(Configuration<S, I, O> from) {
             for (int i = 0; i < unknown.size() && steps < limit; i++) {
                 Operation<I, O> operation = unknown.get(i);

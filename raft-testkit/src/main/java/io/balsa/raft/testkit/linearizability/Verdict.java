@@ -30,7 +30,8 @@ public sealed interface Verdict {
      * @param partition the failing partition
      * @param prefix the longest linearizable prefix found
      * @param state the model's state after the prefix
-     * @param stuck the candidates for the next operation; none is valid, however unknown outcomes resolve
+     * @param stuck the candidates for the next operation. No candidate is valid, whether or not the operations with
+     *     unknown outcomes took effect
      * @param steps the number of model steps
      */
     record NotLinearizable(

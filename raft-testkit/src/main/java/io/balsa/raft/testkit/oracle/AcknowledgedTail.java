@@ -18,8 +18,8 @@ final class AcknowledgedTail {
     }
 
     /**
-     * {@link StartRules} has already decided whether a loss across the restart is allowed. The surviving entries must
-     * still be kept.
+     * Stops checking if the restart lost the acknowledged entry: {@link StartRules} has already judged that loss. If
+     * the entry survived, the follower must still keep it.
      */
     void onStart() {
         if (!view.log.has(index, hash)) {

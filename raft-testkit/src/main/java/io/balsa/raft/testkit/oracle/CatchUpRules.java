@@ -14,9 +14,9 @@ import java.util.function.Function;
 
 /**
  * Checks that a leader promotes only members that have caught up (section 4.2.1). The member must have been a learner,
- * and must have on disk at least the log that the leader had when it was elected. Commits then never depend on a new
- * voter that lacks the log (L6). A member that has lost entries since is excused until it has reported the loss to the
- * leader.
+ * and its disk must hold at least the log that the leader had at its election. Commits then never depend on a new voter
+ * that lacks the log (L6). A member that caught up and then lost entries is exempt until it has reported the loss to
+ * the leader.
  */
 final class CatchUpRules {
 

@@ -45,8 +45,8 @@ final class CommitRules {
 
     /**
      * Requires a quorum of the membership in effect at the commit, and returns that membership. If the same Ready
-     * appended a new membership, either one may have been in effect. The new one counts only if the previous one was
-     * first committed by its own quorum (M2).
+     * appended a new membership, either the previous or the new membership may have been in effect. The new one counts
+     * only if a quorum of the previous membership has stored the previous membership's entry (M2).
      */
     private Electorate requireQuorum(ServerView leader, long last, PreviousMembership before) {
         Electorate current = leader.electorate();

@@ -33,7 +33,7 @@ final class CommittedLog {
     void copyPrefixOf(CommittedLog other, long last) {
         terms = other.terms.clone();
         hashes = other.hashes.clone();
-        commitTerms = other.terms.clone(); // the real commit terms may be later ones, which the new history reuses
+        commitTerms = other.terms.clone(); // entry terms, because the new history may reuse later commit terms
         results = Arrays.copyOf(Arrays.copyOf(other.results, (int) last), terms.length);
         lastCommands = other.lastCommands.clone();
         memberships.copyFrom(other.memberships);
@@ -81,8 +81,8 @@ final class CommittedLog {
     }
 
     /**
-     * Checks that a snapshot covers only committed entries (S6), and that its membership is the one as of its last
-     * index, not a later one or the server's current one (M8).
+     * Checks that a snapshot covers only committed entries (S6), and that it records the membership in effect at its
+     * last index (M8).
      */
     void requireSnapshot(SnapshotInfo snapshot, String origin) {
         if (snapshot.index() > size

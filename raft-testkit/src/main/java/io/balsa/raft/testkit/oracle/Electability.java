@@ -11,8 +11,9 @@ import java.util.function.Predicate;
  * Decides from their disks whether a set of servers can elect a leader. A candidate must be a voter in its own latest
  * membership, and a quorum of that membership must have logs no more up-to-date than its own.
  *
- * <p>A live majority is not always enough. A candidate's uncommitted membership may need the vote of a server that has
- * a more up-to-date log but cannot campaign, as that server considers itself a learner.
+ * <p>A live majority is not always enough. Under its uncommitted membership, a candidate may need the vote of a server
+ * with a more up-to-date log. That server refuses the vote, and may not campaign either, because it considers itself a
+ * learner.
  */
 final class Electability {
 

@@ -30,7 +30,7 @@ final class ElectionEligibility {
     private long earliestContactNanos; // lower bound on the same time
     private boolean isRemoved;
     private boolean
-            isLogComplete; // it has all its durable entries, or a leader confirmed that the lost ones are not needed
+            isLogComplete; // no durable entry is missing, except those that a leader says are not needed
     private boolean isDiskFull;
     private long lastTransferNanos; // when a leadership transfer was last in progress
     private boolean hasRequestedTransfer;
@@ -117,7 +117,10 @@ final class ElectionEligibility {
         return isBoundSince(earliestContactNanos) && !isOnlyVoter(core);
     }
 
-    /** Even a sole voter may still be bound to the leader of an earlier, larger membership. */
+    /**
+     * Whether a lease that began at this time may still hold. This applies even to a sole voter, whose earlier
+     * membership may have had another leader.
+     */
     private boolean isBoundSince(long nanos) {
         return limits.leaseNanos() > 0 && nowNanos - nanos < limits.timeoutNanos();
     }
@@ -139,7 +142,7 @@ final class ElectionEligibility {
                 && !isBoundSince(latestContactNanos);
     }
 
-    /** Whether the core has a deadline at this time other than its election timer. */
+    /** Whether a timer other than the election timer explains a deadline at this time. */
     boolean hasDeadlineAt(long nanos) {
         boolean waitsForSuccessor = hasRequestedTransfer && nowNanos - lastTransferNanos < 4 * limits.timeoutNanos();
         return waitsForSuccessor

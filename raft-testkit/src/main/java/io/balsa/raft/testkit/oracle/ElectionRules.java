@@ -93,8 +93,8 @@ final class ElectionRules {
     }
 
     /**
-     * Postpones the latest deadline. After its group was idle, and while its host is overloaded, a follower's timer
-     * runs from the last contact with its leader's host.
+     * Postpones the latest deadline. A follower's timer runs from the last contact with its leader's host in two cases:
+     * after the group was idle, and while the follower's host is overloaded.
      */
     private void onHostContact(long silentNanos) {
         long postponed = Math.max(0, nowNanos - silentNanos - leaderContactNanos);
@@ -181,8 +181,8 @@ final class ElectionRules {
         if (!wasFollower) {
             latestDeadlineNanos = latest;
         } else if (granted && latest - latestDeadlineNanos > 0) {
-            // A repeated request is refused if the log has grown since. The timer then keeps its
-            // deadline, which may date from when more voters had a higher priority.
+            // Only ever postpone the limit. The core refuses a repeated request if its log has grown since the vote,
+// and then keeps a deadline that may date from a time when more voters had a higher priority.
             latestDeadlineNanos = latest;
         } else if (timePassed
                 && (!eligibility.mustCampaign(core) || core.awaitsElectionTurn())
@@ -223,8 +223,8 @@ final class ElectionRules {
     }
 
     /**
-     * A leader steps down only on seeing a later term, on committing its own removal or demotion, or when a timer finds
-     * its quorum lost or its disk stalled (L5). With a stalled disk it must step down (L6).
+     * A leader may step down only for a reason (L5): it sees a later term, commits its own removal or demotion, loses
+     * contact with its quorum, or has a stalled disk. With a stalled disk it must step down (L6).
      */
     private void checkLeadership(RaftCore core) {
         if (roleBefore != RaftRole.LEADER || core.currentTerm() != termBefore) {

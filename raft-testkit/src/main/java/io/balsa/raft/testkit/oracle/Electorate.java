@@ -55,8 +55,8 @@ final class Electorate {
     }
 
     /**
-     * Whether a quorum of stores holds this entry: a majority, or in the joint phase a majority of each half (section
-     * 4.3).
+     * Whether a quorum of stores holds this entry. In the joint phase, that takes majorities of both the old and the
+     * new voters (section 4.3).
      */
     boolean isDurable(long index, long hash) {
         return isQuorum(member -> member.holds(index, hash));

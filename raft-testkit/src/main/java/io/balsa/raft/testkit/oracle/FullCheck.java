@@ -4,7 +4,7 @@ import io.balsa.raft.cluster.RaftRole;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The invariants between any two servers, and between each server and the committed log. */
+/** Checks the invariants that relate two servers, or a server and the committed log. */
 final class FullCheck {
 
     private final List<ServerView> servers;

@@ -21,8 +21,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Replays the committed log once, without snapshots or restarts. The Raft records that a durable state machine has
- * stored in its database must equal the replay's state at the same index (P2).
+ * Replays the committed log once, without snapshots or restarts. A durable state machine stores the library's
+ * <i>records</i>, such as the applied index and the sessions, in its database. They must equal the replay's state at
+ * the same index (P2).
  */
 public final class FullReplay {
 

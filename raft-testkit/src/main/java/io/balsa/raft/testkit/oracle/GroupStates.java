@@ -3,8 +3,9 @@ package io.balsa.raft.testkit.oracle;
 import java.nio.ByteBuffer;
 
 /**
- * Reads a group's state, which holds its feature levels and history id. It is the payload of the log's first no-op and
- * of each entry that activates a level; see {@code docs/upgrades.md}. An empty payload means level 1 and no history id.
+ * Reads a group's state. The state holds the feature levels and the history id, which distinguishes clusters that were
+ * bootstrapped separately. It is the payload of the log's first no-op and of each entry that activates a level; see
+ * {@code docs/upgrades.md}. An empty payload means level 1 and no history id.
  */
 final class GroupStates {
 

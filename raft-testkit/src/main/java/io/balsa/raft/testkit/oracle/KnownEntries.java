@@ -4,8 +4,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The prefix hash of every entry that any log has ever held. By log matching (S3), index and term determine that hash.
- * Most indexes only ever see one term.
+ * Remembers, for every entry that any log has ever held, the hash of the log up to that entry. By log matching (S3),
+ * index and term determine that hash. Most indexes only ever see one term.
  */
 final class KnownEntries {
 

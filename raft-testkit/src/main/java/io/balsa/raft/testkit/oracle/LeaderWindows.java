@@ -20,8 +20,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Checks a leader's in-flight entries against its configured limits (A3), using only the messages that it sends and
- * receives. Entries that the leader may have given up on are not counted.
+ * Checks a leader's <i>windows</i>, its unacknowledged and uncommitted entries, against the configured limits (A3),
+ * using only the messages that it sends and receives. Entries that the leader may have given up on are not counted.
  */
 final class LeaderWindows {
 

@@ -53,7 +53,7 @@ final class LogMirror {
         return index <= base ? committedLog.hashAt(index) : hashes[(int) index - 1];
     }
 
-    /** Whether the entry produces a result from the state machine or the session table. */
+    /** Whether the entry is a command or a session request, which are the kinds that produce a result. */
     boolean isCommand(long index) {
         return commands[(int) index - 1];
     }

@@ -33,7 +33,7 @@ final class MembershipRules {
                 for (long index = run.firstIndex(); index <= run.lastIndex(); index++) {
                     LoggedMemberships.Entry before = view.log.memberships().asOf(index - 1);
                     LoggedMemberships.Entry after = view.log.memberships().asOf(index);
-                    // A joining node knows only its seeds.
+                    // A joining node starts with only a few members' addresses, not with a real membership.
                     boolean knowsPrevious =
                             before.index() > 0 || before.membership().contains(view.id);
                     if (knowsPrevious && !view.isForced(index)) {
@@ -98,7 +98,8 @@ final class MembershipRules {
     }
 
     /**
-     * Whether all voters of both memberships keep their store ids. One with a new store counts as a different voter.
+     * Whether every server that votes in both memberships keeps its store id. A server with a new store counts as a
+     * different voter.
      */
     private static boolean keepsStoreIds(Membership before, Membership after) {
         for (NodeId id : before.members().keySet()) {
@@ -130,8 +131,8 @@ final class MembershipRules {
     }
 
     /**
-     * A non-voter must not campaign (M5; M6 for a non-member), and a leader that loses its vote leads only until that
-     * change is committed (M6).
+     * Checks that a learner (M5) or a non-member (M6) does not campaign. Also checks that a removed or demoted leader
+     * leads only until that change is committed (M6).
      */
     static void checkRole(ServerView view, Ready ready, boolean hadVote, boolean isNewRole) {
         Membership latest = view.log.memberships().latest().membership();

@@ -21,8 +21,8 @@ import io.balsa.raft.message.RequestVoteReply;
 import io.balsa.raft.message.TimeoutNow;
 
 /**
- * Checks that the state on which an outgoing message depends is on the sender's disk (D3). A new kind of message does
- * not compile until it has a rule here.
+ * Checks that the state on which an outgoing message depends is on the sender's disk (D3). Adding a message type breaks
+ * the compilation of this class until the type has a rule.
  */
 final class MessageChecks implements Message.Handler {
 
@@ -86,7 +86,10 @@ final class MessageChecks implements Message.Handler {
         requireCommittedRemoval(reply, reply.removedAt());
     }
 
-    /** A removal notice must be true, because its receiver stops campaigning. */
+    /**
+     * A reply that reports the receiver's removal must name a committed removal, because the receiver then stops
+     * campaigning.
+     */
     private void requireCommittedRemoval(Message reply, long index) {
         boolean isRemovalCommitted = index == 0
                 || (index <= committedLog.size()

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * Checks a leader's view of its followers (S11). Within a term the match index, the confirmed heartbeat round and the
  * lease round only grow, and the match index never exceeds what the follower acknowledged in that term.
  *
- * <p>All three may start over when the follower replies from another store or has left the membership. The match index
- * may also fall to where a follower reports that corruption has cut its log.
+ * <p>All three may start over when the follower replies from another store or has left the membership. If a follower
+ * reports that corruption truncated its log, the match index may also fall to the new end of that log.
  */
 final class ProgressRules {
 

@@ -85,7 +85,7 @@ final class ReadIndexRules {
         }
     }
 
-    /** Checks a lease read. The lease was still valid after the state machine was read. */
+    /** Checks a lease read, after the node has read the state machine and found its lease still valid. */
     void onLeaseRead(ServerView view, long index) {
         if (view.leaseTerm == 0) {
             throw new Violation("R3", view.id + " serves a read by a lease that it never had");
@@ -98,7 +98,7 @@ final class ReadIndexRules {
 
     /**
      * No entry of a later term may be committed while a lease holds. A leader that has transferred leadership or
-     * stepped down may still serve reads that were requested before.
+     * stepped down may still serve the reads that were requested while it was leader.
      */
     private void requireNoLaterLeader(ServerView view) {
         boolean holdsLease = view.leads(view.leaseTerm) && !view.transfers.hasSentTimeoutNow(view.leaseTerm);

@@ -187,8 +187,9 @@ final class ReadRules {
     }
 
     /**
-     * A reply from a store other than the recorded one does not count, because that voter lost its data. Once a
-     * membership restores its vote, its earlier replies count too: they were true when they were sent.
+     * The latest round that this voter has acknowledged. A reply counts only if it came from the store that the
+     * membership records; any other store id means that the voter lost its data. Once a membership records the new
+     * store, that store's earlier replies count too.
      */
     private long latestConfirmed(Membership membership, NodeId voter) {
         long recordedStore = membership.storeOf(voter);

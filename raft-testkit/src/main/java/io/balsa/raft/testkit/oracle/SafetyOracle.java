@@ -138,7 +138,7 @@ public final class SafetyOracle {
 
     /**
      * Checks the state that a server recovered on startup. A new store is not bound by the votes and acknowledgements
-     * of the lost one, which still counts in the memberships that record its id.
+     * of the lost store. The lost store still counts in the memberships that record its id.
      *
      * @param entries the whole log
      */
@@ -215,7 +215,7 @@ public final class SafetyOracle {
         }
     }
 
-    /** See {@link #onStep(NodeId, RaftCore, Input)}. */
+    /** The checks of {@link #onStep(NodeId, RaftCore, Input)} that need no real core. */
     void onStep(NodeId id, Input input) {
         ServerView view = runningView(id, "steps");
         if (input instanceof Input.ReadRequested read) {
@@ -244,7 +244,7 @@ public final class SafetyOracle {
         }
     }
 
-    /** See {@link #onReady(NodeId, RaftCore, Ready)}. */
+    /** The checks of {@link #onReady(NodeId, RaftCore, Ready)} that need no real core. */
     void onReady(NodeId id, CoreState core, Ready ready) {
         ServerView view = runningView(id, "produces output");
         boolean staysLeader = view.leads(ready.term()) && ready.role() == RaftRole.LEADER;
@@ -397,7 +397,7 @@ public final class SafetyOracle {
         }
     }
 
-    /** Checks a lease read at this index. The lease was checked again after the state machine was read. */
+    /** Checks a lease read at this index, after the node has read the state machine and found its lease still valid. */
     public void onLeaseRead(NodeId id, long index) {
         reads.onLeaseRead(runningView(id, "serves a read"), index);
     }
@@ -456,8 +456,8 @@ public final class SafetyOracle {
     }
 
     /**
-     * Compares all servers with each other. It only finds lasting effects that the per-event checks missed, so it may
-     * be called at any interval.
+     * Compares all servers with each other. This finds only the lasting effects of violations that the per-event checks
+     * missed, so it may be called at any interval.
      */
     public void fullCheck() {
         fullCheck.check();

@@ -75,7 +75,7 @@ final class ServerView {
     boolean isCorrupted; // its disk has lost an unknown amount of data
     // the end of its durable log at startup, counting entries lost to corruption
     LogPosition promisedEnd = LogPosition.ZERO;
-    boolean mayCampaign; // it has a vote, or had one before its last Ready
+    boolean mayCampaign; // it is a voter, or was one before its last Ready
     long campaignedTerm; // the last term in which it campaigned as a voter
     Membership initialMembership; // the membership in effect while its log has none
 
@@ -113,7 +113,7 @@ final class ServerView {
         return isUp && role == RaftRole.LEADER && term == inTerm;
     }
 
-    /** The membership in effect. */
+    /** The voters of the membership in effect. */
     Electorate electorate() {
         return Objects.requireNonNull(electorate);
     }
@@ -124,8 +124,8 @@ final class ServerView {
         return electorate != null && electorate.membership() == membership;
     }
 
-    /** Whether the previous call had the same two objects, so that they need not be compared again. */
-    @SuppressWarnings("ReferenceEquality") // others are compared again
+    /** Whether the previous call had the same two membership objects, so that they need not be compared again. */
+    @SuppressWarnings("ReferenceEquality") // a miss only costs a comparison
     boolean isAlreadyChecked(Membership inCore, Membership inLog) {
         boolean same = checkedCoreMembership == inCore && checkedLogMembership == inLog;
         checkedCoreMembership = inCore;

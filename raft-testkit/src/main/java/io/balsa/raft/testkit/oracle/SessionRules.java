@@ -21,13 +21,14 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A model of the session table (section 6.3) that shares no code with it, and recomputes the use of its limits at every
- * entry. Each entry is checked once, when the first server applies it; the others must return the same result.
+ * Checks session entries against a model of the session table (section 6.3). The model shares no code with the real
+ * table, and recomputes how much of each limit is used at every entry. Each entry is checked once, when the first
+ * server applies it; the other servers must return the same result.
  */
 final class SessionRules implements SessionRequest.Handler<SessionAnswer> {
 
     /**
-     * The library's feature level from which idle sessions lose their results to make space, and a restore ends all
+     * From this library feature level on, idle sessions lose their results to make space, and a restore ends all
      * sessions.
      */
     private static final int RECLAIMING_LEVEL = 3;
@@ -92,7 +93,10 @@ final class SessionRules implements SessionRequest.Handler<SessionAnswer> {
         limits = smaller;
     }
 
-    /** Records the feature level in a log's first entry. This cannot wait, because applied no-ops are not reported. */
+    /**
+     * Records the feature level in a log's first entry. It is read when the entry is appended, because applied no-ops
+     * are not reported.
+     */
     void onAppended(EntryRun run) {
         if (run.firstIndex() == 1 && run.kind() == EntryKind.NO_OP) {
             firstLevels.put(run.term(), GroupStates.libraryLevel(run.payload(1)));
@@ -155,7 +159,8 @@ final class SessionRules implements SessionRequest.Handler<SessionAnswer> {
     }
 
     /**
-     * Returns the id that the server issued. It may be any that is neither a log index nor used in an earlier history.
+     * Returns the session id that the server issued. The id must be larger than any log index, and unused even before a
+     * restore.
      */
     private long requireUnusedId() {
         SessionAnswer answer = SessionAnswer.decode(actualAnswer);
@@ -228,8 +233,8 @@ final class SessionRules implements SessionRequest.Handler<SessionAnswer> {
     }
 
     /**
-     * Whether the total usage of all sessions is within the limit. From level 3, it first reclaims from the other
-     * sessions, the least recently used first, until the total fits.
+     * Whether the total usage of all sessions is within the limit. From {@link #RECLAIMING_LEVEL} on, this first
+     * discards the results of other sessions until the total fits, starting with the least recently used.
      */
     private boolean fits(Session requester, ToLongFunction<Session> usage, long limit, Consumer<Session> reclaim) {
         long total = sessions.values().stream().mapToLong(usage).sum();

@@ -185,8 +185,8 @@ final class StartRules {
     }
 
     /**
-     * Whether the recovered state is consistent with this earlier log, allowing for corruption. The store then still
-     * counts for the lost entries until it is repaired.
+     * Whether the recovered state is consistent with this earlier log, allowing for corruption. After corruption, the
+     * store still counts towards the quorums of the lost entries until it is repaired.
      */
     private boolean matchesRecovered(LogMirror earlierLog) {
         StoreView store = view.store();
@@ -205,9 +205,9 @@ final class StartRules {
     }
 
     /**
-     * Whether the recovered log is an older version of this one, and its promised end covers the loss. Corruption may
-     * destroy the records that overwrote some entries, so that those reappear. That is safe: the server once held that
-     * log, and a leader will overwrite it again.
+     * Whether the recovered log is an older version of {@code earlierLog}, and the recovered promised end covers the
+     * lost entries. Corruption may destroy the records that overwrote some entries, so that the overwritten entries
+     * reappear. That is safe: the server once held that log, and a leader will overwrite it again.
      */
     private boolean matchesOlderVersion(LogMirror earlierLog) {
         boolean logIsEmpty = recoveredLog.last() == snapshotIndex() && base.index() == snapshotIndex();

@@ -15,8 +15,8 @@ import java.util.Optional;
  * The durable contents of a server's store: term and vote, the votes of earlier terms, the log and the newest snapshot.
  * A wiped server restarts with a new, empty store.
  *
- * <p>A store that lost entries to corruption still counts for them while its server stays out of elections. The server
- * may vote again only after a leader has restored the committed ones.
+ * <p>A store that lost entries to corruption still counts towards their quorums, because its server stays out of
+ * elections. The server may vote again only after a leader has restored the committed entries.
  *
  * <p>A snapshot counts as soon as it is durable, even before the log is reset to follow it, because opening the store
  * completes that step.
@@ -100,8 +100,8 @@ final class StoreView {
     }
 
     /**
-     * Whether the store holds the entry, or its log does although a snapshot that the core has not seen yet replaces
-     * that log.
+     * Like {@link #holds}, but also true for an entry in a log that a new snapshot supersedes. The core may not have
+     * seen that snapshot yet.
      */
     boolean isWritten(long index, long hash) {
         return holds(index, hash) || log.has(index, hash);
@@ -191,8 +191,7 @@ final class StoreView {
     }
 
     /**
-     * Records durable entries. Acknowledgements of the entries that they replace no longer count, because a later
-     * leader has overwritten those.
+     * Records durable entries. If they overwrite acknowledged entries, the store no longer has to keep those entries.
      */
     void write(EntryRun run, long[] hashes) {
         log.append(run, hashes);

@@ -122,7 +122,8 @@ final class TransferRules {
     }
 
     /**
-     * Checks whether commands are accepted. They may be again after a target failed, while the leader seeks another.
+     * Checks when the leader accepts commands during a transfer. If the target fails, the leader may accept commands
+     * again while it seeks another target.
      */
     private void checkPending(Pending pending, Ready ready, boolean hasRefusedCommands) {
         boolean isVoter = view.electorate().membership().voters().contains(view.id);

@@ -10,6 +10,7 @@
  *   <li>An <i>electorate</i> is a membership's voters, each with the store that holds its votes and entries.
  *   <li>A <i>Ready</i> is one batch of a core's output: writes, messages and notices.
  *   <li>A <i>run</i> is a sequence of consecutive entries of one term and kind.
+ *   <li>A <i>forced membership</i> is the entry that a restore from a backup writes offline, without a quorum.
  *   <li>A store's <i>promised end</i> is the furthest position that its log has reached, counting entries that
  *       corruption destroyed. The store is <i>under repair</i> until its log is that up-to-date again.
  * </ul>

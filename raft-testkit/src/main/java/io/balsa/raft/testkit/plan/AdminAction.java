@@ -7,7 +7,7 @@ package io.balsa.raft.testkit.plan;
  * @param atNanos the virtual time at which it is due
  * @param kind what the operator requests
  * @param target the target server, counted from 1, or {@link #LEADER}
- * @param trigger the event that it waits for once it is due
+ * @param trigger the event that it waits for once it is due, or the fault that follows it
  * @param maxFaultDelayNanos the longest delay from the request to the fault, for triggers that inject one
  * @param seed the seed for the random choices made when it runs
  */

@@ -8,7 +8,10 @@ import java.util.List;
  */
 public interface Decisions extends Fates {
 
-    /** The number of a client's first step in the liveness phase. These steps show that the cluster makes progress. */
+    /**
+     * The number of a client's first step in the liveness phase, the fault-free end of a run in which the cluster must
+     * make progress.
+     */
     long FIRST_LIVENESS_STEP = 1_000_001;
 
     /** The scheduled faults, in time order. */

@@ -50,7 +50,7 @@ public enum Fault {
     CLOG,
     /** Each new leader is partitioned or crashes soon after its election. */
     HUNT,
-    /** Two leaders alternate, to provoke figure 3.7 of the dissertation. */
+    /** Two leaders alternate, to provoke the situation in figure 8 of the paper (figure 3.7 of the dissertation). */
     FIGURE_8,
     /** A transport falsely reports that a peer is unreachable. */
     FALSE_ALARM,
