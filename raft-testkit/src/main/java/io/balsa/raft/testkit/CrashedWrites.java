@@ -38,7 +38,7 @@ final class CrashedWrites {
             if (i < completeChanges) {
                 keep(change, change.length());
             } else if (keepsArbitrarySectors() || (i == completeChanges && mode == SimulatedDisk.Crash.TEAR_SECTORS)) {
-                keepSectors(change);
+                keepRandomSectors(change);
             } else if (i == completeChanges && mode == SimulatedDisk.Crash.TEAR_BYTES && !change.isAtomic()) {
                 keep(change, draws.nextInt(change.length() + 1));
             }
@@ -59,7 +59,7 @@ final class CrashedWrites {
         }
     }
 
-    private void keepSectors(DiskChange change) {
+    private void keepRandomSectors(DiskChange change) {
         if (change.isAtomic()) {
             if (draws.nextBoolean()) {
                 keep(change, change.length());

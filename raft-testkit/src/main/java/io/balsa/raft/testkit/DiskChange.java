@@ -22,8 +22,8 @@ final class DiskChange {
     private final int length;
     private final byte[] bytes;
     private final int sizeBefore;
-    private final Optional<String> removed;
-    private final Optional<String> added;
+    private final Optional<String> removedName;
+    private final Optional<String> addedName;
 
     private DiskChange(long number, Kind kind, SimulatedFile file, int position, int length, byte[] bytes) {
         this.number = number;
@@ -33,11 +33,11 @@ final class DiskChange {
         this.length = length;
         this.bytes = bytes;
         this.sizeBefore = file.size();
-        this.removed = Optional.empty();
-        this.added = Optional.empty();
+        this.removedName = Optional.empty();
+        this.addedName = Optional.empty();
     }
 
-    private DiskChange(long number, SimulatedFile file, Optional<String> removed, Optional<String> added) {
+    private DiskChange(long number, SimulatedFile file, Optional<String> removedName, Optional<String> addedName) {
         this.number = number;
         this.kind = Kind.DIRECTORY;
         this.file = file;
@@ -45,8 +45,8 @@ final class DiskChange {
         this.length = 0;
         this.bytes = NO_BYTES;
         this.sizeBefore = 0;
-        this.removed = removed;
-        this.added = added;
+        this.removedName = removedName;
+        this.addedName = addedName;
     }
 
     /** A write of these bytes at this position. */
@@ -66,8 +66,8 @@ final class DiskChange {
 
     /** A creation, rename or deletion. */
     static DiskChange directoryChange(
-            long number, SimulatedFile file, Optional<String> removed, Optional<String> added) {
-        return new DiskChange(number, file, removed, added);
+            long number, SimulatedFile file, Optional<String> removedName, Optional<String> addedName) {
+        return new DiskChange(number, file, removedName, addedName);
     }
 
     /** The change's sequence number on its disk. */
@@ -108,12 +108,12 @@ final class DiskChange {
 
     /** The name that a directory change creates, or else the one that it removes. */
     String name() {
-        return added.or(() -> removed).orElseThrow();
+        return addedName.or(() -> removedName).orElseThrow();
     }
 
     void applyToDirectory(Map<String, SimulatedFile> names) {
-        removed.ifPresent(name -> names.remove(name, file));
-        added.ifPresent(name -> names.put(name, file));
+        removedName.ifPresent(name -> names.remove(name, file));
+        addedName.ifPresent(name -> names.put(name, file));
     }
 
     /** Applies the given byte range of this change to a file's contents. A truncation ignores the range. */

@@ -19,7 +19,7 @@ final class SimulatedBadBlocks {
     }
 
     /** Returns how many of these bytes precede the first bad block; throws if the first byte is in one. */
-    int readable(long position, int length) throws IOException {
+    int readableBytes(long position, int length) throws IOException {
         Long bad = current.ceiling(startOf(position));
         if (bad == null || length == 0) {
             return length;

@@ -134,7 +134,7 @@ public final class SimulatedDisk implements Disk {
     private final boolean honoursSyncs;
     private final List<SimulatedFile> dirtyFiles = new ArrayList<>(); // files that a crash may change
     private final List<DiskChange> pendingDirectoryChanges = new ArrayList<>(); // not durable yet, in order
-    private final List<SimulatedFile> deleted = new ArrayList<>();
+    private final List<SimulatedFile> recentlyDeleted = new ArrayList<>();
     private final List<SimulatedFile> openFiles = new ArrayList<>(); // once for each open handle
     private final IdentityHashMap<SimulatedFile, Object> lockOwners = new IdentityHashMap<>();
     private final List<SimulatedFile> lockFiles = new ArrayList<>();
@@ -218,7 +218,7 @@ public final class SimulatedDisk implements Disk {
         List<DiskChange> pending = new ArrayList<>(pendingDirectoryChanges);
         dirtyFiles.forEach(file -> pending.addAll(file.pending()));
         pending.sort(Comparator.comparingLong(DiskChange::number));
-        List<SimulatedFile> stale = new ArrayList<>(deleted);
+        List<SimulatedFile> stale = new ArrayList<>(recentlyDeleted);
         stale.addAll(durableNames.values());
         stale.removeAll(lockFiles); // they have no blocks that could reappear
         new CrashedWrites(durableNames, stale, mode, draws).persistSurvivors(pending);
@@ -373,9 +373,9 @@ public final class SimulatedDisk implements Disk {
         change.applyToDirectory(names);
         pendingDirectoryChanges.add(change);
         if (replaced != null) {
-            deleted.add(replaced);
-            if (deleted.size() > MAX_STALE_FILES) {
-                deleted.remove(0);
+            recentlyDeleted.add(replaced);
+            if (recentlyDeleted.size() > MAX_STALE_FILES) {
+                recentlyDeleted.remove(0);
             }
         }
     }

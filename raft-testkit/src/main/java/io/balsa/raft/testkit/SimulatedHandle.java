@@ -22,7 +22,7 @@ final class SimulatedHandle implements DiskFile {
         this.openedInIncarnation = disk.incarnation();
     }
 
-    private void requireCurrentIncarnation() throws IOException {
+    private void requireUsable() throws IOException {
         disk.requirePowerOn();
         if (openedInIncarnation != disk.incarnation()) {
             throw new IOException("the process that opened " + name + " is gone");
@@ -38,7 +38,7 @@ final class SimulatedHandle implements DiskFile {
         }
     }
 
-    private static void requireSupported(long size) throws IOException {
+    private static void requireSupportedSize(long size) throws IOException {
         if (size > Integer.MAX_VALUE) {
             throw new IOException("File too large");
         }
@@ -47,19 +47,19 @@ final class SimulatedHandle implements DiskFile {
     @Override
     public int read(ByteBuffer into, long position) throws IOException {
         requireOffset(position);
-        requireCurrentIncarnation();
+        requireUsable();
         disk.before(Operation.READ, name, fraction -> {});
         int maxBytes = disk.atMost(Operation.READ, name, into.remaining());
         return file.read(
                 into,
                 (int) Math.min(position, Integer.MAX_VALUE),
-                position < file.size() ? file.badBlocks().readable(position, maxBytes) : maxBytes);
+                position < file.size() ? file.badBlocks().readableBytes(position, maxBytes) : maxBytes);
     }
 
     @Override
     public int write(ByteBuffer from, long position) throws IOException {
         requireOffset(position);
-        requireCurrentIncarnation();
+        requireUsable();
         disk.before(Operation.WRITE, name, fraction -> write(from, position, (int) (fraction * from.remaining())));
         file.badBlocks().overwrite(position, from.remaining(), file.size());
         return write(from, position, disk.atMost(Operation.WRITE, name, from.remaining()));
@@ -69,7 +69,7 @@ final class SimulatedHandle implements DiskFile {
         if (length <= 0) {
             return 0;
         }
-        requireSupported(position + length);
+        requireSupportedSize(position + length);
         int fitting = (int) Math.min(length, disk.allowedSize(file, position + length) - position);
         if (fitting <= 0) {
             throw SimulatedDisk.noSpace();
@@ -82,14 +82,14 @@ final class SimulatedHandle implements DiskFile {
 
     @Override
     public void preallocate(long size) throws IOException {
-        requireCurrentIncarnation();
+        requireUsable();
         disk.before(Operation.WRITE, name, fraction -> grow(file.size() + (long) (fraction * (size - file.size()))));
         grow(size);
     }
 
     private void grow(long size) throws IOException {
         long fitting = disk.allowedSize(file, size);
-        requireSupported(fitting);
+        requireSupportedSize(fitting);
         if (fitting > file.size()) {
             disk.grow(file, (int) fitting);
         }
@@ -100,7 +100,7 @@ final class SimulatedHandle implements DiskFile {
 
     @Override
     public void force() throws IOException {
-        requireCurrentIncarnation();
+        requireUsable();
         try {
             disk.runAtomic(Operation.FORCE, name, () -> disk.force(file));
         } catch (IOException e) {
@@ -112,7 +112,7 @@ final class SimulatedHandle implements DiskFile {
 
     @Override
     public void truncate(long size) throws IOException {
-        requireCurrentIncarnation();
+        requireUsable();
         requireOffset(size);
         disk.runAtomic(Operation.WRITE, name, () -> {
             if (size < file.size()) {
@@ -123,7 +123,7 @@ final class SimulatedHandle implements DiskFile {
 
     @Override
     public long size() throws IOException {
-        requireCurrentIncarnation();
+        requireUsable();
         return file.size();
     }
 

@@ -56,7 +56,7 @@ public final class Simulation<M extends StateMachine> {
     private int seeds = DEFAULT_SEEDS;
     private int threads = 1;
     private Consumer<SimulationProgress> onProgress = progress -> {};
-    private String options = "";
+    private String optionsAsSource = "";
 
     private Simulation(Application<M> application) {
         this.application = application;
@@ -74,7 +74,7 @@ public final class Simulation<M extends StateMachine> {
         other.seeds = seeds;
         other.threads = threads;
         other.onProgress = onProgress;
-        other.options = options + option;
+        other.optionsAsSource = optionsAsSource + option;
         change.accept(other);
         return other;
     }
@@ -294,6 +294,6 @@ public final class Simulation<M extends StateMachine> {
 
     /** The Java expression that creates this simulation for only this seed. */
     String toRepeat(long seed) {
-        return "Simulation.of(...)" + options + ".seeds(" + seed + ", 1)";
+        return "Simulation.of(...)" + optionsAsSource + ".seeds(" + seed + ", 1)";
     }
 }

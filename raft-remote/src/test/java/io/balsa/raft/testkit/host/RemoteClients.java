@@ -89,7 +89,7 @@ public final class RemoteClients implements HostClient.Factory {
         }
 
         @Override
-        public boolean bindsIndexesToHistory() {
+        public boolean refusesIndexesFromBeforeRestore() {
             return true;
         }
 

@@ -11,16 +11,16 @@ final class SequenceDiagram implements Trace {
 
     private final Deque<String> lines = new ArrayDeque<>();
     private final int servers;
-    private final int length;
+    private final int maxEvents;
 
     /**
      * Creates a diagram for this many servers.
      *
-     * @param length the number of final events to show
+     * @param maxEvents the number of final events to show
      */
-    SequenceDiagram(int servers, int length) {
+    SequenceDiagram(int servers, int maxEvents) {
         this.servers = servers;
-        this.length = length;
+        this.maxEvents = maxEvents;
     }
 
     @Override
@@ -54,7 +54,7 @@ final class SequenceDiagram implements Trace {
 
     private void add(String line) {
         lines.add(line);
-        if (lines.size() > length) {
+        if (lines.size() > maxEvents) {
             lines.remove();
         }
     }

@@ -61,8 +61,8 @@ final class AdminRequests {
                 List.of(AdminRequest.plain(
                         "export its snapshot", node -> node.snapshots().export(new ByteArrayOutputStream())));
             case SWITCH_SETTINGS -> {
-                boolean original = draws.nextBoolean();
-                switchSettings(original, draws);
+                boolean restoresOriginal = draws.nextBoolean();
+                switchSettings(restoresOriginal, draws);
                 yield List.of();
             }
             default -> change(kind, adminAction, status, draws).map(List::of).orElse(List.of());
@@ -75,14 +75,14 @@ final class AdminRequests {
         return draws.chance(0.2) ? List.of(snapshot, snapshot) : List.of(snapshot);
     }
 
-    private void switchSettings(boolean original, Draws draws) {
+    private void switchSettings(boolean restoresOriginal, Draws draws) {
         boolean all = draws.nextBoolean();
         for (SimulatedServer server : servers) {
             if (all || draws.nextBoolean()) {
                 server.node().ifPresent(node -> {
-                    node.preVote(original);
-                    node.pipelining(original ? config.pipelining() : UNPIPELINED);
-                    node.batching(original ? config.batching() : DELAYED_BATCHES);
+                    node.preVote(restoresOriginal);
+                    node.pipelining(restoresOriginal ? config.pipelining() : UNPIPELINED);
+                    node.batching(restoresOriginal ? config.batching() : DELAYED_BATCHES);
                 });
             }
         }

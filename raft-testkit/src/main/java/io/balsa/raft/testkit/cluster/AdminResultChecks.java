@@ -170,7 +170,7 @@ final class AdminResultChecks {
                         "an operator asked to " + request.description() + " and got an uncommitted result: "
                                 + membership);
             }
-            boolean matchesTarget = !request.exact()
+            boolean matchesTarget = !request.mustMatchTarget()
                     || request.target()
                             .map(target -> TargetMembership.isFulfilledBy(target, membership))
                             .orElse(true);

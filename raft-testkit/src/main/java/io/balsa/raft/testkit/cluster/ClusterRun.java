@@ -86,7 +86,7 @@ public final class ClusterRun {
         }
         ServerSupervisor supervisor =
                 new ServerSupervisor(world, plan, servers, counters, tracker, oracle::isUnderRepair);
-        supervisor.onEnd(network::closeConnectionsOf);
+        supervisor.onProcessExit(network::closeConnectionsOf);
         nemesis = new Nemesis(world, network, plan, servers, supervisor);
         operator = new Operator(world, plan, nemesis, servers, tracker);
         observer.connect(nemesis, operator);

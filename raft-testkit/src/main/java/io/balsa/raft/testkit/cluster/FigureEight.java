@@ -23,8 +23,8 @@ final class FigureEight {
     private final World world;
     private final Partitions partitions;
     private final BooleanSupplier oldEntryOnMajority;
-    private final SimulatedServer first;
-    private @Nullable SimulatedServer second;
+    private final SimulatedServer firstLeader;
+    private @Nullable SimulatedServer secondLeader;
     private @Nullable Cut firstCut;
     private @Nullable Cut secondCut;
     private boolean over;
@@ -38,7 +38,7 @@ final class FigureEight {
         this.world = world;
         this.partitions = partitions;
         this.oldEntryOnMajority = oldEntryOnMajority;
-        first = leader;
+        firstLeader = leader;
         firstCut = partitions.isolateUntilHealed(leader);
         world.in(15 * SECOND, this::end);
     }
@@ -49,17 +49,17 @@ final class FigureEight {
 
     /** Called when a server becomes leader. */
     void onLeader(SimulatedServer leader) {
-        if (over || (leader.equals(first) && second == null)) {
+        if (over || (leader.equals(firstLeader) && secondLeader == null)) {
             return;
         }
-        if (second == null) {
-            second = leader;
+        if (secondLeader == null) {
+            secondLeader = leader;
             secondCut = partitions.isolateUntilHealed(leader);
             heal(firstCut);
             firstCut = null;
-        } else if (leader.equals(first)) {
+        } else if (leader.equals(firstLeader)) {
             awaitOldEntryOnMajority(world.nowNanos() + SECOND / 5);
-        } else if (leader.equals(second)) {
+        } else if (leader.equals(secondLeader)) {
             end();
         } else if (secondCut != null) {
             partitions.isolate(leader, 2 * SECOND);
@@ -77,7 +77,7 @@ final class FigureEight {
 
     private void swapPartitions() {
         if (!over) {
-            partitions.isolate(first, 4 * SECOND);
+            partitions.isolate(firstLeader, 4 * SECOND);
             heal(secondCut);
             secondCut = null;
         }

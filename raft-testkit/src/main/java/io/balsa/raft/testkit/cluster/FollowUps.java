@@ -136,8 +136,8 @@ final class FollowUps {
         world.log("operator", () -> "asks " + server + " to " + description);
         CompletableFuture<Membership> reply = node.get().membership().ensure(change);
         AdminRequest request = AdminRequest.of(description, ignored -> reply, target, Set.of(), true);
-        resultChecks.send(request, server, node.get(), done -> {
-            if (done) {
+        resultChecks.send(request, server, node.get(), succeeded -> {
+            if (succeeded) {
                 check(change, reply.join(), committedIndex, wiped);
                 nemesis.supervisor().counters().onFollowUp(counter);
             }

@@ -40,8 +40,8 @@ final class IllegalRequests {
     static Optional<AdminRequest> removeIntactVoters(RaftStatus leader, long term, Notice.StoreLost lost) {
         Membership current = leader.membership();
         NodeId self = leader.identity().node();
-        boolean isKnown = leader.term() == term && current.storeOf(lost.peer()) == lost.knownStoreId();
-        if (!isKnown
+        boolean leaderKnowsLoss = leader.term() == term && current.storeOf(lost.peer()) == lost.knownStoreId();
+        if (!leaderKnowsLoss
                 || !current.isVoter(lost.peer())
                 || !current.isVoter(self)
                 || current.voters().size() < 3) {
@@ -51,7 +51,7 @@ final class IllegalRequests {
         for (NodeId id : current.voters()) {
             change = id.equals(self) || id.equals(lost.peer()) ? change : change.remove(id);
         }
-        List<AdminRequest> request = refused(
+        List<AdminRequest> request = expectingRefusal(
                 "remove all others, though " + lost.peer() + " lost its data",
                 change,
                 leader,
@@ -70,22 +70,22 @@ final class IllegalRequests {
                 for (NodeId id : current.voters()) {
                     all = draws.nextBoolean() ? all.remove(id) : all.demote(id);
                 }
-                yield refused("remove every voter", all, status, ChangeRefusal.LAST_VOTER);
+                yield expectingRefusal("remove every voter", all, status, ChangeRefusal.LAST_VOTER);
             }
             case 1 -> {
                 Member duplicate = new Member(voter, unusedAddress(voter, adminAction));
-                yield refused(
+                yield expectingRefusal(
                         "add " + voter + " again", change.addVoter(duplicate), status, ChangeRefusal.ALREADY_A_MEMBER);
             }
             case 2 -> withAddressInUse(status, voter);
-            case 3 -> refused("promote a non-member", change.promote(nonMember), status, ChangeRefusal.NOT_A_MEMBER);
-            case 4 -> refused("promote a voter", change.promote(voter), status, ChangeRefusal.ALREADY_A_VOTER);
-            case 5 -> refused("remove a non-member", change.remove(nonMember), status, ChangeRefusal.NOT_A_MEMBER);
-            case 6 -> refused("change nothing", change, status, ChangeRefusal.NOTHING_TO_CHANGE);
+            case 3 -> expectingRefusal("promote a non-member", change.promote(nonMember), status, ChangeRefusal.NOT_A_MEMBER);
+            case 4 -> expectingRefusal("promote a voter", change.promote(voter), status, ChangeRefusal.ALREADY_A_VOTER);
+            case 5 -> expectingRefusal("remove a non-member", change.remove(nonMember), status, ChangeRefusal.NOT_A_MEMBER);
+            case 6 -> expectingRefusal("change nothing", change, status, ChangeRefusal.NOTHING_TO_CHANGE);
             default ->
                 current.learners().isEmpty()
                         ? List.of()
-                        : refused(
+                        : expectingRefusal(
                                 "demote a learner",
                                 change.demote(current.learners().first()),
                                 status,
@@ -96,7 +96,7 @@ final class IllegalRequests {
     private List<AdminRequest> otherRequest(AdminAction adminAction, RaftStatus status, Draws draws) {
         NodeId voter = any(List.copyOf(status.membership().voters()), draws);
         return switch (draws.nextInt(4)) {
-            case 0 -> List.of(stale(status, voter, unusedAddress(voter, adminAction)));
+            case 0 -> List.of(withWrongMembershipIndex(status, voter, unusedAddress(voter, adminAction)));
             case 1 ->
                 List.of(AdminRequest.illegal(
                         "propose an oversized command",
@@ -120,7 +120,7 @@ final class IllegalRequests {
         String taken = current.member(owner).orElseThrow().address();
         for (SimulatedServer server : servers) {
             if (!current.contains(server.id())) {
-                return refused(
+                return expectingRefusal(
                         "add " + server.id() + " at an address in use",
                         MembershipChange.begin().addLearner(new Member(server.id(), taken)),
                         status,
@@ -134,7 +134,7 @@ final class IllegalRequests {
      * Returns one request that must be refused, for this reason or a transient one, such as a concurrent membership
      * change. Returns an empty list while the membership is joint.
      */
-    private static List<AdminRequest> refused(
+    private static List<AdminRequest> expectingRefusal(
             String description, MembershipChange change, RaftStatus status, ChangeRefusal reason) {
         if (status.membership().isJoint()) {
             return List.of();
@@ -144,7 +144,7 @@ final class IllegalRequests {
                 description, EnumSet.of(reason), node -> node.membership().change(checked)));
     }
 
-    private static AdminRequest stale(RaftStatus status, NodeId voter, String address) {
+    private static AdminRequest withWrongMembershipIndex(RaftStatus status, NodeId voter, String address) {
         long index = status.membershipIndex() + 1_000_000;
         MembershipChange change = MembershipChange.begin()
                 .alter(status.membership().member(voter).orElseThrow().withAddress(address))

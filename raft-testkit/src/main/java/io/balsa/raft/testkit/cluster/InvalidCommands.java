@@ -64,8 +64,8 @@ final class InvalidCommands {
 
     static void checkAppended(SimulatedServer server, Ready ready) {
         for (EntryRun entries : ready.entries()) {
-            boolean own = ready.role() == RaftRole.LEADER && entries.term() == ready.term();
-            for (long index = entries.firstIndex(); own && index <= entries.lastIndex(); index++) {
+            boolean appendedAsLeader = ready.role() == RaftRole.LEADER && entries.term() == ready.term();
+            for (long index = entries.firstIndex(); appendedAsLeader && index <= entries.lastIndex(); index++) {
                 if (isInvalid(entries.payload(index), server.number())) {
                     throw new Violation("V1", server + " appends a command that its validator refuses, at " + index);
                 }

@@ -43,7 +43,7 @@ final class LivenessPhase {
     private final Draws draws;
     private final ServerSupervisor supervisor;
     private final DataIntegrity integrity;
-    private final List<SimulatedServer> core = new ArrayList<>();
+    private final List<SimulatedServer> survivors = new ArrayList<>();
 
     LivenessPhase(ClusterRun run) {
         this.run = run;
@@ -57,22 +57,22 @@ final class LivenessPhase {
         run.coverage().count(Counter.LIVENESS_RUN);
         run.clients().forEach(SimulatedClient::beginLivenessPhase);
         restoreSettings();
-        if (!chooseCore()) {
+        if (!chooseSurvivors()) {
             run.coverage().count(Counter.LIVENESS_INCONCLUSIVE);
             return;
         }
-        isolateCore();
-        run.clients().forEach(client -> client.directTo(core));
+        isolateSurvivors();
+        run.clients().forEach(client -> client.directTo(survivors));
         requireLeader();
         requireService();
-        requireConvergence(() -> membersOf(core), "the core");
+        requireConvergence(() -> membersOf(survivors), "the core");
         if (run.plan().timing().checksStability()
                 && run.plan().config().preVote()
                 && run.plan().config().checkQuorum()) {
-            awaitDisks(core);
+            awaitDisks(survivors);
             requireLeader();
             sendFalseDeathReports(leader().orElseThrow(() -> new Violation("L4", "the core has no leader")));
-            requireStableAfterDelays();
+            requireStableLeaderAfterDelayedReplies();
         }
         heal();
         MinorityChecks minority = new MinorityChecks(run, boundNanos);
@@ -107,30 +107,30 @@ final class LivenessPhase {
      * has since lost data. The cluster is then stuck if it needs the learner's vote in a membership that the learner
      * has not received.
      */
-    private boolean chooseCore() {
+    private boolean chooseSurvivors() {
         List<SimulatedServer> others = new ArrayList<>();
         for (SimulatedServer server : supervisor.startable()) {
             if (run.tracker().mayBelong(server.id()) && !integrity.hasUnrepairedLoss(server)) {
                 others.add(server);
             }
         }
-        while (!integrity.isQuorumOfAll(core::contains) && !others.isEmpty()) {
-            core.add(others.remove(draws.nextInt(others.size())));
+        while (!integrity.isQuorumOfAll(survivors::contains) && !others.isEmpty()) {
+            survivors.add(others.remove(draws.nextInt(others.size())));
         }
-        boolean suffices = integrity.isQuorumOfAll(core::contains);
-        for (SimulatedServer server : List.copyOf(core)) {
-            if (suffices && integrity.isQuorumOfAll(other -> core.contains(other) && !other.equals(server))) {
-                core.remove(server);
+        boolean suffices = integrity.isQuorumOfAll(survivors::contains);
+        for (SimulatedServer server : List.copyOf(survivors)) {
+            if (suffices && integrity.isQuorumOfAll(other -> survivors.contains(other) && !other.equals(server))) {
+                survivors.remove(server);
                 others.add(server);
             }
         }
-        boolean canElect = run.oracle().canElect(idsOf(core));
+        boolean canElect = run.oracle().canElect(idsOf(survivors));
         while (!canElect && !others.isEmpty()) {
-            core.add(others.remove(draws.nextInt(others.size())));
-            canElect = run.oracle().canElect(idsOf(core));
+            survivors.add(others.remove(draws.nextInt(others.size())));
+            canElect = run.oracle().canElect(idsOf(survivors));
         }
         for (int more = draws.nextBoolean() ? draws.nextInt(others.size() + 1) : 0; more > 0; more--) {
-            core.add(others.remove(draws.nextInt(others.size())));
+            survivors.add(others.remove(draws.nextInt(others.size())));
         }
         return suffices && canElect;
     }
@@ -145,18 +145,18 @@ final class LivenessPhase {
      * Stops or partitions the servers other than the survivors. Partitioned servers may keep sending only with
      * CheckQuorum, because otherwise a leader among them would never step down.
      */
-    private void isolateCore() {
+    private void isolateSurvivors() {
         boolean canSend = mayKeepSending();
-        Cut cut = new Cut(canSend ? Fault.DEAFNESS : Fault.SPLIT, core.get(0)::leads);
+        Cut cut = new Cut(canSend ? Fault.DEAFNESS : Fault.SPLIT, survivors.get(0)::leads);
         for (SimulatedServer server : run.servers()) {
-            boolean isInCore = core.contains(server);
-            if (!isInCore && server.isUp() && draws.nextBoolean()) {
+            boolean isSurvivor = survivors.contains(server);
+            if (!isSurvivor && server.isUp() && draws.nextBoolean()) {
                 supervisor.stopIndefinitely(server);
-            } else if (isInCore) {
+            } else if (isSurvivor) {
                 supervisor.restart(server);
             }
             for (SimulatedServer other : run.servers()) {
-                if (core.contains(other) && !isInCore) {
+                if (survivors.contains(other) && !isSurvivor) {
                     cut.add(SimulatedNetwork.link(other.number(), server.number()));
                     if (!canSend) {
                         cut.add(SimulatedNetwork.link(server.number(), other.number()));
@@ -168,7 +168,7 @@ final class LivenessPhase {
         run.world()
                 .log(
                         "recovery",
-                        () -> "the core is " + core + "; the possible memberships are "
+                        () -> "the core is " + survivors + "; the possible memberships are "
                                 + run.tracker().possible().stream()
                                         .map(TraceWriter::describe)
                                         .toList());
@@ -197,7 +197,7 @@ final class LivenessPhase {
     }
 
     private Optional<SimulatedServer> leader() {
-        return run.nemesis().leader().filter(core::contains);
+        return run.nemesis().leader().filter(survivors::contains);
     }
 
     /** Checks that the survivors serve writes and reads. */
@@ -213,10 +213,10 @@ final class LivenessPhase {
     }
 
     /** Checks that these servers converge on the same applied index and state. */
-    private void requireConvergence(Supplier<List<SimulatedServer>> all, String actor) {
+    private void requireConvergence(Supplier<List<SimulatedServer>> all, String description) {
         run.clients().forEach(SimulatedClient::stop);
         boolean converged = run.advanceUntil(() -> haveAllApplied(all.get()), boundNanos);
-        require("L3", converged, actor + " does not converge, " + describeProgress(all.get()));
+        require("L3", converged, description + " does not converge, " + describeProgress(all.get()));
         require("L5", !run.tracker().committed().isJoint(), "the membership is still joint");
         Object state = null;
         for (SimulatedServer server : all.get()) {
@@ -284,13 +284,13 @@ final class LivenessPhase {
      * Checks that the leader stays in place. A delayed reply with a higher term can arrive long after the faults end,
      * and legitimately deposes the leader (dissertation, section 3.3). The check then restarts with the next leader.
      */
-    private void requireStableAfterDelays() {
+    private void requireStableLeaderAfterDelayedReplies() {
         while (true) {
             SimulatedServer leader = leader().orElseThrow(() -> new Violation("L4", "the core has no leader"));
             long term = leader.term();
-            boolean changed = losesLeadership(leader);
-            if (!changed || run.network().highestDelayedTerm() <= term) {
-                requireStable(leader, term, changed);
+            boolean wasDeposed = losesLeadership(leader);
+            if (!wasDeposed || run.network().highestDelayedTerm() <= term) {
+                requireNotDeposed(leader, term, wasDeposed);
                 return;
             }
             requireLeader();
@@ -300,7 +300,7 @@ final class LivenessPhase {
     /** Checks that the leader stays in place while servers that cannot receive keep requesting votes. */
     private void requireStableLeader(SimulatedServer leader) {
         long term = leader.term();
-        requireStable(leader, term, losesLeadership(leader));
+        requireNotDeposed(leader, term, losesLeadership(leader));
     }
 
     private boolean losesLeadership(SimulatedServer leader) {
@@ -309,8 +309,8 @@ final class LivenessPhase {
         return run.advanceUntil(() -> !leader.leads() || leader.term() != term, stableNanos);
     }
 
-    private void requireStable(SimulatedServer leader, long term, boolean changed) {
-        require("L4", !changed, leader + " loses leadership of term " + term + " in the fault-free phase");
+    private void requireNotDeposed(SimulatedServer leader, long term, boolean wasDeposed) {
+        require("L4", !wasDeposed, leader + " loses leadership of term " + term + " in the fault-free phase");
     }
 
     /**
@@ -387,7 +387,7 @@ final class LivenessPhase {
 
     private void require(String invariant, boolean holds, String message) {
         if (!holds) {
-            throw new Violation(invariant, message + "; the core is " + idsOf(core));
+            throw new Violation(invariant, message + "; the core is " + idsOf(survivors));
         }
     }
 

@@ -49,8 +49,8 @@ final class MembershipTracker {
     private final SortedMap<Long, List<Membership>> uncommitted = new TreeMap<>();
     private final NavigableMap<Long, Membership> committed = new TreeMap<>();
     private Supplier<List<Membership>> requested = List::of;
-    private final Set<String> addresses = new TreeSet<>(); // every address ever appended
-    private final SortedMap<NodeId, Long> ledTerms = new TreeMap<>();
+    private final Set<String> appendedAddresses = new TreeSet<>(); // every address ever appended
+    private final SortedMap<NodeId, Long> lastTermLedBy = new TreeMap<>();
     private long commitIndex;
 
     MembershipTracker(Membership initialMembership) {
@@ -100,7 +100,7 @@ final class MembershipTracker {
         }
         for (Notice notice : ready.notices()) {
             if (notice instanceof Notice.RoleChanged change && change.role() == RaftRole.LEADER) {
-                ledTerms.merge(id, change.term(), Math::max);
+                lastTermLedBy.merge(id, change.term(), Math::max);
             }
         }
         long index = core.membershipIndex();
@@ -135,7 +135,7 @@ final class MembershipTracker {
                 }
             }
             for (Member member : membership.members().values()) {
-                addresses.add(member.address());
+                appendedAddresses.add(member.address());
             }
         }
     }
@@ -234,12 +234,12 @@ final class MembershipTracker {
 
     /** Whether a membership with this address was ever appended to a log. */
     boolean hasAppended(String address) {
-        return addresses.contains(address);
+        return appendedAddresses.contains(address);
     }
 
     /** The latest term in which this server has led; 0 if it never has. */
     long lastTermLed(NodeId id) {
-        return ledTerms.getOrDefault(id, 0L);
+        return lastTermLedBy.getOrDefault(id, 0L);
     }
 
     /** Whether a server has stored no entry since it was created or wiped. */

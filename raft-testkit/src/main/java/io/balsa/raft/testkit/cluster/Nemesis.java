@@ -255,7 +255,7 @@ final class Nemesis {
     private void beginFigureEight() {
         if (figureEight.isEmpty() || figureEight.get().isOver()) {
             leader().ifPresent(leader ->
-                    figureEight = Optional.of(new FigureEight(world, partitions, counters::isFigure8Near, leader)));
+                    figureEight = Optional.of(new FigureEight(world, partitions, counters::hasOldUncommittedEntryOnMajority, leader)));
         }
     }
 
@@ -340,14 +340,14 @@ final class Nemesis {
      * that is down.
      */
     private boolean canTakeDown(Fault fault, SimulatedServer victim) {
-        boolean wiped = fault == Fault.WIPE;
-        boolean blockedOnDisk = victim.isSyncing() && (fault == Fault.RESTART || fault == Fault.BIT_ROT || wiped);
+        boolean isWipe = fault == Fault.WIPE;
+        boolean blockedOnDisk = victim.isSyncing() && (fault == Fault.RESTART || fault == Fault.BIT_ROT || isWipe);
         DataIntegrity integrity = supervisor.integrity();
-        return (wiped || (victim.isUp() && !victim.hasFailed()))
+        return (isWipe || (victim.isUp() && !victim.hasFailed()))
                 && !(plan.hasMildFaults() && integrity.isAtFailureLimit())
                 && !blockedOnDisk
                 && (fault != Fault.BIT_ROT || integrity.canLose(victim))
-                && (!wiped || integrity.canBeWiped(victim));
+                && (!isWipe || integrity.canBeWiped(victim));
     }
 
     /** Injects a fault that takes a server down, now or soon. */

@@ -56,7 +56,7 @@ final class Operator {
         this.servers = servers;
         this.tracker = tracker;
         hasMildFaults = plan.hasMildFaults();
-        resultChecks = new AdminResultChecks(world, tracker, supervisor.counters()::onSnapshotRefused);
+        resultChecks = new AdminResultChecks(world, tracker, supervisor.counters()::onAdminRequestRefused);
         requests = new AdminRequests(servers, supervisor, plan.config());
         followUps = new FollowUps(
                 world,
@@ -121,7 +121,7 @@ final class Operator {
     }
 
     /** Called when the joint membership of a requested change takes effect at a server. */
-    void onJoint(SimulatedServer server, boolean leads) {
+    void onJointMembership(SimulatedServer server, boolean leads) {
         for (JointPhaseFault pending : List.copyOf(awaitingJoint)) {
             boolean matches = pending.atFollower
                     ? !leads && isLeader(pending.victim)
@@ -201,8 +201,8 @@ final class Operator {
 
     private void send(AdminAction adminAction, AdminRequest request, SimulatedServer server, RaftNode node) {
         world.log("operator", () -> adminAction.number() + ": asks " + server + " to " + request.description());
-        resultChecks.send(request, server, node, done -> {
-            if (done) {
+        resultChecks.send(request, server, node, succeeded -> {
+            if (succeeded) {
                 stopRemovedServers(request);
             }
         });
@@ -252,11 +252,11 @@ final class Operator {
      */
     private void stopRemovedServers(AdminRequest request) {
         for (SimulatedServer server : servers) {
-            boolean removed = request.removes(server.id())
+            boolean shouldStop = request.removes(server.id())
                     && server.isUp()
                     && !tracker.mayBelong(server.id())
                     && request.stopsRemoved();
-            if (removed && !ended && !server.isSyncing()) {
+            if (shouldStop && !ended && !server.isSyncing()) {
                 world.log("operator", () -> "stops " + server);
                 supervisor.stopIndefinitely(server);
             }

@@ -45,7 +45,7 @@ final class Partitions {
 
     /** Leaves the victim connected to only one other server for the given time. */
     void connectOnlyTo(SimulatedServer spared, SimulatedServer victim, long nanos) {
-        cutFor(around(victim, spared), nanos);
+        cutFor(cutAround(victim, spared), nanos);
     }
 
     void heal(Cut cut) {
@@ -54,12 +54,12 @@ final class Partitions {
 
     /** Partitions a server until the returned cut is healed. */
     Cut isolateUntilHealed(SimulatedServer victim) {
-        Cut cut = around(victim, victim);
+        Cut cut = cutAround(victim, victim);
         network.cut(cut);
         return cut;
     }
 
-    private Cut around(SimulatedServer victim, SimulatedServer spared) {
+    private Cut cutAround(SimulatedServer victim, SimulatedServer spared) {
         Cut cut = new Cut(Fault.ISOLATION, victim::leads);
         for (SimulatedServer other : servers) {
             if (!other.equals(victim) && !other.equals(spared)) {
@@ -84,7 +84,7 @@ final class Partitions {
     private Cut cutOf(ScheduledFault scheduled, int victim, Draws draws) {
         Cut cut = new Cut(scheduled.fault(), servers.get(victim - 1)::leads);
         int size = servers.size();
-        int[] positions = shuffled(size, victim, draws);
+        int[] positions = drawPositions(size, victim, draws);
         int minoritySize = 1 + draws.nextInt(Math.max(1, size / 2));
         for (int i = 1; i <= size; i++) {
             for (int j = 1; j <= size; j++) {
@@ -110,7 +110,7 @@ final class Partitions {
     }
 
     /** Draws a position for every server, counted from 0. The victim's is 0. */
-    private static int[] shuffled(int size, int victim, Draws draws) {
+    private static int[] drawPositions(int size, int victim, Draws draws) {
         int[] positions = new int[size + 1];
         for (int i = 1; i <= size; i++) {
             positions[i] = i - 1;

@@ -31,8 +31,8 @@ final class RepairCounts {
         if (!underRepair.test(server)) {
             pendingRepairs.remove(server);
         } else if (logTruncated) {
-            LogPosition covered = recovery.snapshots().newest().orElse(LogPosition.ZERO);
-            boolean logIsEmpty = recovery.repair().orElseThrow().last().equals(covered);
+            LogPosition snapshotEnd = recovery.snapshots().newest().orElse(LogPosition.ZERO);
+            boolean logIsEmpty = recovery.repair().orElseThrow().last().equals(snapshotEnd);
             pendingRepairs.put(server, logIsEmpty ? Counter.SNAPSHOTS_MENDED : Counter.LOGS_MENDED);
         } else {
             coverage.count(Counter.MENDING_INTERRUPTED);

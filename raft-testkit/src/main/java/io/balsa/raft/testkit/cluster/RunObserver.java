@@ -123,12 +123,12 @@ final class RunObserver implements SimulatedNetwork.Watcher {
 
     void onWritten(SimulatedServer server, SnapshotInfo installed) {
         world.addToHash(installed.index());
-        counters.onLogCut(server.id());
+        counters.onLogPrefixDropped(server.id());
     }
 
     void onCompacted(SimulatedServer server, long index) {
         world.addToHash(index);
-        counters.onLogCut(server.id());
+        counters.onLogPrefixDropped(server.id());
     }
 
     /** The state machine is being captured for a snapshot. */
@@ -259,7 +259,7 @@ final class RunObserver implements SimulatedNetwork.Watcher {
                     operator().onLeader();
                 } else if (notice instanceof Notice.MembershipChanged change
                         && change.membership().isJoint()) {
-                    operator().onJoint(server, ready.role() == RaftRole.LEADER);
+                    operator().onJointMembership(server, ready.role() == RaftRole.LEADER);
                 } else if (notice instanceof Notice.StoreLost lost) {
                     operator().onStoreLost(server, lost);
                 } else if (notice instanceof Notice.LeaseReady) {

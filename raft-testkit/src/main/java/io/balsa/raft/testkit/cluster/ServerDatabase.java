@@ -53,7 +53,7 @@ final class ServerDatabase {
     /** Connects the state machine to the database. The result is empty unless the plan has a durable state machine. */
     Optional<SimulatedDatabase.Connection> connect(StateMachine machine) {
         if (setup.plan().has(Trait.DURABLE)) {
-            check();
+            checkContents();
             connection = Optional.of(contents.connect(machine, this::onStep));
         }
         return connection;
@@ -79,7 +79,7 @@ final class ServerDatabase {
             }
         }
         if (step != SimulatedDatabase.Step.COMMIT || draws.chance(0.2)) {
-            check();
+            checkContents();
         }
         if (server.diskFaults().onDatabaseStep(step)) {
             setup.world().log(server, () -> "loses power at " + step);
@@ -88,7 +88,7 @@ final class ServerDatabase {
         server.touchDisk();
     }
 
-    private void check() {
+    private void checkContents() {
         contents.inspect((records, index) -> setup.observer().onDatabaseRead(server, records, index));
     }
 }

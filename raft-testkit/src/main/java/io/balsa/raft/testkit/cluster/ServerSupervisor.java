@@ -37,7 +37,7 @@ final class ServerSupervisor {
     private final long[] downNanos; // by server: the length of its next outage
     private Optional<Violation> violation = Optional.empty();
     private Runnable onCrash = () -> {};
-    private IntConsumer onEnd = server -> {};
+    private IntConsumer onProcessExit = server -> {};
     private int crashes;
     private boolean faultsEnded;
 
@@ -78,8 +78,8 @@ final class ServerSupervisor {
     /**
      * Registers a listener that receives the number of each server whose process ends while its machine keeps running.
      */
-    void onEnd(IntConsumer listener) {
-        onEnd = listener;
+    void onProcessExit(IntConsumer listener) {
+        onProcessExit = listener;
     }
 
     /** The number of process and machine crashes so far. */
@@ -115,7 +115,7 @@ final class ServerSupervisor {
         world.log(victim, () -> "crashes, " + mode);
         victim.crash(mode);
         if (mode == SimulatedDisk.Crash.PROCESS_ONLY) {
-            onEnd.accept(victim.number());
+            onProcessExit.accept(victim.number());
         }
         scheduleRestart(victim);
         onCrash.run();
@@ -124,7 +124,7 @@ final class ServerSupervisor {
     void close(SimulatedServer victim) {
         world.log(victim, () -> "is closed by its operator");
         victim.close();
-        onEnd.accept(victim.number());
+        onProcessExit.accept(victim.number());
         scheduleRestart(victim);
     }
 
@@ -132,7 +132,7 @@ final class ServerSupervisor {
     void stopIndefinitely(SimulatedServer server) {
         keptDown.set(server.number());
         server.crash(SimulatedDisk.Crash.PROCESS_ONLY);
-        onEnd.accept(server.number());
+        onProcessExit.accept(server.number());
     }
 
     /** Starts all servers that are down. */
@@ -158,8 +158,8 @@ final class ServerSupervisor {
     void onPowerCut() {
         for (SimulatedServer server : servers) {
             if (server.diskFaults().hasLostPower()) {
-                boolean isCounted = counters.isBetweenWrites(server.id()); 
-                boolean betweenWrites = server.diskFaults().lostPowerBetweenWrites() && !isCounted;
+                boolean isCountedByCrash = counters.isBetweenWrites(server.id()); 
+                boolean betweenWrites = server.diskFaults().lostPowerBetweenWrites() && !isCountedByCrash;
                 coverage.count(Counter.CRASHES_BETWEEN_WRITES, betweenWrites ? 1 : 0);
                 losesPowerOnStart.set(server.number(), draws.chance(0.4));
                 crash(server, CrashModes.torn(draws));

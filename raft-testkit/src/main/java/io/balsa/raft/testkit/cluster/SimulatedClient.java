@@ -19,7 +19,7 @@ final class SimulatedClient {
 
     private static final long TIMEOUT_NANOS = 3_000_000_000L;
     // Flood requests are numbered from here, so that they do not collide with regular steps.
-    private static final long FLOOD_STEPS = 1_000_000_000L;
+    private static final long FIRST_FLOOD_STEP = 1_000_000_000L;
 
     private record PendingRequest(SimulatedServer server, RaftNode node) {
 
@@ -53,7 +53,7 @@ final class SimulatedClient {
     /** Starts or resumes sending requests. */
     void start() {
         stopped = false;
-        next();
+        scheduleNextStep();
     }
 
     /** Stops sending new requests. */
@@ -86,12 +86,12 @@ final class SimulatedClient {
         Optional<RaftNode> node = server.node();
         Optional<StateMachine> machine = server.machine();
         if (!stopped && node.isPresent() && machine.isPresent()) {
-            long stepNumber = FLOOD_STEPS + ++floods;
+            long stepNumber = FIRST_FLOOD_STEP + ++floods;
             workload.flood(new Call(number, stepNumber, draws, node.get(), machine.get(), world::nowNanos, () -> {}));
         }
     }
 
-    private void next() {
+    private void scheduleNextStep() {
         if (stopped || busy) {
             return;
         }
@@ -143,7 +143,7 @@ final class SimulatedClient {
         if (lastFinishedStep < stepNumber) {
             lastFinishedStep = stepNumber;
             busy = false;
-            next();
+            scheduleNextStep();
         }
     }
 }

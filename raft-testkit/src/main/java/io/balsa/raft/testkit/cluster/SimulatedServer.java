@@ -117,7 +117,7 @@ final class SimulatedServer extends SimulatedProcess {
         number = (int) id.value();
         initialMembership = setup.plan.initialMembership().contains(id)
                 ? setup.plan.initialMembership()
-                : seedsAmong(setup.plan.initialMembership());
+                : joinSeedsAmong(setup.plan.initialMembership());
         database = new ServerDatabase(this, setup);
     }
 
@@ -163,14 +163,14 @@ final class SimulatedServer extends SimulatedProcess {
         storeId = 0;
         newestSnapshot = LogPosition.ZERO;
         boolean bootstraps = !joins && setup.plan.initialMembership().contains(id);
-        initialMembership = bootstraps ? setup.plan.initialMembership() : seedsAmong(seedMembers);
+        initialMembership = bootstraps ? setup.plan.initialMembership() : joinSeedsAmong(seedMembers);
     }
 
     /**
      * Chooses the members that a joining node contacts: all voters, or half of the time a single voter, which need not
      * be the leader.
      */
-    private Membership seedsAmong(Membership cluster) {
+    private Membership joinSeedsAmong(Membership cluster) {
         Membership all = Plan.joinSeeds(cluster, id);
         Draws ownDraws = Draws.stream(setup.plan.seed(), "seeds " + disks + " of " + id);
         List<Member> voters = List.copyOf(all.members().values());
@@ -254,10 +254,10 @@ final class SimulatedServer extends SimulatedProcess {
 
     /** Whether an injected disk fault justifies a start that fails with this cause. */
     private boolean isExplainedByFault(Throwable cause) {
-        return diskFaults().hasInjectedError() || lacksSpace(cause);
+        return diskFaults().hasInjectedError() || isCausedByFullDisk(cause);
     }
 
-    private boolean lacksSpace(Throwable cause) {
+    private boolean isCausedByFullDisk(Throwable cause) {
         for (Throwable reason = cause; reason != null; reason = reason.getCause()) {
             if (isDiskFull() && NO_SPACE.equals(reason.getMessage())) {
                 return true;
@@ -310,7 +310,7 @@ final class SimulatedServer extends SimulatedProcess {
         try {
             started.start();
         } catch (StorageException e) {
-            requirePower();
+            rethrowPowerCut();
             boolean explained = isExplainedByFault(e);
             crash(SimulatedDisk.Crash.PROCESS_ONLY);
             return Optional.of(new StartFailure(e, explained));
@@ -318,7 +318,7 @@ final class SimulatedServer extends SimulatedProcess {
             starting = false;
         }
         storeId = started.identity().storeId();
-        var unused = started.terminated().whenComplete((done, cause) -> onEnd(started, cause));
+        var unused = started.terminated().whenComplete((done, cause) -> onNodeTerminated(started, cause));
         return Optional.empty();
     }
 
@@ -335,7 +335,7 @@ final class SimulatedServer extends SimulatedProcess {
         return setup.plan.has(Trait.BATCH_APPLY) ? adapter.batched() : adapter.unbatched();
     }
 
-    private void onEnd(NodeRuntime ended, @Nullable Throwable cause) {
+    private void onNodeTerminated(NodeRuntime ended, @Nullable Throwable cause) {
         if (cause != null && ended.equals(node)) {
             failed = true;
             setup.observer.onFailed(this, cause);
@@ -363,13 +363,13 @@ final class SimulatedServer extends SimulatedProcess {
             } finally {
                 closing = false;
             }
-            requirePower();
+            rethrowPowerCut();
             kill();
         }
     }
 
     /** Rethrows a power cut that the node has caught, so that the machine still crashes. */
-    private void requirePower() {
+    private void rethrowPowerCut() {
         if (diskFaults().hasLostPower()) {
             throw new SimulatedDisk.PowerCut(0);
         }

@@ -25,7 +25,7 @@ final class SnapshotsInsideTail {
     private final SimulatedNetwork network;
     private final Nemesis nemesis;
     private final Draws draws;
-    private long nextNanos;
+    private long nextAttemptNanos;
 
     SnapshotsInsideTail(World world, SimulatedNetwork network, Nemesis nemesis, Draws draws) {
         this.world = world;
@@ -36,10 +36,10 @@ final class SnapshotsInsideTail {
 
     void onAcknowledged(SimulatedServer follower, SimulatedServer leader, AppendEntriesAccepted reply) {
         LogPosition snapshot = leader.newestSnapshot();
-        if (world.nowNanos() >= nextNanos
+        if (world.nowNanos() >= nextAttemptNanos
                 && follower.newestSnapshot().index() < snapshot.index()
                 && snapshot.index() < reply.matchIndex()) {
-            nextNanos = world.nowNanos() + INTERVAL_NANOS;
+            nextAttemptNanos = world.nowNanos() + INTERVAL_NANOS;
             world.in(0, () -> {
                 if (leader.leads() && leader.term() == reply.term()) {
                     leader.snapshotFor(follower.id(), snapshot)

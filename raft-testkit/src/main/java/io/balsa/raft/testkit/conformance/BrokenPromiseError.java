@@ -11,14 +11,14 @@ public final class BrokenPromiseError extends AssertionError {
 
     private final String promise;
 
-    BrokenPromiseError(StoragePromise promise, Throwable evidence) {
-        super(promise.name() + " is broken: " + promise.sentence() + "\n  " + describe(evidence), evidence);
+    BrokenPromiseError(StoragePromise promise, Throwable cause) {
+        super(promise.name() + " is broken: " + promise.sentence() + "\n  " + describe(cause), cause);
         this.promise = promise.name();
     }
 
-    private static String describe(Throwable evidence) {
-        @Nullable String message = evidence.getMessage();
-        return evidence instanceof CheckFailure ? String.valueOf(message) : "It threw " + evidence;
+    private static String describe(Throwable cause) {
+        @Nullable String message = cause.getMessage();
+        return cause instanceof CheckFailure ? String.valueOf(message) : "It threw " + cause;
     }
 
     /** The {@linkplain StoragePromise#name name} of the broken promise. */
@@ -31,8 +31,8 @@ public final class BrokenPromiseError extends AssertionError {
 
         private static final long serialVersionUID = 1L;
 
-        CheckFailure(String seen) {
-            super(seen);
+        CheckFailure(String observed) {
+            super(observed);
         }
     }
 }

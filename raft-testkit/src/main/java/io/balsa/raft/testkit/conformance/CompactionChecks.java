@@ -77,9 +77,9 @@ final class CompactionChecks {
     }
 
     private static void reportsTheBase(StorageFixture fixture) {
-        EntryRun kept = membershipRun(ENTRIES + 1, 30, StorageFixture.LATER_MEMBERSHIP);
+        EntryRun membershipEntry = membershipRun(ENTRIES + 1, 30, StorageFixture.LATER_MEMBERSHIP);
         fixture.append(longLog());
-        fixture.append(kept);
+        fixture.append(membershipEntry);
         fixture.takeSnapshot(positionOf(30), "state");
         fixture.storage().compact(25);
         fixture.storage().sync();
@@ -90,7 +90,7 @@ final class CompactionChecks {
         Expect.that(base <= 25, "The log begins after " + base + ", but was compacted up to 25 only.");
         Expect.equal(state.base(), positionOf(base), "the log's base");
         Expect.equal(state.termStarts().get(0), positionOf(base + 1), "the start of the first remaining term");
-        Expect.equal(state.memberships(), entries(kept), "the memberships");
+        Expect.equal(state.memberships(), entries(membershipEntry), "the memberships");
         Expect.equal(state.snapshot().orElseThrow().last(), positionOf(30), "the end of the snapshot");
     }
 

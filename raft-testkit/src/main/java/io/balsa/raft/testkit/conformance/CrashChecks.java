@@ -13,7 +13,7 @@ import java.util.List;
 /** Checks the log and hard state that are recovered after a crash. */
 final class CrashChecks {
 
-    private static final int BEFORE_SECOND_SYNC_OF_TERM_3 = 13; // counts steps of LogScenario
+    private static final int STEPS_BEFORE_SECOND_SYNC_OF_TERM_3 = 13; // counts steps of LogScenario
 
     static final List<StoragePromise> ALL = List.of(
             promise(
@@ -181,7 +181,7 @@ final class CrashChecks {
             syncedTermAndVoteSurvive(history, opened, found);
             unsyncedRunsAreAtomic(history, opened, found);
         });
-        scenario.steps(fixture).subList(0, BEFORE_SECOND_SYNC_OF_TERM_3).forEach(Runnable::run);
+        scenario.steps(fixture).subList(0, STEPS_BEFORE_SECOND_SYNC_OF_TERM_3).forEach(Runnable::run);
         fixture.crash(seed);
         boolean hit = Crashes.cutPowerDuring(fixture, operation, fixture::open);
         fixture.crash(seed + 1L);

@@ -90,9 +90,9 @@ final class Crashes {
         } catch (CheckFailure e) {
             throw new CheckFailure(when + ": " + e.getMessage());
         } catch (RuntimeException e) {
-            CheckFailure evidence = new CheckFailure(when + ", the next open or read threw " + e);
-            evidence.initCause(e);
-            throw evidence;
+            CheckFailure failure = new CheckFailure(when + ", the next open or read threw " + e);
+            failure.initCause(e);
+            throw failure;
         }
     }
 }

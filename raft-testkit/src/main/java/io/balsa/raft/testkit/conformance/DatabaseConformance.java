@@ -146,13 +146,13 @@ public final class DatabaseConformance {
 
     private static void captureIsPointInTime(DatabaseFixture<?> fixture) throws IOException {
         var source = fixture.replicaAt(1);
-        byte[] other = source.snapshot();
+        byte[] olderSnapshot = source.snapshot();
         source.advanceTo(2);
         Object captured = source.state();
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (SnapshotWriter writer = source.capture()) {
             source.advanceTo(3);
-            source.restore(other, 1);
+            source.restore(olderSnapshot, 1);
             source.applyAll(3);
             writer.writeTo(bytes);
         }

@@ -116,7 +116,7 @@ final class DatabaseFixture<M extends DurableStateMachine> implements AutoClosea
 
         private final Path directory;
         private final Map<Long, String> records = new TreeMap<>();
-        private final Map<Map<Long, String>, Object> commits = new LinkedHashMap<>();
+        private final Map<Map<Long, String>, Object> statesByRecords = new LinkedHashMap<>();
         private final List<String> results = new ArrayList<>();
         private @Nullable M machine;
         private long nextKey = (replicas.size() + 1L) * KEYS_PER_REPLICA;
@@ -183,7 +183,7 @@ final class DatabaseFixture<M extends DurableStateMachine> implements AutoClosea
             machine().commit(changes);
             changes.removals().forEach(records::remove);
             records.putAll(describe(changes.puts()));
-            commits.put(new TreeMap<>(records), state());
+            statesByRecords.put(new TreeMap<>(records), state());
         }
 
         SnapshotWriter capture() {
@@ -208,7 +208,7 @@ final class DatabaseFixture<M extends DurableStateMachine> implements AutoClosea
             close();
             machine = subject.create(directory);
             Expect.equal(open(machine()), records, "the records of the last commit");
-            Expect.equal(state(), commits.get(records), "the data of the last commit");
+            Expect.equal(state(), statesByRecords.get(records), "the data of the last commit");
         }
 
         /** Checks that a crash now would leave one of this replica's commits, or a database that can be rebuilt. */
@@ -220,15 +220,15 @@ final class DatabaseFixture<M extends DurableStateMachine> implements AutoClosea
                     recovered.commit(new RecordChanges(true, List.of(), Map.of(0L, new byte[1])));
                     Expect.equal(
                             subject.state(recovered),
-                            commits.values().iterator().next(),
+                            statesByRecords.values().iterator().next(),
                             "the initial state");
                 } else {
                     Expect.that(
-                            commits.containsKey(found),
+                            statesByRecords.containsKey(found),
                             "A crash left records that were never committed here: " + found);
                     Expect.equal(
                             subject.state(recovered),
-                            commits.get(found),
+                            statesByRecords.get(found),
                             "the state that was committed with the recovered records");
                 }
             }

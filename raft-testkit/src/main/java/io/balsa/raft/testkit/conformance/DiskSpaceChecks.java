@@ -51,20 +51,20 @@ final class DiskSpaceChecks {
     private DiskSpaceChecks() {}
 
     /** A check on a store with limited free space. */
-    private interface Attempt {
+    private interface FullDiskCheck {
         void on(StorageFixture fixture, int freeBytes);
     }
 
-    private static StoragePromise onFullDisk(String name, String sentence, Attempt attempt) {
+    private static StoragePromise onFullDisk(String name, String sentence, FullDiskCheck check) {
         return StoragePromise.withManyStores(
-                name, sentence, storage -> withEachFreeSpace(storage, attempt), Ability.CRASH, Ability.FULL_DISK);
+                name, sentence, storage -> withEachFreeSpace(storage, check), Ability.CRASH, Ability.FULL_DISK);
     }
 
-    private static void withEachFreeSpace(StorageUnderTest storage, Attempt attempt) throws Exception {
+    private static void withEachFreeSpace(StorageUnderTest storage, FullDiskCheck check) throws Exception {
         for (int freeBytes : FREE_BYTES) {
             StorageFixture.use(storage, fixture -> {
                 try {
-                    attempt.on(fixture, freeBytes);
+                    check.on(fixture, freeBytes);
                 } catch (CheckFailure e) {
                     throw new CheckFailure("With " + freeBytes + " bytes free: " + e.getMessage());
                 }

@@ -48,23 +48,23 @@ final class FailureChecks {
     private FailureChecks() {}
 
     /** A sequence of calls in which one disk operation fails. */
-    private interface Attempt {
+    private interface FailingCalls {
         /** Returns whether the failing operation was reached. */
         boolean runWithFailureAt(StorageFixture fixture, int operation);
     }
 
-    private static StoragePromise promise(String name, String sentence, Attempt attempt) {
+    private static StoragePromise promise(String name, String sentence, FailingCalls failingCalls) {
         return StoragePromise.withManyStores(
-                name, sentence, storage -> atEveryPoint(storage, attempt), Ability.CRASH, Ability.FAIL_AT_OPERATION);
+                name, sentence, storage -> atEveryPoint(storage, failingCalls), Ability.CRASH, Ability.FAIL_AT_OPERATION);
     }
 
-    private static void atEveryPoint(StorageUnderTest storage, Attempt attempt) throws Exception {
+    private static void atEveryPoint(StorageUnderTest storage, FailingCalls failingCalls) throws Exception {
         boolean[] hit = {true};
         for (int operation = 0; hit[0] && operation < Crashes.MAX_OPERATIONS; operation++) {
             int at = operation;
             StorageFixture.use(storage, fixture -> {
                 try {
-                    hit[0] = attempt.runWithFailureAt(fixture, at);
+                    hit[0] = failingCalls.runWithFailureAt(fixture, at);
                 } catch (CheckFailure e) {
                     throw new CheckFailure("When operation " + at + " fails: " + e.getMessage());
                 }

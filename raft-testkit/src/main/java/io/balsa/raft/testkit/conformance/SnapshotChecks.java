@@ -97,21 +97,21 @@ final class SnapshotChecks {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        expectStream(fixture, taken, stream.flip());
+        expectContents(fixture, taken, stream.flip());
 
         SnapshotInfo sent = new SnapshotInfo(at(9, 3), 0, LATER_MEMBERSHIP, taken.sizeBytes(), taken.checksum());
         try (SnapshotSink sink = fixture.storage().receiveSnapshot(sent)) {
             sink.write(stream.duplicate());
             sink.commit();
         }
-        expectStream(fixture, sent, stream);
+        expectContents(fixture, sent, stream);
     }
 
     private static SnapshotFile file(String name, String text) {
         return SnapshotFile.copied(name, () -> new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8)));
     }
 
-    private static void expectStream(StorageFixture fixture, SnapshotInfo snapshot, ByteBuffer stream) {
+    private static void expectContents(StorageFixture fixture, SnapshotInfo snapshot, ByteBuffer stream) {
         try (SnapshotSource source =
                 fixture.storage().openSnapshot(snapshot.last()).orElseThrow()) {
             ByteBuffer read = ByteBuffer.allocate(stream.capacity());

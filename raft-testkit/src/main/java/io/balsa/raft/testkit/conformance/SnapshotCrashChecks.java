@@ -67,12 +67,12 @@ final class SnapshotCrashChecks {
         private static final String FIRST = "first";
         private static final String SECOND = Values.longText();
 
-        private final boolean onlyCommitted;
+        private final boolean checksDurability;
         private @Nullable SnapshotSink sink;
         private int committed;
 
-        Taking(boolean onlyCommitted) {
-            this.onlyCommitted = onlyCommitted;
+        Taking(boolean checksDurability) {
+            this.checksDurability = checksDurability;
         }
 
         @Override
@@ -105,17 +105,17 @@ final class SnapshotCrashChecks {
             Optional<SnapshotInfo> first = Optional.of(announced(at(3, 1), FIRST));
             Optional<SnapshotInfo> second = Optional.of(announced(at(5, 2), SECOND));
             List<Optional<SnapshotInfo>> all = List.of(Optional.empty(), first, second);
-            int survivors = all.indexOf(found.snapshot());
-            if (onlyCommitted) {
+            int recoveredNumber = all.indexOf(found.snapshot());
+            if (checksDurability) {
                 Expect.that(
-                        survivors >= committed, committed + " snapshots were committed, but found " + found.snapshot());
+                        recoveredNumber >= committed, committed + " snapshots were committed, but found " + found.snapshot());
                 return;
             }
-            int maxSurvivors = Math.min(committed + 1, 2);
+            int maxRecoveredNumber = Math.min(committed + 1, 2);
             Expect.that(
-                    survivors >= 0 && survivors <= maxSurvivors,
+                    recoveredNumber >= 0 && recoveredNumber <= maxRecoveredNumber,
                     committed + " snapshots were committed, but found " + found.snapshot() + " instead of "
-                            + all.subList(0, maxSurvivors + 1));
+                            + all.subList(0, maxRecoveredNumber + 1));
             found.snapshot().map(SnapshotInfo::last).ifPresent(last -> {
                 String contents = last.index() == 3 ? FIRST : SECOND;
                 Expect.that(
@@ -123,7 +123,7 @@ final class SnapshotCrashChecks {
                         "The snapshot of " + last + " has the wrong contents.");
             });
             Expect.that(
-                    survivors == 2 || !fixture.hasSnapshot(at(5, 2)),
+                    recoveredNumber == 2 || !fixture.hasSnapshot(at(5, 2)),
                     "A snapshot that open did not report can be opened.");
         }
     }
@@ -133,7 +133,7 @@ final class SnapshotCrashChecks {
 
         private static final LogPosition LAST = at(9, 2);
         private static final String CONTENTS = Values.longText();
-        private static final int PART = 200_000;
+        private static final int FIRST_PART_BYTES = 200_000;
 
         private @Nullable SnapshotSink sink;
 
@@ -141,7 +141,7 @@ final class SnapshotCrashChecks {
         public List<Runnable> steps(StorageFixture fixture) {
             return List.of(
                     () -> sink = fixture.storage().receiveSnapshot(announced(LAST, CONTENTS)),
-                    () -> currentSink().write(bytes(CONTENTS.substring(0, PART))),
+                    () -> currentSink().write(bytes(CONTENTS.substring(0, FIRST_PART_BYTES))),
                     () -> currentSink().close(),
                     () -> sink = fixture.storage().receiveSnapshot(announced(LAST, CONTENTS)),
                     () -> currentSink()
@@ -169,19 +169,19 @@ final class SnapshotCrashChecks {
 
         private static final LogPosition LAST = at(5, 3);
 
-        private final boolean onlySynced;
+        private final boolean checksDurability;
         private @Nullable SnapshotSink sink;
-        private List<LogEntry> old = List.of();
+        private List<LogEntry> oldLog = List.of();
         private boolean isSynced;
 
-        Installing(boolean onlySynced) {
-            this.onlySynced = onlySynced;
+        Installing(boolean checksDurability) {
+            this.checksDurability = checksDurability;
         }
 
         @Override
         public void prepare(StorageFixture fixture) {
             fixture.appendSix();
-            old = fixture.entriesFrom(1);
+            oldLog = fixture.entriesFrom(1);
         }
 
         @Override
@@ -205,9 +205,9 @@ final class SnapshotCrashChecks {
                     && (entries.equals(next) || (entries.isEmpty() && !isSynced))
                     && found.snapshot().equals(Optional.of(announced(LAST, "received")));
             boolean isOld = found.base().equals(LogPosition.ZERO)
-                    && entries.equals(old)
+                    && entries.equals(oldLog)
                     && found.snapshot().isEmpty();
-            if (onlySynced) {
+            if (checksDurability) {
                 Expect.that(isNew || !isSynced, "The snapshot of " + LAST + " was installed, but found " + found);
             } else {
                 Expect.that(isNew || isOld, "Expected the old log or the new one, but found " + found + " " + entries);

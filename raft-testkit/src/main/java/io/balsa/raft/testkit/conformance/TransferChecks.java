@@ -16,7 +16,7 @@ final class TransferChecks {
 
     private static final LogPosition LAST = at(9, 2);
     private static final String CONTENTS = Values.longText();
-    private static final int PART = 250_000;
+    private static final int FIRST_PART_BYTES = 250_000;
 
     static final List<StoragePromise> ALL = List.of(
             StoragePromise.of(
@@ -62,7 +62,7 @@ final class TransferChecks {
 
     private static void receivePart(StorageFixture fixture) {
         try (SnapshotSink sink = fixture.storage().receiveSnapshot(announced(LAST, CONTENTS))) {
-            sink.write(bytes(CONTENTS.substring(0, PART)));
+            sink.write(bytes(CONTENTS.substring(0, FIRST_PART_BYTES)));
         }
     }
 
@@ -74,8 +74,8 @@ final class TransferChecks {
 
         try (SnapshotSink sink = fixture.storage().receiveSnapshot(announced(LAST, CONTENTS))) {
             Expect.that(
-                    sink.position() > PART / 2 && sink.position() <= PART,
-                    "A transfer that stopped at " + PART + " resumes at " + sink.position() + ".");
+                    sink.position() > FIRST_PART_BYTES / 2 && sink.position() <= FIRST_PART_BYTES,
+                    "A transfer that stopped at " + FIRST_PART_BYTES + " resumes at " + sink.position() + ".");
             sink.write(bytes(CONTENTS.substring((int) sink.position())));
             Expect.equal(sink.commit(), announced(LAST, CONTENTS), "the result of commit");
         }

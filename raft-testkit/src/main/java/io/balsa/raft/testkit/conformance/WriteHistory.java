@@ -14,8 +14,8 @@ final class WriteHistory {
 
     private final List<List<LogEntry>> logs = new ArrayList<>(List.of(List.of()));
     private final List<HardState> hardStates = new ArrayList<>(List.of(HardState.INITIAL));
-    private int syncedLog;
-    private int syncedHardState;
+    private int syncedLogPosition;
+    private int syncedHardStatePosition;
 
     /** Records the hard state before it is written, because an interrupted write may still take effect. */
     void write(StorageFixture fixture, HardState next) {
@@ -34,8 +34,8 @@ final class WriteHistory {
     /** Records the sync only after it has returned. */
     void sync(StorageFixture fixture) {
         fixture.storage().sync();
-        syncedLog = logs.size() - 1;
-        syncedHardState = hardStates.size() - 1;
+        syncedLogPosition = logs.size() - 1;
+        syncedHardStatePosition = hardStates.size() - 1;
     }
 
     /** The current log. */
@@ -60,24 +60,24 @@ final class WriteHistory {
 
     /** The log as of the last sync, and every one since. */
     List<List<LogEntry>> logsSinceSync() {
-        return logs.subList(syncedLog, logs.size());
+        return logs.subList(syncedLogPosition, logs.size());
     }
 
     /** The hard state as of the last sync, and every one since. */
     List<HardState> hardStatesSinceSync() {
-        return hardStates.subList(syncedHardState, hardStates.size());
+        return hardStates.subList(syncedHardStatePosition, hardStates.size());
     }
 
     /** The synced entries that no later write has overwritten. */
     List<LogEntry> syncedEntries() {
-        List<LogEntry> syncedEntries = logs.get(syncedLog);
+        List<LogEntry> syncedEntries = logs.get(syncedLogPosition);
         for (List<LogEntry> later : logsSinceSync()) {
-            int same = 0;
-            while (same < Math.min(syncedEntries.size(), later.size())
-                    && syncedEntries.get(same).equals(later.get(same))) {
-                same++;
+            int commonPrefix = 0;
+            while (commonPrefix < Math.min(syncedEntries.size(), later.size())
+                    && syncedEntries.get(commonPrefix).equals(later.get(commonPrefix))) {
+                commonPrefix++;
             }
-            syncedEntries = syncedEntries.subList(0, same);
+            syncedEntries = syncedEntries.subList(0, commonPrefix);
         }
         return syncedEntries;
     }

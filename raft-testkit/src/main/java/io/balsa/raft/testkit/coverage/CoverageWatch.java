@@ -88,7 +88,7 @@ public final class CoverageWatch {
      * Whether the cluster is in the state from which figure 8 of the paper arises: an entry of a term before the
      * current leader's is on a majority, but is not known to be committed.
      */
-    public boolean isFigure8Near() {
+    public boolean hasOldUncommittedEntryOnMajority() {
         long term = majorities.termAt(committedLog.last() + 1L);
         return term != 0 && term < elections.highestLeaderTerm();
     }
@@ -135,7 +135,7 @@ public final class CoverageWatch {
     }
 
     /** Whether a snapshot is durable and the truncation of the log that it covers is still pending. */
-    public boolean isBeforeLogCut(NodeId id) {
+    public boolean isLogTruncationPending(NodeId id) {
         return server(id).snapshotStage != SnapshotStage.NONE;
     }
 
@@ -191,8 +191,8 @@ public final class CoverageWatch {
     }
 
     /** The storage has installed a snapshot or compacted the log. */
-    public void onLogCut(NodeId id) {
-        snapshots.onLogCut(server(id));
+    public void onLogPrefixDropped(NodeId id) {
+        snapshots.onLogPrefixDropped(server(id));
     }
 
     // --- requests ---
@@ -201,7 +201,7 @@ public final class CoverageWatch {
      * Records a refused admin request. Only refused snapshot requests depend on this, because the core's notices report
      * the other refusals too.
      */
-    public void onSnapshotRefused(ChangeRefusal reason) {
+    public void onAdminRequestRefused(ChangeRefusal reason) {
         marks.onRefusal(reason);
     }
 
@@ -254,7 +254,7 @@ public final class CoverageWatch {
             coverage.count(Counter.MESSAGES_TERMS_LATE);
         }
         if (message instanceof PreVote request) {
-            server.preVotes.add(refusalCounter(core, request));
+            server.preVoteRefusalCounters.add(refusalCounter(core, request));
         } else if (message instanceof ReadRequest && termsLate == 0) {
             onReadRequested(core);
         } else if (message instanceof InstallSnapshot chunk) {
@@ -348,7 +348,7 @@ public final class CoverageWatch {
 
     /** Matches a reply with its request. Replies are sent in the order of the requests. */
     private void onPreVoteReply(WatchedServer server, PreVoteReply reply) {
-        Counter refused = server.preVotes.poll();
+        Counter refused = server.preVoteRefusalCounters.poll();
         if (refused != null && !reply.granted() && refused != Counter.MESSAGES_A_TERM_LATE) {
             coverage.count(refused);
         }

@@ -18,7 +18,7 @@ final class ElectionCounts {
     private final long maxSyncNanos;
     private final Map<Long, Term> terms = new TreeMap<>();
     private long highestLeaderTerm;
-    private boolean lostInFlight; // since the last election
+    private boolean leaderLeftProposalsInFlight; // since the last election
 
     ElectionCounts(Coverage coverage, long maxSyncNanos) {
         this.coverage = coverage;
@@ -67,14 +67,14 @@ final class ElectionCounts {
 
     /** A leader has stepped down or crashed. */
     void onLeadershipEnded(WatchedServer leader) {
-        lostInFlight |= leader.hasProposalsInFlight();
+        leaderLeftProposalsInFlight |= leader.hasProposalsInFlight();
         leader.lastProposedIndex = 0;
     }
 
     private void onWon(long term, Iterable<WatchedServer> all) {
         coverage.count(Counter.ELECTIONS_WON);
         term(term).hadLeader = true;
-        boolean inFlight = lostInFlight;
+        boolean inFlight = leaderLeftProposalsInFlight;
         for (WatchedServer other : all) {
             // The previous leader might not have learned of the election yet.
             inFlight |=
@@ -83,7 +83,7 @@ final class ElectionCounts {
         if (inFlight) {
             coverage.count(Counter.LEADER_CHANGES_IN_FLIGHT);
         }
-        lostInFlight = false;
+        leaderLeftProposalsInFlight = false;
         highestLeaderTerm = Math.max(highestLeaderTerm, term);
     }
 

@@ -68,7 +68,7 @@ final class MembershipCounts {
         } else if (before.isJoint()) {
             coverage.count(Counter.JOINT_LEFT);
             coverage.count(Counter.JOINT_SURVIVED, term > jointTerm ? 1 : 0);
-        } else if (!withoutStores(before).equals(withoutStores(after))) {
+        } else if (!withoutStoreIds(before).equals(withoutStoreIds(after))) {
             coverage.count(Counter.SIMPLE_CHANGES);
         }
         for (NodeId id : after.members().keySet()) {
@@ -79,7 +79,7 @@ final class MembershipCounts {
         }
     }
 
-    private static Membership withoutStores(Membership membership) {
+    private static Membership withoutStoreIds(Membership membership) {
         var members = new TreeMap<NodeId, Member>();
         membership.members().forEach((id, member) -> members.put(id, member.withStore(0)));
         return new Membership(members, membership.voters(), membership.outgoingVoters(), membership.learners());

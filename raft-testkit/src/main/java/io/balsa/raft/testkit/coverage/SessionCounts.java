@@ -10,33 +10,33 @@ import io.balsa.raft.storage.EntryRun;
 final class SessionCounts {
 
     private final Coverage coverage;
-    private long last; // the last session entry that any server applied
+    private long lastCountedIndex; // the last session entry that any server applied
 
     SessionCounts(Coverage coverage) {
         this.coverage = coverage;
     }
 
-    void onApplied(EntryRun run, long index, byte[] answer) {
-        if (run.kind() == EntryKind.SESSION && index > last && !SessionRequest.hasLaterVersion(run.payload(index))) {
-            last = index;
-            onAnswer(SessionAnswer.decode(answer));
+    void onApplied(EntryRun run, long index, byte[] result) {
+        if (run.kind() == EntryKind.SESSION && index > lastCountedIndex && !SessionRequest.hasLaterVersion(run.payload(index))) {
+            lastCountedIndex = index;
+            onResult(SessionAnswer.decode(result));
         }
     }
 
-    private void onAnswer(SessionAnswer answer) {
-        if (answer instanceof SessionAnswer.Opened) {
+    private void onResult(SessionAnswer result) {
+        if (result instanceof SessionAnswer.Opened) {
             coverage.see(Mark.SESSION_OPENED);
-        } else if (answer instanceof SessionAnswer.KeptAlive) {
+        } else if (result instanceof SessionAnswer.KeptAlive) {
             coverage.see(Mark.SESSION_KEPT_ALIVE);
-        } else if (answer instanceof SessionAnswer.Closed) {
+        } else if (result instanceof SessionAnswer.Closed) {
             coverage.see(Mark.SESSION_CLOSED);
-        } else if (answer instanceof SessionAnswer.Executed executed) {
+        } else if (result instanceof SessionAnswer.Executed executed) {
             coverage.see(Mark.SESSION_EXECUTED);
             coverage.count(Counter.DUPLICATES_SUPPRESSED, executed.repeated() ? 1 : 0);
-        } else if (answer instanceof SessionAnswer.ResultDropped) {
+        } else if (result instanceof SessionAnswer.ResultDropped) {
             coverage.see(Mark.SESSION_RESULT_DROPPED);
             coverage.count(Counter.DUPLICATES_SUPPRESSED);
-        } else if (answer instanceof SessionAnswer.Refused refused) {
+        } else if (result instanceof SessionAnswer.Refused refused) {
             onRefusal(refused.reason());
         }
     }

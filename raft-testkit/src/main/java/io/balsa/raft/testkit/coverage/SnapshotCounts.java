@@ -86,12 +86,12 @@ final class SnapshotCounts {
         if (snapshot.index() <= core.commitIndex()) {
             return;
         }
-        long common = Math.min(core.lastIndex(), snapshot.index());
+        long lastCommonIndex = Math.min(core.lastIndex(), snapshot.index());
         boolean longer = core.lastIndex() > snapshot.index();
-        boolean conflicting = common > core.commitIndex() && core.termAt(common) != committedLog.termAt(common);
-        long membership = core.membershipIndex();
+        boolean conflicting = lastCommonIndex > core.commitIndex() && core.termAt(lastCommonIndex) != committedLog.termAt(lastCommonIndex);
+        long membershipIndex = core.membershipIndex();
         boolean uncommittedMembership =
-                membership > core.commitIndex() && core.termAt(membership) != committedLog.termAt(membership);
+                membershipIndex > core.commitIndex() && core.termAt(membershipIndex) != committedLog.termAt(membershipIndex);
         coverage.count(Counter.SNAPSHOTS_ON_LONGER_LOG, longer ? 1 : 0);
         coverage.count(Counter.SNAPSHOTS_ON_CONFLICTING_LOG, conflicting ? 1 : 0);
         coverage.count(Counter.SNAPSHOTS_ON_MEMBERSHIP, uncommittedMembership ? 1 : 0);
@@ -114,7 +114,7 @@ final class SnapshotCounts {
         server.snapshotStage = willTruncate ? SnapshotStage.PUBLISHED : SnapshotStage.NONE;
     }
 
-    void onLogCut(WatchedServer server) {
+    void onLogPrefixDropped(WatchedServer server) {
         server.snapshotStage = SnapshotStage.NONE;
     }
 

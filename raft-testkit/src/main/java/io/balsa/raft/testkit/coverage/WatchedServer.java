@@ -27,7 +27,7 @@ final class WatchedServer {
     final LoggedMemberships memberships; // in its log
     final Deque<Write> unsynced = new ArrayDeque<>();
     final List<EntryRun> written = new ArrayList<>(); // since the last sync
-    final Deque<Counter> preVotes = new ArrayDeque<>(); // one per unanswered request
+    final Deque<Counter> preVoteRefusalCounters = new ArrayDeque<>(); // one per unanswered request
     int hardStatesWritten; // since the last sync
     int incarnations;
     RaftRole role = RaftRole.FOLLOWER;
@@ -130,7 +130,7 @@ final class WatchedServer {
     /** Discards the volatile state, because the process has ended. */
     void onStopped() {
         unsynced.clear();
-        preVotes.clear();
+        preVoteRefusalCounters.clear();
         hardStatesWritten = 0;
         role = RaftRole.FOLLOWER;
         candidacyTerm = 0;

@@ -39,8 +39,8 @@ final class BoundedTransport implements Transport {
     private final SimulatedHost host;
     private final HostCluster cluster;
     private final Transport network;
-    private final Map<NodeId, Stream> main = new TreeMap<>();
-    private final Map<NodeId, Stream> bulk = new TreeMap<>();
+    private final Map<NodeId, Stream> mainStreams = new TreeMap<>();
+    private final Map<NodeId, Stream> bulkStreams = new TreeMap<>();
 
     BoundedTransport(SimulatedHost host) {
         this.host = host;
@@ -70,7 +70,7 @@ final class BoundedTransport implements Transport {
     }
 
     private Stream stream(NodeId to, Lane lane) {
-        return (lane == Lane.BULK ? bulk : main).computeIfAbsent(to, Stream::new);
+        return (lane == Lane.BULK ? bulkStreams : mainStreams).computeIfAbsent(to, Stream::new);
     }
 
     @Override

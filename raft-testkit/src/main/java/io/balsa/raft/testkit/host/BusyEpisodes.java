@@ -56,14 +56,14 @@ final class BusyEpisodes {
      * the deletion of segments (G5).
      */
     void overloadGroup() {
-        SimulatedGroup hot = cluster.pick(cluster.groups);
-        SimulatedReplica leader = hot.awaitLeader(hot.hosts);
+        SimulatedGroup overloaded = cluster.pick(cluster.groups);
+        SimulatedReplica leader = overloaded.awaitLeader(overloaded.hosts);
         int rounds = 12;
         for (int i = 0; i < 4 * rounds; i++) {
-            cluster.world.in(i / 4 * ELECTION_TIMEOUT / rounds, () -> hot.startWrite(leader, 900));
+            cluster.world.in(i / 4 * ELECTION_TIMEOUT / rounds, () -> overloaded.startWrite(leader, 900));
         }
         for (SimulatedGroup other : cluster.groups) {
-            if (!other.equals(hot)) {
+            if (!other.equals(overloaded)) {
                 requireQuickSuccess(other, other.write(other.awaitLeader(other.hosts)));
             }
         }
@@ -108,7 +108,7 @@ final class BusyEpisodes {
     /** A full disk may delay the host's replicas, but must not stop them. */
     void fillDisk() {
         cluster.pick(cluster.hosts).fillDisk();
-        writeToAll(30);
+        writeToRandomGroups(30);
     }
 
     /**
@@ -116,7 +116,7 @@ final class BusyEpisodes {
      * without that host: the group could not be repaired, so the host's store would refuse to open.
      */
     void corruptLog() {
-        writeToAll(8);
+        writeToRandomGroups(8);
         cluster.settle();
         SimulatedHost host = cluster.pick(cluster.hosts);
         host.close();
@@ -125,7 +125,7 @@ final class BusyEpisodes {
         }
     }
 
-    private void writeToAll(int commands) {
+    private void writeToRandomGroups(int commands) {
         for (int i = 0; i < commands; i++) {
             SimulatedGroup group = cluster.pick(cluster.groups);
             group.leaderOn(group.hosts).ifPresent(leader -> group.startWrite(leader, 700));

@@ -73,7 +73,7 @@ final class CheckedClient {
         var unused = result.thenApply(CheckedClient::countOf).thenAccept(count -> {
             long survivingCount = group.history.survivingCount(written.state);
             boolean isUndone = survivingCount < written.state.count();
-            if (isUndone ? client.bindsIndexesToHistory() : count < survivingCount) {
+            if (isUndone ? client.refusesIndexesFromBeforeRestore() : count < survivingCount) {
                 cluster.fail(group, new Violation("R5", this + " read " + count + ", which misses its " + written));
             }
         });

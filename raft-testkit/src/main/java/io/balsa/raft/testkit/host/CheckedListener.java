@@ -60,7 +60,7 @@ final class CheckedListener implements LeadershipListener {
     /**
      * Whether the last callback matches the replica's role. Always true after a crash, because no callback can follow.
      */
-    boolean isCurrent() {
+    boolean matchesRole() {
         return hasCrashed() || heldTerm == (removed || !replica.isRunning() ? NONE : leadingTerm());
     }
 
@@ -79,9 +79,9 @@ final class CheckedListener implements LeadershipListener {
     }
 
     /** Fails the run directly, because the node ignores exceptions from a listener. */
-    private void require(boolean holds, String fault) {
+    private void require(boolean holds, String violation) {
         if (!holds) {
-            cluster.fail(replica, new Violation("E1", "a leadership listener " + fault));
+            cluster.fail(replica, new Violation("E1", "a leadership listener " + violation));
         }
     }
 }

@@ -12,7 +12,7 @@ final class ClientLinks {
     private final Draws draws;
     private final BitSet cut = new BitSet();
     private double faultRate;
-    private long lastLateNanos;
+    private long lastArrivalNanos;
 
     ClientLinks(HostCluster cluster) {
         this.cluster = cluster;
@@ -33,7 +33,7 @@ final class ClientLinks {
     long heal() {
         cut.clear();
         faultRate = 0;
-        return Math.max(0, lastLateNanos - cluster.world.nowNanos());
+        return Math.max(0, lastArrivalNanos - cluster.world.nowNanos());
     }
 
     /** Whether requests to this host time out instead of being refused. Most crashes take the whole machine down. */
@@ -55,7 +55,7 @@ final class ClientLinks {
             return draws.between(20_000, LATENCY_NANOS);
         }
         long nanos = draws.logUniform(LATENCY_NANOS, 4 * HostCluster.ELECTION_TIMEOUT);
-        lastLateNanos = Math.max(lastLateNanos, cluster.world.nowNanos() + nanos);
+        lastArrivalNanos = Math.max(lastArrivalNanos, cluster.world.nowNanos() + nanos);
         return nanos;
     }
 }

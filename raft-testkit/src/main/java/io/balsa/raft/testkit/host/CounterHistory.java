@@ -26,7 +26,7 @@ final class CounterHistory {
     private final Map<Long, Long> countByCommand = new HashMap<>();
     private final Set<Long> refused = new HashSet<>();
     private final Set<Long> anonymousCounts = new HashSet<>();
-    private final Set<Long> claimedCounts = new HashSet<>();
+    private final Set<Long> acknowledgedAnonymousCounts = new HashSet<>();
     private final List<Long> restoredCounts = new ArrayList<>();
     private long commands;
     private long anonymousCommands; // sent and not refused
@@ -63,7 +63,7 @@ final class CounterHistory {
 
     void onAcknowledged(long command, long count, Start start) {
         boolean matchesCommand = command == ANONYMOUS
-                ? anonymousCounts.contains(count) && claimedCounts.add(count)
+                ? anonymousCounts.contains(count) && acknowledgedAnonymousCounts.add(count)
                 : countByCommand.getOrDefault(command, -1L) == count;
         if (!matchesCommand) {
             throw new Violation(
@@ -101,7 +101,7 @@ final class CounterHistory {
     void onRestored(long count) {
         countByCommand.values().removeIf(later -> later > count);
         anonymousCounts.removeIf(later -> later > count);
-        claimedCounts.removeIf(later -> later > count);
+        acknowledgedAnonymousCounts.removeIf(later -> later > count);
         restoredCounts.add(count);
         highestObserved = count;
     }

@@ -150,7 +150,7 @@ final class EmbeddedClient implements HostClient {
     }
 
     @Override
-    public boolean bindsIndexesToHistory() {
+    public boolean refusesIndexesFromBeforeRestore() {
         return false;
     }
 

@@ -33,7 +33,7 @@ final class GroupApplication {
     private final byte[] padding;
     private final List<CheckedListener> listeners = new ArrayList<>();
     private @Nullable FullReplay replay;
-    private @Nullable SafetyOracle replayedHistory; // a restore gives the group a new oracle, which ends the replay
+    private @Nullable SafetyOracle replayedOracle; // a restore gives the group a new oracle, which ends the replay
 
     GroupApplication(HostCluster cluster, SimulatedGroup group) {
         this.cluster = cluster;
@@ -65,12 +65,12 @@ final class GroupApplication {
 
     /** Called when any replica has applied an entry of any kind. */
     void onApplied(EntryRun run, long index, byte[] result) {
-        if (index == 1 && has(Trait.DURABLE) && !group.oracle.equals(replayedHistory)) {
+        if (index == 1 && has(Trait.DURABLE) && !group.oracle.equals(replayedOracle)) {
             replay = new FullReplay(cluster.plan.config());
             replay.limitSessions(SimulatedGroup.SESSION_LIMITS);
-            replayedHistory = group.oracle;
+            replayedOracle = group.oracle;
         }
-        if (replay != null && group.oracle.equals(replayedHistory)) {
+        if (replay != null && group.oracle.equals(replayedOracle)) {
             replay.onApplied(run, index, result);
         }
     }
@@ -80,7 +80,7 @@ final class GroupApplication {
      * incomplete.
      */
     void checkDatabase(NodeId host, Map<Long, byte[]> records, long dataIndex) {
-        if (replay != null && group.oracle.equals(replayedHistory)) {
+        if (replay != null && group.oracle.equals(replayedOracle)) {
             replay.check(host, records, dataIndex);
             cluster.coverage.count(HostCounter.DATABASES_COMPARED);
         }
@@ -103,7 +103,7 @@ final class GroupApplication {
                 "E2",
                 "the leadership listeners of " + group + " to match the roles",
                 MAX_WAIT,
-                () -> listeners.stream().allMatch(CheckedListener::isCurrent));
+                () -> listeners.stream().allMatch(CheckedListener::matchesRole));
         listeners.removeIf(CheckedListener::isFinished);
     }
 }

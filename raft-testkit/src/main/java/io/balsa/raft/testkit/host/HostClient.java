@@ -26,7 +26,7 @@ interface HostClient {
      * Whether the client refuses to read at an index that it obtained before a restore. An embedded client cannot,
      * because it passes only the number to the node.
      */
-    boolean bindsIndexesToHistory();
+    boolean refusesIndexesFromBeforeRestore();
 
     /**
      * Ends the process without ending its sessions. Requests that were sent may still arrive, but no future completes.

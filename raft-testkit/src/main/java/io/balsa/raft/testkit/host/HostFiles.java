@@ -82,7 +82,7 @@ final class HostFiles {
         flip(directory, snapshots.get(snapshots.size() - 1), draws::nextLong);
     }
 
-    private void flip(Disk directory, String name, Offset offsetChoice) {
+    private void flip(Disk directory, String name, OffsetChoice offsetChoice) {
         withFile(directory, name, file -> {
             long offset = offsetChoice.within(file.size());
             host.cluster.world.log(host, () -> "has a flipped bit in " + name + " at " + offset);
@@ -109,7 +109,7 @@ final class HostFiles {
         }
     }
 
-    private static long withFile(Disk directory, String name, Access access) {
+    private static long withFile(Disk directory, String name, FileAction access) {
         try (DiskFile file = directory.open(name)) {
             return access.to(file);
         } catch (IOException e) {
@@ -117,11 +117,11 @@ final class HostFiles {
         }
     }
 
-    private interface Access {
+    private interface FileAction {
         long to(DiskFile file) throws IOException;
     }
 
-    private interface Offset {
+    private interface OffsetChoice {
         long within(long sizeBytes);
     }
 }

@@ -29,10 +29,10 @@ final class HostLinks implements Fates {
     private final BitSet cut = new BitSet();
     private final Map<Integer, Long> bytesPerSecond = new TreeMap<>(); // by sending host
     private Hold hold = Hold.NONE;
-    private double loss;
+    private double lossRate;
     private double lateRate;
     private double duplicationRate;
-    private long lastLateNanos;
+    private long lastArrivalNanos;
 
     HostLinks(World world, Draws draws) {
         this.world = world;
@@ -46,8 +46,8 @@ final class HostLinks implements Fates {
     }
 
     /** Sets the probabilities that a frame is lost, arrives seconds late, and arrives again seconds later. */
-    void degrade(double loss, double lateRate, double duplicationRate) {
-        this.loss = loss;
+    void degrade(double lossRate, double lateRate, double duplicationRate) {
+        this.lossRate = lossRate;
         this.lateRate = lateRate;
         this.duplicationRate = duplicationRate;
     }
@@ -83,12 +83,12 @@ final class HostLinks implements Fates {
         degrade(0, 0, 0);
         bytesPerSecond.clear();
         hold = Hold.NONE;
-        return Math.max(0, lastLateNanos - world.nowNanos());
+        return Math.max(0, lastArrivalNanos - world.nowNanos());
     }
 
     @Override
     public Fate fate(int link, int kind, long number) {
-        if (cut.get(link) || draws.chance(loss)) {
+        if (cut.get(link) || draws.chance(lossRate)) {
             return Fate.LOST;
         }
         if (world.nowNanos() < hold.untilNanos && link / SimulatedNetwork.link(1, 0) == hold.host) {
@@ -106,7 +106,7 @@ final class HostLinks implements Fates {
     }
 
     private long recordArrival(long nanos) {
-        lastLateNanos = Math.max(lastLateNanos, world.nowNanos() + nanos);
+        lastArrivalNanos = Math.max(lastArrivalNanos, world.nowNanos() + nanos);
         return nanos;
     }
 }

@@ -22,7 +22,7 @@ public final class HostRun {
 
     private final HostCluster cluster;
     private int episodes;
-    private String current = "bootstrap";
+    private String currentEpisode = "bootstrap";
 
     /** The run of this seed with embedded clients, optionally with a trace. */
     public HostRun(long seed, Optional<Trace> trace) {
@@ -47,7 +47,7 @@ public final class HostRun {
             cluster.settle();
             runEpisodes();
         } catch (RuntimeException | AssertionError e) {
-            violation = Optional.of(FailureCauses.asViolation(current, e));
+            violation = Optional.of(FailureCauses.asViolation(currentEpisode, e));
         }
         World world = cluster.world;
         return new RunResult(
@@ -73,16 +73,16 @@ public final class HostRun {
             begin(episode.name());
             cluster.clients.beginEpisode();
             episode.action().run();
-            recover(episodes == EPISODES - 1 ? 1 : 0.2);
+            endEpisode(episodes == EPISODES - 1 ? 1 : 0.2);
         }
         begin("final restart");
         cluster.hosts.forEach(SimulatedHost::crash);
-        recover(0.2);
+        endEpisode(0.2);
         cluster.groups.forEach(group -> group.retryUntilDone(group.hosts, group::read));
     }
 
     private void begin(String episode) {
-        current = episode;
+        currentEpisode = episode;
         cluster.world.log("episode", () -> episode);
     }
 
@@ -90,8 +90,8 @@ public final class HostRun {
      * Ends an episode. With the given probability, it first runs one of the two checks of {@link MinorityCheck}. It
      * cannot run both, because each changes the cluster's state.
      */
-    private void recover(double probability) {
-        if (cluster.draws.chance(probability)) {
+    private void endEpisode(double minorityCheckProbability) {
+        if (cluster.draws.chance(minorityCheckProbability)) {
             MinorityCheck check = new MinorityCheck(cluster);
             if (cluster.draws.nextBoolean() || !check.checkOnceHealthy()) {
                 check.checkSettled();

@@ -65,27 +65,27 @@ final class IdleEpisodes {
 
     void crashHost() {
         SimulatedHost victim = pickLeadingHost();
-        List<SimulatedGroup> led = ledBy(victim);
+        List<SimulatedGroup> ledGroups = ledBy(victim);
         if (draws.chance(0.2)) {
             victim.close();
         } else {
             victim.crash();
         }
         if (draws.chance(0.7)) { // otherwise it restarts before its peers miss its beats
-            awaitFailover(victim, led);
+            awaitFailover(victim, ledGroups);
             awaitQuiescenceWithout(victim);
         }
     }
 
     void pauseHost() {
         SimulatedHost victim = pickLeadingHost();
-        List<SimulatedGroup> led = ledBy(victim);
+        List<SimulatedGroup> ledGroups = ledBy(victim);
         victim.pause(draws.logUniform(ELECTION_TIMEOUT / 2, 6 * ELECTION_TIMEOUT));
         if (draws.nextBoolean()) {
             cluster.network.reportGone(
                     victim.number, cluster.pick(cluster.hosts).member.id());
         }
-        for (SimulatedGroup group : led) {
+        for (SimulatedGroup group : ledGroups) {
             List<SimulatedHost> others = group.without(victim);
             cluster.await(
                     "G1",
@@ -100,7 +100,7 @@ final class IdleEpisodes {
 
     void partitionHost() {
         SimulatedHost victim = pickLeadingHost();
-        List<SimulatedGroup> led = ledBy(victim);
+        List<SimulatedGroup> ledGroups = ledBy(victim);
         // Raft itself needs both PreVote and CheckQuorum to tolerate a node that sends but cannot receive.
         boolean sends = config.preVote() && config.checkQuorum() && draws.nextBoolean();
         boolean receives = !sends && draws.nextBoolean();
@@ -113,7 +113,7 @@ final class IdleEpisodes {
                 cluster.links.cut(peer, victim);
             }
         }
-        awaitFailover(victim, led);
+        awaitFailover(victim, ledGroups);
         awaitQuiescenceWithout(victim);
         if (config.checkQuorum()) {
             cluster.await(
@@ -129,12 +129,12 @@ final class IdleEpisodes {
         SimulatedGroup group = cluster.pick(cluster.groups);
         SimulatedReplica victim =
                 draws.chance(0.7) ? group.awaitLeader(group.hosts) : cluster.pick(group.replicasOn(group.hosts));
-        List<SimulatedGroup> led = ledBy(victim.host).contains(group) ? List.of(group) : List.of();
+        List<SimulatedGroup> ledGroups = ledBy(victim.host).contains(group) ? List.of(group) : List.of();
         cluster.hosts.forEach(peer -> cluster.links.cut(victim.host, peer));
         victim.fail();
         cluster.advance(draws.between(0, ELECTION_TIMEOUT / 2));
         cluster.links.reconnect();
-        awaitFailover(victim.host, led);
+        awaitFailover(victim.host, ledGroups);
         if (group.survives(victim.host)) {
             group.awaitQuiescence();
         }
@@ -166,34 +166,34 @@ final class IdleEpisodes {
         return cluster.pick(cluster.groups).awaitLeader(cluster.hosts).host;
     }
 
-    private List<SimulatedGroup> survivorsOf(SimulatedHost victim) {
+    private List<SimulatedGroup> groupsThatSurvive(SimulatedHost victim) {
         return cluster.groups.stream().filter(group -> group.survives(victim)).toList();
     }
 
     private List<SimulatedGroup> ledBy(SimulatedHost victim) {
-        return survivorsOf(victim).stream()
+        return groupsThatSurvive(victim).stream()
                 .filter(group -> group.leaderOn(List.of(victim)).isPresent())
                 .toList();
     }
 
     /** Waits for new leaders and writes to them. The old leader, if it still runs, must not serve a stale read. */
-    private void awaitFailover(SimulatedHost victim, List<SimulatedGroup> led) {
-        for (SimulatedGroup group : led) {
+    private void awaitFailover(SimulatedHost victim, List<SimulatedGroup> ledGroups) {
+        for (SimulatedGroup group : ledGroups) {
             group.awaitLeader(group.without(victim));
             cluster.coverage.count(HostCounter.IDLE_FAILOVERS);
         }
-        for (SimulatedGroup group : survivorsOf(victim)) {
-            group.retryUntilDone(led.contains(group) ? group.without(victim) : group.hosts, group::write);
+        for (SimulatedGroup group : groupsThatSurvive(victim)) {
+            group.retryUntilDone(ledGroups.contains(group) ? group.without(victim) : group.hosts, group::write);
             victim.replica(group).ifPresent(group::startRead);
         }
     }
 
     private void writeWithout(SimulatedHost victim) {
-        survivorsOf(victim).forEach(group -> group.retryUntilDone(group.without(victim), group::write));
+        groupsThatSurvive(victim).forEach(group -> group.retryUntilDone(group.without(victim), group::write));
     }
 
     private void awaitQuiescenceWithout(SimulatedHost victim) {
-        for (SimulatedGroup group : survivorsOf(victim)) {
+        for (SimulatedGroup group : groupsThatSurvive(victim)) {
             cluster.await(
                     "G2",
                     group + " to quiesce without " + victim,

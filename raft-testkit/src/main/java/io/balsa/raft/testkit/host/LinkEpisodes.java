@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 /** Episodes in which the links between hosts are slow. */
 final class LinkEpisodes {
 
-    private static final int HOT_COMMANDS = 72;
+    private static final int CONGESTING_COMMANDS = 72;
 
     private final HostCluster cluster;
     private final Draws draws;
@@ -25,19 +25,19 @@ final class LinkEpisodes {
      * it (G3).
      */
     void congest() {
-        SimulatedGroup hot = ServerEpisodes.pickReplicated(cluster);
-        SimulatedHost host = hot.awaitLeader(hot.hosts).host;
-        List<SimulatedGroup> cold = cluster.groups.stream()
-                .filter(group -> !group.equals(hot) && group.hosts.contains(host))
+        SimulatedGroup busyGroup = ServerEpisodes.pickReplicated(cluster);
+        SimulatedHost host = busyGroup.awaitLeader(busyGroup.hosts).host;
+        List<SimulatedGroup> otherGroups = cluster.groups.stream()
+                .filter(group -> !group.equals(busyGroup) && group.hosts.contains(host))
                 .toList();
-        cold.forEach(group -> group.moveLeaderTo(host));
+        otherGroups.forEach(group -> group.moveLeaderTo(host));
         cluster.settle();
         cluster.links.limit(host, draws.between(16 << 10, 24 << 10));
-        for (int i = 0; i < HOT_COMMANDS; i++) {
-            hot.leaderOn(hot.hosts).ifPresent(leader -> hot.startWrite(leader, 900));
+        for (int i = 0; i < CONGESTING_COMMANDS; i++) {
+            busyGroup.leaderOn(busyGroup.hosts).ifPresent(leader -> busyGroup.startWrite(leader, 900));
             cluster.advance(ELECTION_TIMEOUT / 200);
         }
-        for (SimulatedGroup group : cold) {
+        for (SimulatedGroup group : otherGroups) {
             CompletableFuture<?> write = group.write(group.awaitLeader(group.hosts), Long.BYTES);
             cluster.await(
                     "G3",

@@ -15,7 +15,7 @@ final class ListenerThreads implements Executor {
     private final SimulatedHost host;
     private final Draws draws;
     private final List<Runnable> waiting = new ArrayList<>();
-    private boolean direct;
+    private boolean runsCallsAtOnce;
 
     ListenerThreads(SimulatedHost host, Draws draws) {
         this.host = host;
@@ -24,7 +24,7 @@ final class ListenerThreads implements Executor {
 
     @Override
     public void execute(Runnable call) {
-        if (direct) {
+        if (runsCallsAtOnce) {
             call.run();
             return;
         }
@@ -50,7 +50,7 @@ final class ListenerThreads implements Executor {
 
     /** Runs the waiting calls now and later ones directly, because a closing host waits for them in real time. */
     void stopDelaying() {
-        direct = true;
+        runsCallsAtOnce = true;
         while (!waiting.isEmpty()) {
             waiting.remove(0).run();
         }

@@ -66,19 +66,19 @@ final class MinorityCheck {
      * minority of maximum size that includes a leader.
      */
     private List<SimulatedHost> chooseVictims() {
-        List<List<SimulatedHost>> fatal = new ArrayList<>();
+        List<List<SimulatedHost>> preventingElection = new ArrayList<>();
         List<List<SimulatedHost>> withLeader = new ArrayList<>();
         for (SimulatedGroup group : cluster.groups) {
             for (List<SimulatedHost> minority : largestMinorities(group)) {
                 if (!canElectWithout(minority, group)) {
-                    fatal.add(minority);
+                    preventingElection.add(minority);
                 } else if (group.leaderOn(minority).isPresent()
                         || group.leaderOn(group.hosts).isEmpty()) {
                     withLeader.add(minority);
                 }
             }
         }
-        return cluster.pick(fatal.isEmpty() ? withLeader : fatal);
+        return cluster.pick(preventingElection.isEmpty() ? withLeader : preventingElection);
     }
 
     private static List<List<SimulatedHost>> largestMinorities(SimulatedGroup group) {

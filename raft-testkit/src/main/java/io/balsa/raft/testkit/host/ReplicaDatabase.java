@@ -25,7 +25,7 @@ final class ReplicaDatabase {
     }
 
     SimulatedDatabase.Connection connect(StateMachine machine) {
-        check();
+        checkContents();
         return contents.connect(machine, this::onStep);
     }
 
@@ -44,7 +44,7 @@ final class ReplicaDatabase {
                 return; // commits are so frequent that they would otherwise trigger almost every armed fault
             }
         }
-        check();
+        checkContents();
         if (host.diskFaults().onDatabaseStep(step)) {
             host.cluster.world.log(host, () -> "loses power at " + step + " of " + group);
             host.cluster.coverage.count(HostCounter.CRASHES_IN_DATABASES);
@@ -52,7 +52,7 @@ final class ReplicaDatabase {
         host.touchDisk();
     }
 
-    private void check() {
+    private void checkContents() {
         contents.inspect((records, index) -> group.application.checkDatabase(host.member.id(), records, index));
     }
 }

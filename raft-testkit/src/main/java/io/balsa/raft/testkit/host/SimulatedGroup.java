@@ -108,7 +108,7 @@ final class SimulatedGroup {
      * Whether every host of the group runs a voting replica, and the membership records that replica's current store
      * id.
      */
-    boolean isComplete() {
+    boolean hasAllVoters() {
         List<SimulatedReplica> replicas = replicasOn(hosts);
         return replicas.size() == hosts.size() && replicas.stream().allMatch(SimulatedReplica::votesWithCurrentStore);
     }
@@ -166,10 +166,10 @@ final class SimulatedGroup {
      * Changes the membership. If an earlier attempt with an unknown outcome has already appended the change, a write
      * commits it.
      */
-    private void change(Predicate<Membership> isMade, Function<MembershipAdmin, CompletableFuture<?>> request) {
+    private void change(Predicate<Membership> isAppended, Function<MembershipAdmin, CompletableFuture<?>> request) {
         retryUntilDone(
                 hosts,
-                leader -> isMade.test(leader.node.status().membership())
+                leader -> isAppended.test(leader.node.status().membership())
                         ? write(leader)
                         : request.apply(leader.node.membership()));
         cluster.coverage.count(Counter.SIMPLE_CHANGES);

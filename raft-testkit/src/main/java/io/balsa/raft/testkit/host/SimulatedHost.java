@@ -203,7 +203,7 @@ final class SimulatedHost extends SimulatedProcess {
     void close() {
         listeners.stopDelaying();
         runtime().close();
-        if (!replicas.values().stream().allMatch(SimulatedReplica::hasCurrentListener)) {
+        if (!replicas.values().stream().allMatch(SimulatedReplica::listenerMatchesRole)) {
             throw new Violation("E2", this + " is closed, but a listener still holds a leadership");
         }
         crash();

@@ -72,8 +72,8 @@ final class SimulatedReplica implements Probe {
     private LeadershipListener.Registration registration;
     private @Nullable Runnable onActivation;
     private long publishedSnapshots;
-    private long sent;
-    private boolean peersOnlyInLog;
+    private long sentMessages;
+    private boolean hasSoleVoterMembership;
 
     SimulatedReplica(
             SimulatedHost host,
@@ -95,7 +95,7 @@ final class SimulatedReplica implements Probe {
                 NodeIdentity.groupName(SimulatedHost.CLUSTER, group.id),
                 id,
                 initial,
-                withTraits(),
+                adaptedStateMachine(),
                 new ObservedStorage(storage),
                 transport,
                 cluster.plan.config(),
@@ -121,7 +121,7 @@ final class SimulatedReplica implements Probe {
         registration = register(listener);
     }
 
-    private StateMachine withTraits() {
+    private StateMachine adaptedStateMachine() {
         Optional<SimulatedCheckpoints> checkpoints =
                 group.application.has(Trait.FILE_SNAPSHOTS) ? Optional.of(host.checkpoints(group)) : Optional.empty();
         MachineAdapter adapter =
@@ -142,8 +142,8 @@ final class SimulatedReplica implements Probe {
         registration = register(listener);
     }
 
-    boolean hasCurrentListener() {
-        return listener.isCurrent();
+    boolean listenerMatchesRole() {
+        return listener.matchesRole();
     }
 
     /**
@@ -217,8 +217,8 @@ final class SimulatedReplica implements Probe {
      * Whether its snapshot or log has a membership in which it is the only voter. If it lost the later entries, it
      * would believe that it is still the only voter.
      */
-    boolean hasPeersOnlyInLog() {
-        return peersOnlyInLog;
+    boolean hasSoleVoterMembership() {
+        return hasSoleVoterMembership;
     }
 
     /** How many snapshots it has taken or received. */
@@ -227,7 +227,7 @@ final class SimulatedReplica implements Probe {
     }
 
     long sentMessages() {
-        return sent;
+        return sentMessages;
     }
 
     @Override
@@ -282,7 +282,7 @@ final class SimulatedReplica implements Probe {
 
     @Override
     public void onSend(Message message) {
-        sent++;
+        sentMessages++;
         if (!(message instanceof PreVote && RemovalInquiry.matches(message))) { // an inquiry is not a real pre-vote
             oracle.onSent(message);
         }
@@ -340,10 +340,10 @@ final class SimulatedReplica implements Probe {
 
     private void onPublished(SnapshotInfo snapshot) {
         publishedSnapshots++;
-        peersOnlyInLog = isAloneIn(snapshot.membership());
+        hasSoleVoterMembership = isSoleVoterIn(snapshot.membership());
     }
 
-    private boolean isAloneIn(Membership membership) {
+    private boolean isSoleVoterIn(Membership membership) {
         return membership.voters().stream().allMatch(id::equals);
     }
 
@@ -384,9 +384,9 @@ final class SimulatedReplica implements Probe {
                 oracle.onStart(id, found, entriesOf(found));
                 host.onOpened(group, found.identity().storeId());
                 running = true;
-                peersOnlyInLog = isAloneIn(
+                hasSoleVoterMembership = isSoleVoterIn(
                                 found.snapshot().map(SnapshotInfo::membership).orElse(found.initialMembership()))
-                        || found.memberships().stream().anyMatch(entry -> isAloneIn(Membership.decode(entry.data())));
+                        || found.memberships().stream().anyMatch(entry -> isSoleVoterIn(Membership.decode(entry.data())));
                 if (oracle.isUnderRepair(id)) {
                     cluster.coverage.count(HostCounter.REPAIRS);
                 }

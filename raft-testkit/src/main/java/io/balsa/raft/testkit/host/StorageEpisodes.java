@@ -38,7 +38,7 @@ final class StorageEpisodes {
         }
         for (SimulatedGroup group : cluster.groups) {
             host.replica(group)
-                    .filter(SimulatedReplica::hasPeersOnlyInLog)
+                    .filter(SimulatedReplica::hasSoleVoterMembership)
                     .ifPresent(replica -> compact(group, replica));
         }
         host.close();
@@ -79,7 +79,7 @@ final class StorageEpisodes {
         if (draws.chance(0.2)) {
             victim.host.crash();
         } else {
-            restoreBareMajority(group, victim.host, lagging);
+            makeMajorityDependOnLaggingHost(group, victim.host, lagging);
         }
         cluster.settle();
         // Replace the snapshot in case the corruption is still undetected: a later episode may corrupt the others.
@@ -88,7 +88,7 @@ final class StorageEpisodes {
         compact(group, victim.host.replica(group).orElseThrow());
     }
 
-    private void restoreBareMajority(SimulatedGroup group, SimulatedHost leader, SimulatedHost lagging) {
+    private void makeMajorityDependOnLaggingHost(SimulatedGroup group, SimulatedHost leader, SimulatedHost lagging) {
         List<SimulatedHost> others = new ArrayList<>(group.without(lagging));
         others.remove(leader);
         while (2 * (others.size() + 1) > group.hosts.size()) {

@@ -18,7 +18,7 @@ public final class History<I, O> {
     private final Map<Long, Operation<I, O>> operations = new TreeMap<>();
     private final Map<String, Long> pending = new TreeMap<>();
     private long events;
-    private long now = Long.MIN_VALUE;
+    private long latestTime = Long.MIN_VALUE;
 
     /** Creates an empty history. */
     public History() {}
@@ -80,10 +80,10 @@ public final class History<I, O> {
     }
 
     private long nextEvent(long time) {
-        if (time < now) {
-            throw new IllegalArgumentException("time goes back from " + now + " to " + time);
+        if (time < latestTime) {
+            throw new IllegalArgumentException("time goes back from " + latestTime + " to " + time);
         }
-        now = time;
+        latestTime = time;
         return ++events;
     }
 }

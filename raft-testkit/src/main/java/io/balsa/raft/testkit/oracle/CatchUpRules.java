@@ -70,8 +70,8 @@ final class CatchUpRules {
             boolean hasAnotherStore = after.storeOf(id) != voter.store().id; // the leader does not know this yet
             boolean hasUnreportedLoss =
                     voter.store().isUnderRepair() && acknowledged.getOrDefault(id, 0L) >= requiredIndex;
-            boolean isExcused = hasAnotherStore || hasUnreportedLoss;
-            if (!before.contains(id) || (!isExcused && voter.store().last() < requiredIndex)) {
+            boolean isExempt = hasAnotherStore || hasUnreportedLoss;
+            if (!before.contains(id) || (!isExempt && voter.store().last() < requiredIndex)) {
                 throw new Violation(
                         "L6",
                         leader.id + " makes " + id + " a voter at " + index + ", although its log ends at "

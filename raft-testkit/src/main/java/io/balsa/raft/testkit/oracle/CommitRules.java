@@ -26,12 +26,12 @@ final class CommitRules {
             throw new Violation("S6", view.id + " considers different entries committed up to " + committed);
         }
         long term = view.log.termAt(last);
-        boolean isDecidedHere = last > committedLog.size()
+        boolean isCommittedByThisServer = last > committedLog.size()
                 || (staysLeader && last > view.store().snapshotIndex());
         boolean isOfOwnTerm = last > committedLog.size() ? termLeaders.hasLed(view, term) : term == ready.term();
         boolean isLeaderOfAnotherTerm =
                 ready.role() == RaftRole.LEADER && last > committedLog.size() && term != ready.term();
-        if (isDecidedHere && (!isOfOwnTerm || isLeaderOfAnotherTerm)) {
+        if (isCommittedByThisServer && (!isOfOwnTerm || isLeaderOfAnotherTerm)) {
             throw new Violation(
                     "S8", view.id + " committed entry " + last + " by counting replicas, but it is of term " + term);
         }

@@ -143,7 +143,7 @@ final class ElectionEligibility {
     }
 
     /** Whether a timer other than the election timer explains a deadline at this time. */
-    boolean hasDeadlineAt(long nanos) {
+    boolean hasOtherDeadlineAt(long nanos) {
         boolean waitsForSuccessor = hasRequestedTransfer && nowNanos - lastTransferNanos < 4 * limits.timeoutNanos();
         return waitsForSuccessor
                 || (!pendingWrites.isEmpty() && nanos == pendingWrites.peek().nanos + limits.maxSyncNanos());

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 final class ElectionRules {
 
     /** A pre-vote that may be granted. */
-    private record Grantable(NodeId candidate, long term) {}
+    private record GrantablePreVote(NodeId candidate, long term) {}
 
     private static final int MAX_GRANTABLE = 64;
     private static final int MAX_EXTRA_TIMEOUTS =
@@ -42,7 +42,7 @@ final class ElectionRules {
     private final NodeId self;
     private final TimeLimits limits;
     private final ElectionEligibility eligibility;
-    private final List<Grantable> grantable = new ArrayList<>();
+    private final List<GrantablePreVote> grantable = new ArrayList<>();
     private @Nullable Membership rankedMembership; // the membership for which prioritiesAbove was computed
     private int prioritiesAbove;
     private boolean timeIsKnown;
@@ -133,7 +133,7 @@ final class ElectionRules {
                     && !eligibility.isUnderRepair(core)
                     && !hasLiveLeader(core)
                     && !eligibility.isBoundByLease(core)) {
-                grantable.add(new Grantable(preVote.from(), preVote.term()));
+                grantable.add(new GrantablePreVote(preVote.from(), preVote.term()));
                 if (grantable.size() > MAX_GRANTABLE) {
                     grantable.remove(0);
                 }
@@ -230,8 +230,8 @@ final class ElectionRules {
         if (roleBefore != RaftRole.LEADER || core.currentTerm() != termBefore) {
             return;
         }
-        boolean hasLostVote = !core.membership().isVoter(self) && core.membershipIndex() <= core.commitIndex();
-        if (core.role() != RaftRole.LEADER && !timePassed && !hasLostVote) {
+        boolean isNoLongerVoter = !core.membership().isVoter(self) && core.membershipIndex() <= core.commitIndex();
+        if (core.role() != RaftRole.LEADER && !timePassed && !isNoLongerVoter) {
             throw new Violation("L5", self + " steps down in term " + termBefore + " without a reason");
         }
         if (core.role() == RaftRole.LEADER
@@ -248,7 +248,7 @@ final class ElectionRules {
             throw new Violation(
                     "L1", self + " resets its election timer without hearing a leader, because of " + message);
         }
-        boolean isElectionTimer = !eligibility.hasDeadlineAt(deadline);
+        boolean isElectionTimer = !eligibility.hasOtherDeadlineAt(deadline);
         if (granted
                 && core.currentTerm() > termBefore
                 && isElectionTimer
@@ -261,7 +261,7 @@ final class ElectionRules {
     void onSent(Message message) {
         if (message instanceof PreVoteReply reply
                 && reply.granted()
-                && !grantable.contains(new Grantable(reply.to(), reply.requestTerm()))) {
+                && !grantable.contains(new GrantablePreVote(reply.to(), reply.requestTerm()))) {
             throw new Violation("L4", reply + ", though it has a leader or a more up-to-date log and must refuse");
         }
     }

@@ -134,10 +134,10 @@ final class MembershipRules {
      * Checks that a learner (M5) or a non-member (M6) does not campaign. Also checks that a removed or demoted leader
      * leads only until that change is committed (M6).
      */
-    static void checkRole(ServerView view, Ready ready, boolean hadVote, boolean isNewRole) {
+    static void checkRole(ServerView view, Ready ready, boolean wasVoter, boolean isNewRole) {
         Membership latest = view.log.memberships().latest().membership();
         boolean campaigns = ready.role() == RaftRole.CANDIDATE || ready.role() == RaftRole.PRE_CANDIDATE;
-        view.mayCampaign = hadVote || view.hasVote();
+        view.mayCampaign = wasVoter || view.considersItselfVoter();
         if (campaigns && isNewRole && !view.mayCampaign) {
             throw new Violation(
                     latest.contains(view.id) ? "M5" : "M6", view.id + " has no vote and is " + ready.role());
@@ -145,9 +145,9 @@ final class MembershipRules {
         if (ready.role() == RaftRole.CANDIDATE && view.mayCampaign) {
             view.campaignedTerm = ready.term();
         }
-        boolean hasLostVote =
+        boolean isNoLongerVoter =
                 !latest.isVoter(view.id) && view.log.memberships().latest().index() <= ready.commitIndex();
-        if (ready.role() == RaftRole.LEADER && hasLostVote) {
+        if (ready.role() == RaftRole.LEADER && isNoLongerVoter) {
             throw new Violation("M6", view.id + " leads although the committed membership gives it no vote");
         }
     }

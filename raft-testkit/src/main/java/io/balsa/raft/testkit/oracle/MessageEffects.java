@@ -76,8 +76,8 @@ final class MessageEffects {
                     || (message instanceof PreVoteReply reply && reply.granted());
             return startsElection && after.term == before.term + 1;
         }
-        boolean voteIsFree = after.term > before.term || (after.term == before.term && before.vote.isEmpty());
-        return voteIsFree
+        boolean hasNotVotedInTerm = after.term > before.term || (after.term == before.term && before.vote.isEmpty());
+        return hasNotVotedInTerm
                 && after.term == message.term()
                 && !(message instanceof PreVote)
                 && (after.vote.isEmpty() || (message instanceof RequestVote && after.votedFor(message.from())));

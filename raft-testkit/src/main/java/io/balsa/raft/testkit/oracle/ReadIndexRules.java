@@ -32,7 +32,7 @@ final class ReadIndexRules {
     void onReady(ServerView view, Ready ready) {
         for (Notice notice : ready.notices()) {
             if (notice instanceof Notice.ReadReady read) {
-                requireCurrent("R2", view, read.read(), read.index());
+                requireFreshIndex("R2", view, read.read(), read.index());
                 if (ready.role() == RaftRole.LEADER) {
                     requireOwnCommit(view, ready.term());
                 }
@@ -54,7 +54,7 @@ final class ReadIndexRules {
 
     private void onLeaseReady(ServerView view, Ready ready, Notice.LeaseReady read) {
         if (clocksAreWithinBounds) {
-            requireCurrent("R3", view, read.read(), read.index());
+            requireFreshIndex("R3", view, read.read(), read.index());
         } else {
             view.commitIndexAtRequest.remove(read.read());
         }
@@ -68,7 +68,7 @@ final class ReadIndexRules {
         }
     }
 
-    private static void requireCurrent(String invariant, ServerView view, long readId, long index) {
+    private static void requireFreshIndex(String invariant, ServerView view, long readId, long index) {
         Long committedAtRequest = view.commitIndexAtRequest.remove(readId);
         if (committedAtRequest == null || index < committedAtRequest) {
             throw new Violation(

@@ -201,7 +201,7 @@ public final class SafetyOracle {
         if (view.elections.isEmpty() && config.isPresent()) {
             TimeLimits limits = TimeLimits.of(config.get());
             view.elections = Optional.of(new ElectionRules(view, limits));
-            view.reads = Optional.of(new ReadRules(id, view.forwardedReads, limits));
+            view.reads = Optional.of(new ReadRules(id, view.earlierForwardedReadIds, limits));
             MembershipRules.requireLatest(view, CoreState.of(core)); // the core has not stepped yet
         }
         if (view.elections.isPresent()) {
@@ -250,7 +250,7 @@ public final class SafetyOracle {
         boolean staysLeader = view.leads(ready.term()) && ready.role() == RaftRole.LEADER;
         boolean wasOrIsLeader = view.leads(ready.term()) || ready.role() == RaftRole.LEADER;
         boolean isNewRole = MembershipRules.isNewRole(view, ready);
-        boolean hadVote = view.hasVote();
+        boolean wasVoter = view.considersItselfVoter();
         long lastBefore = view.log.last();
         CommitRules.PreviousMembership before = new CommitRules.PreviousMembership(
                 view.electorate(), view.log.memberships().latest().index());
@@ -282,7 +282,7 @@ public final class SafetyOracle {
         } else if (ready.commitIndex() < view.commitIndex) {
             throw new Violation("D1", id + " lowers its commit index from " + view.commitIndex);
         }
-        MembershipRules.checkRole(view, ready, hadVote, isNewRole);
+        MembershipRules.checkRole(view, ready, wasVoter, isNewRole);
         view.windows.onReady(id, ready, view.electorate().membership());
         view.transfers.onReady(ready, staysLeader, lastBefore);
         reads.onReady(view, ready);

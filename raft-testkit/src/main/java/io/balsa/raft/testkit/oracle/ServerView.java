@@ -62,7 +62,7 @@ final class ServerView {
     private final CommittedLog committedLog;
     Optional<ElectionRules> elections = Optional.empty(); // of the current incarnation
     Optional<ReadRules> reads = Optional.empty(); // of the current incarnation
-    final Set<Long> forwardedReads = new HashSet<>(); // ids used by earlier incarnations
+    final Set<Long> earlierForwardedReadIds = new HashSet<>(); // ids used by earlier incarnations
     final Map<Long, Long> commitIndexAtRequest =
             new HashMap<>(); // by read: the highest commit index when it was requested
     private final Map<Long, StoreView> lostStores = new HashMap<>(); // by store id; never iterated
@@ -141,7 +141,7 @@ final class ServerView {
      * Whether it considers itself a voter: in its latest membership, or in the previous one while the latest may be
      * uncommitted (section 4.2.2).
      */
-    boolean hasVote() {
+    boolean considersItselfVoter() {
         LoggedMemberships entries = log.memberships();
         long committed = Math.max(commitIndex, entries.latest().index() - 1);
         return entries.latest().membership().isVoter(id)

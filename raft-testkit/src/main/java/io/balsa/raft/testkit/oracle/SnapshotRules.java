@@ -117,21 +117,21 @@ final class SnapshotRules {
 
     /** Compacted entries must be covered by a snapshot (D6), and must not reappear (D1). */
     void onReady(Ready ready, long base) {
-        long covered = view.store().snapshotIndex();
-        long dropped = ready.snapshots().compactTo();
-        if (dropped > covered
-                || base > covered
-                || dropped > ready.commitIndex()
+        long snapshotIndex = view.store().snapshotIndex();
+        long compactTo = ready.snapshots().compactTo();
+        if (compactTo > snapshotIndex
+                || base > snapshotIndex
+                || compactTo > ready.commitIndex()
                 || notifiedIndex > ready.commitIndex()) {
             throw new Violation(
                     "D6",
-                    view.id + " drops entries up to " + dropped + ", so that its log begins after " + base
-                            + "; its snapshot ends at " + covered + ", and its commit index is " + ready.commitIndex());
+                    view.id + " drops entries up to " + compactTo + ", so that its log begins after " + base
+                            + "; its snapshot ends at " + snapshotIndex + ", and its commit index is " + ready.commitIndex());
         }
         if (base < baseIndex) {
             throw new Violation("D1", view.id + " has dropped entries up to " + baseIndex + " and has them again");
         }
         baseIndex = base;
-        view.store().allowCompaction(dropped);
+        view.store().allowCompaction(compactTo);
     }
 }

@@ -94,7 +94,7 @@ final class StartRules {
         view.commitIndex = snapshotIndex();
         view.isCorrupted = false;
         view.snapshots.onStart(base.index());
-        view.mayCampaign = view.hasVote();
+        view.mayCampaign = view.considersItselfVoter();
         view.isUp = true;
         view.hasStarted = true;
     }
@@ -152,7 +152,7 @@ final class StartRules {
             store.finishRepair();
         }
         long synced = store.log.last();
-        boolean keepsAcknowledged = store.hasAcknowledged(recoveredLog);
+        boolean keepsAcknowledged = store.keepsAcknowledgedEntries(recoveredLog);
         if (matchesRecovered(store.log)) {
             return;
         }

@@ -31,7 +31,7 @@ final class StoreView {
     private HardState state = HardState.INITIAL;
     private Optional<SnapshotInfo> snapshot = Optional.empty();
     private long compactableIndex; // the storage may compact up to this index
-    private long acknowledged; // the last index acknowledged to a leader
+    private long acknowledgedIndex; // the last index acknowledged to a leader
     private long acknowledgedHash;
     // the end of the log before the corruption, which the store remembers
     private LogPosition promisedEnd = LogPosition.ZERO;
@@ -210,8 +210,8 @@ final class StoreView {
     }
 
     private void forgetAcknowledged(long from) {
-        if (!log.has(acknowledged, acknowledgedHash)) {
-            acknowledged = from;
+        if (!log.has(acknowledgedIndex, acknowledgedHash)) {
+            acknowledgedIndex = from;
             acknowledgedHash = log.hashAt(from);
         }
     }
@@ -231,14 +231,14 @@ final class StoreView {
     // --- acknowledgements and restarts ---
 
     void acknowledge(long index) {
-        if (index > acknowledged && index <= last()) {
-            acknowledged = index;
+        if (index > acknowledgedIndex && index <= last()) {
+            acknowledgedIndex = index;
             acknowledgedHash = hashAt(index);
         }
     }
 
-    boolean hasAcknowledged(LogMirror recoveredLog) {
-        return recoveredLog.has(acknowledged, acknowledgedHash);
+    boolean keepsAcknowledgedEntries(LogMirror recoveredLog) {
+        return recoveredLog.has(acknowledgedIndex, acknowledgedHash);
     }
 
     boolean mayBeginAfter(long index) {

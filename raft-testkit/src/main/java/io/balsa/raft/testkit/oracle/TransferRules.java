@@ -116,7 +116,7 @@ final class TransferRules {
                     requests.values().forEach(pending -> pending.hasSentTimeoutNow = pending.isTargetReady);
                 }
                 timeoutNowTerm = request.term();
-                requiredIndex = endOfCommands(request.term(), lastBefore);
+                requiredIndex = lastIndexRequiredOfTarget(request.term(), lastBefore);
             }
         }
     }
@@ -151,7 +151,7 @@ final class TransferRules {
      * The last index that the target must have. It excludes the entries that the same Ready may append after
      * TimeoutNow: the end of a joint phase, or a later leader's entries.
      */
-    private long endOfCommands(long term, long lastBefore) {
+    private long lastIndexRequiredOfTarget(long term, long lastBefore) {
         long index = view.log.last();
         while (index > lastBefore
                 && (view.log.memberships().asOf(index).index() == index || view.log.termAt(index) > term)) {

@@ -163,8 +163,8 @@ class SnapshotCountsTest {
         cluster.watch.onSnapshotPublished(N1, snapshot);
         cluster.watch.onStep(N1, cluster.core(1, 1, 0), new Input.SnapshotTaken(snapshot, kept, 0));
         cluster.ready(1, LEADER, 1).compactTo(9).commit(kept + 9).unsynced();
-        assertThat(cluster.watch.isBeforeLogCut(N1)).isTrue();
-        cluster.watch.onLogCut(N1);
+        assertThat(cluster.watch.isLogTruncationPending(N1)).isTrue();
+        cluster.watch.onLogPrefixDropped(N1);
         cluster.watch.onCrash(N1);
         cluster.watch.onSnapshotPublished(N2, snapshot(9, 1)); // fewer entries than are kept anyway
         cluster.watch.onCrash(N2);
@@ -188,7 +188,7 @@ class SnapshotCountsTest {
     @Test
     @DisplayName("refusals and lease reads")
     void reportedEvents() {
-        cluster.watch.onSnapshotRefused(ChangeRefusal.SNAPSHOT_IN_PROGRESS);
+        cluster.watch.onAdminRequestRefused(ChangeRefusal.SNAPSHOT_IN_PROGRESS);
         cluster.watch.onLeaseRead();
 
         assertThat(cluster.watch.coverage().of(Mark.CHANGE_REFUSAL_SNAPSHOT_IN_PROGRESS))
