@@ -123,7 +123,7 @@ final class AdminResultChecks {
     }
 
     private void recordViolation(Violation found) {
-        violation = violation.isPresent() ? violation : Optional.of(found);
+        violation = violation.or(() -> Optional.of(found));
     }
 
     private void onFailed(AdminRequest request, Throwable failure) {

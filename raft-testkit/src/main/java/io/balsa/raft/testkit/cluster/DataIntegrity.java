@@ -2,9 +2,9 @@ package io.balsa.raft.testkit.cluster;
 
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.testkit.oracle.Quorums;
 import java.util.BitSet;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Predicate;
 
 /**
@@ -90,16 +90,7 @@ final class DataIntegrity {
             SimulatedServer server = servers.get((int) id.value() - 1);
             return isIntact(server, membership) && counted.test(server);
         };
-        return isMajority(membership.voters(), votes)
-                && (!membership.isJoint() || isMajority(membership.outgoingVoters(), votes));
-    }
-
-    private static boolean isMajority(Set<NodeId> voters, Predicate<NodeId> votes) {
-        int count = 0;
-        for (NodeId voter : voters) {
-            count += votes.test(voter) ? 1 : 0;
-        }
-        return count > voters.size() / 2;
+        return Quorums.isQuorum(membership, votes);
     }
 
     /** Whether the matching intact servers form a quorum of every membership that may still take effect. */

@@ -139,7 +139,7 @@ final class FollowUps {
         resultChecks.send(request, server, node.get(), succeeded -> {
             if (succeeded) {
                 check(change, reply.join(), committedIndex, wiped);
-                nemesis.supervisor().counters().onFollowUp(counter);
+                nemesis.supervisor().counters().coverage().count(counter);
             }
         });
     }
@@ -161,11 +161,11 @@ final class FollowUps {
         if (!tracker.wasCommittedSince(result, committedIndex)) {
             throw new Violation("R6", description + " with " + result + ", which was out of date before the request");
         }
-        if (!new TargetMembership(result)
+        if (new TargetMembership(result)
                 .withRemainingSteps(change)
                 .target()
                 .filter(target -> TargetMembership.isFulfilledBy(target, result))
-                .isPresent()) {
+                .isEmpty()) {
             throw new Violation("R6", description + ", but the result is " + result);
         }
         for (Member lost : wiped) {

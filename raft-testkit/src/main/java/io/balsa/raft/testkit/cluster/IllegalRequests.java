@@ -78,9 +78,11 @@ final class IllegalRequests {
                         "add " + voter + " again", change.addVoter(duplicate), status, ChangeRefusal.ALREADY_A_MEMBER);
             }
             case 2 -> withAddressInUse(status, voter);
-            case 3 -> expectingRefusal("promote a non-member", change.promote(nonMember), status, ChangeRefusal.NOT_A_MEMBER);
+            case 3 ->
+                expectingRefusal("promote a non-member", change.promote(nonMember), status, ChangeRefusal.NOT_A_MEMBER);
             case 4 -> expectingRefusal("promote a voter", change.promote(voter), status, ChangeRefusal.ALREADY_A_VOTER);
-            case 5 -> expectingRefusal("remove a non-member", change.remove(nonMember), status, ChangeRefusal.NOT_A_MEMBER);
+            case 5 ->
+                expectingRefusal("remove a non-member", change.remove(nonMember), status, ChangeRefusal.NOT_A_MEMBER);
             case 6 -> expectingRefusal("change nothing", change, status, ChangeRefusal.NOTHING_TO_CHANGE);
             default ->
                 current.learners().isEmpty()

@@ -1,16 +1,15 @@
 package io.balsa.raft.testkit.cluster;
 
 import io.balsa.raft.RaftHealth;
-import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.testkit.Draws;
 import io.balsa.raft.testkit.coverage.Counter;
+import io.balsa.raft.testkit.oracle.Quorums;
 import io.balsa.raft.testkit.oracle.Violation;
 import io.balsa.raft.testkit.workload.OutcomeCounts;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Predicate;
 
 /**
@@ -117,17 +116,8 @@ final class MinorityChecks {
 
     /** Whether these servers form a quorum of every possible membership. Like an operator, this ignores lost data. */
     private boolean isQuorum(List<SimulatedServer> servers) {
-        for (Membership membership : run.tracker().possible()) {
-            if (!isMajority(servers, membership.voters())
-                    || (membership.isJoint() && !isMajority(servers, membership.outgoingVoters()))) {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    private static boolean isMajority(List<SimulatedServer> servers, Set<NodeId> voters) {
-        return servers.stream().filter(server -> voters.contains(server.id())).count() > voters.size() / 2;
+        List<NodeId> ids = servers.stream().map(SimulatedServer::id).toList();
+        return run.tracker().possible().stream().allMatch(membership -> Quorums.isQuorum(membership, ids::contains));
     }
 
     private boolean servesNewWrite(List<SimulatedServer> running) {

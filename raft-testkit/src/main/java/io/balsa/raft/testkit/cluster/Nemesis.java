@@ -254,8 +254,8 @@ final class Nemesis {
 
     private void beginFigureEight() {
         if (figureEight.isEmpty() || figureEight.get().isOver()) {
-            leader().ifPresent(leader ->
-                    figureEight = Optional.of(new FigureEight(world, partitions, counters::hasOldUncommittedEntryOnMajority, leader)));
+            leader().ifPresent(leader -> figureEight = Optional.of(
+                    new FigureEight(world, partitions, counters::hasOldUncommittedEntryOnMajority, leader)));
         }
     }
 

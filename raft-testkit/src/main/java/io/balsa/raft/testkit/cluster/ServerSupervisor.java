@@ -158,7 +158,7 @@ final class ServerSupervisor {
     void onPowerCut() {
         for (SimulatedServer server : servers) {
             if (server.diskFaults().hasLostPower()) {
-                boolean isCountedByCrash = counters.isBetweenWrites(server.id()); 
+                boolean isCountedByCrash = counters.isBetweenWrites(server.id());
                 boolean betweenWrites = server.diskFaults().lostPowerBetweenWrites() && !isCountedByCrash;
                 coverage.count(Counter.CRASHES_BETWEEN_WRITES, betweenWrites ? 1 : 0);
                 losesPowerOnStart.set(server.number(), draws.chance(0.4));

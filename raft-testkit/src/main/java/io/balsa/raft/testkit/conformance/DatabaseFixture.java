@@ -168,12 +168,12 @@ final class DatabaseFixture<M extends DurableStateMachine> implements AutoClosea
         }
 
         /** Commits the transaction with one new record, which stands for the applied index that a node would store. */
- void commitPosition() {
+        void commitPosition() {
             commit(new RecordChanges(false, List.of(), Map.of(nextKey++, new byte[] {(byte) applied})));
         }
 
         /** Commits as a node does after a clear or restore: one record for this index replaces all others. */
- void commitRebuilt(int index) {
+        void commitRebuilt(int index) {
             applied = index;
             records.clear();
             commit(new RecordChanges(true, List.of(), Map.of(nextKey++, new byte[] {(byte) applied})));

@@ -55,7 +55,11 @@ final class FailureChecks {
 
     private static StoragePromise promise(String name, String sentence, FailingCalls failingCalls) {
         return StoragePromise.withManyStores(
-                name, sentence, storage -> atEveryPoint(storage, failingCalls), Ability.CRASH, Ability.FAIL_AT_OPERATION);
+                name,
+                sentence,
+                storage -> atEveryPoint(storage, failingCalls),
+                Ability.CRASH,
+                Ability.FAIL_AT_OPERATION);
     }
 
     private static void atEveryPoint(StorageUnderTest storage, FailingCalls failingCalls) throws Exception {

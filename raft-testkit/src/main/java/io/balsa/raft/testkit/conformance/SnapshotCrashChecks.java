@@ -108,7 +108,8 @@ final class SnapshotCrashChecks {
             int recoveredNumber = all.indexOf(found.snapshot());
             if (checksDurability) {
                 Expect.that(
-                        recoveredNumber >= committed, committed + " snapshots were committed, but found " + found.snapshot());
+                        recoveredNumber >= committed,
+                        committed + " snapshots were committed, but found " + found.snapshot());
                 return;
             }
             int maxRecoveredNumber = Math.min(committed + 1, 2);

@@ -54,7 +54,8 @@ public final class CoverageWatch {
     public CoverageWatch(Membership initialMembership, RaftConfig config, int servers) {
         this.electionTimeoutNanos = config.electionTimeout().toNanos();
         if (servers >= MAX_SERVERS || initialMembership.members().lastKey().value() > servers) {
-            throw new IllegalArgumentException("cannot watch " + servers + " servers: there must be fewer than " + MAX_SERVERS + ", including all members of " + initialMembership);
+            throw new IllegalArgumentException("cannot watch " + servers + " servers: there must be fewer than "
+                    + MAX_SERVERS + ", including all members of " + initialMembership);
         }
         elections = new ElectionCounts(coverage, config.maxSyncDelay().toNanos());
         memberships = new MembershipCounts(coverage, initialMembership);
@@ -205,11 +206,6 @@ public final class CoverageWatch {
         marks.onRefusal(reason);
     }
 
-    /** Counts a membership change that an operator repeated or withdrew successfully. */
-    public void onFollowUp(Counter kind) {
-        coverage.count(kind);
-    }
-
     /** A server has applied an entry that has a result. */
     public void onApplied(EntryRun run, long index, byte[] result) {
         sessions.onApplied(run, index, result);
@@ -272,14 +268,15 @@ public final class CoverageWatch {
      * The counter to increase if this pre-vote is refused. Empty for a request of an earlier term, because the term
      * alone explains that refusal.
      */
-    private static Counter refusalCounter(RaftCore core, PreVote request) {
+    private static Optional<Counter> refusalCounter(RaftCore core, PreVote request) {
         if (request.term() < core.currentTerm()) {
-            return Counter.MESSAGES_A_TERM_LATE;
+            return Optional.empty();
         }
         LogPosition last = new LogPosition(core.lastIndex(), core.termAt(core.lastIndex()));
-        return request.last().isAtLeastAsUpToDateAs(last)
-                ? Counter.PRE_VOTES_REFUSED_LEADER_ALIVE
-                : Counter.PRE_VOTES_REFUSED_LOG_BEHIND;
+        return Optional.of(
+                request.last().isAtLeastAsUpToDateAs(last)
+                        ? Counter.PRE_VOTES_REFUSED_LEADER_ALIVE
+                        : Counter.PRE_VOTES_REFUSED_LOG_BEHIND);
     }
 
     private void onReadRequested(RaftCore core) {
@@ -348,9 +345,11 @@ public final class CoverageWatch {
 
     /** Matches a reply with its request. Replies are sent in the order of the requests. */
     private void onPreVoteReply(WatchedServer server, PreVoteReply reply) {
-        Counter refused = server.preVoteRefusalCounters.poll();
-        if (refused != null && !reply.granted() && refused != Counter.MESSAGES_A_TERM_LATE) {
-            coverage.count(refused);
+        if (!server.preVoteRefusalCounters.isEmpty()) {
+            server.preVoteRefusalCounters
+                    .remove()
+                    .filter(counter -> !reply.granted())
+                    .ifPresent(coverage::count);
         }
     }
 

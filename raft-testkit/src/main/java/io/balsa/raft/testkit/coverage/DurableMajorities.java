@@ -37,7 +37,7 @@ final class DurableMajorities {
     /** A server recovered these entries after its snapshot. */
     void onRecovered(WatchedServer server, LogPosition base, List<EntryRun> recovered) {
         if (server.durable.last() < base.index() || server.durable.termAt(base.index()) != base.term()) {
-            server.durable.append((int) base.index() + 1, 0, 0);
+            server.durable.endAt((int) base.index());
             server.durable.beginAfter(base.index());
         }
         int last = (int) base.index();
@@ -52,7 +52,7 @@ final class DurableMajorities {
             last = (int) run.lastIndex();
         }
         if (last < server.durable.last()) {
-            server.durable.append(last + 1, 0, 0);
+            server.durable.endAt(last);
         }
     }
 

@@ -17,7 +17,9 @@ final class SessionCounts {
     }
 
     void onApplied(EntryRun run, long index, byte[] result) {
-        if (run.kind() == EntryKind.SESSION && index > lastCountedIndex && !SessionRequest.hasLaterVersion(run.payload(index))) {
+        if (run.kind() == EntryKind.SESSION
+                && index > lastCountedIndex
+                && !SessionRequest.hasLaterVersion(run.payload(index))) {
             lastCountedIndex = index;
             onResult(SessionAnswer.decode(result));
         }

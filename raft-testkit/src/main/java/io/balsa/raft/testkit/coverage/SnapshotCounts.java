@@ -88,10 +88,11 @@ final class SnapshotCounts {
         }
         long lastCommonIndex = Math.min(core.lastIndex(), snapshot.index());
         boolean longer = core.lastIndex() > snapshot.index();
-        boolean conflicting = lastCommonIndex > core.commitIndex() && core.termAt(lastCommonIndex) != committedLog.termAt(lastCommonIndex);
+        boolean conflicting = lastCommonIndex > core.commitIndex()
+                && core.termAt(lastCommonIndex) != committedLog.termAt(lastCommonIndex);
         long membershipIndex = core.membershipIndex();
-        boolean uncommittedMembership =
-                membershipIndex > core.commitIndex() && core.termAt(membershipIndex) != committedLog.termAt(membershipIndex);
+        boolean uncommittedMembership = membershipIndex > core.commitIndex()
+                && core.termAt(membershipIndex) != committedLog.termAt(membershipIndex);
         coverage.count(Counter.SNAPSHOTS_ON_LONGER_LOG, longer ? 1 : 0);
         coverage.count(Counter.SNAPSHOTS_ON_CONFLICTING_LOG, conflicting ? 1 : 0);
         coverage.count(Counter.SNAPSHOTS_ON_MEMBERSHIP, uncommittedMembership ? 1 : 0);

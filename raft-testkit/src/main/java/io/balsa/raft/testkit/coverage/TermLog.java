@@ -64,6 +64,11 @@ final class TermLog {
         last = Math.max(last, base);
     }
 
+    /** Makes this index the last one, dropping any later entries. */
+    void endAt(int index) {
+        append(index + 1, 0, 0);
+    }
+
     void clear() {
         base = 0;
         last = 0;

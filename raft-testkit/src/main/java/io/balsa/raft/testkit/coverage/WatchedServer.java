@@ -27,7 +27,7 @@ final class WatchedServer {
     final LoggedMemberships memberships; // in its log
     final Deque<Write> unsynced = new ArrayDeque<>();
     final List<EntryRun> written = new ArrayList<>(); // since the last sync
-    final Deque<Counter> preVoteRefusalCounters = new ArrayDeque<>(); // one per unanswered request
+    final Deque<Optional<Counter>> preVoteRefusalCounters = new ArrayDeque<>(); // one per unanswered request
     int hardStatesWritten; // since the last sync
     int incarnations;
     RaftRole role = RaftRole.FOLLOWER;
@@ -81,7 +81,7 @@ final class WatchedServer {
     /** A snapshot replaces the log or a prefix of it. */
     void install(SnapshotInfo snapshot) {
         if (log.termAt(snapshot.index()) != snapshot.last().term()) {
-            log.append((int) snapshot.index() + 1, 0, 0);
+            log.endAt((int) snapshot.index());
             memberships.resetTo(LoggedMemberships.Entry.of(snapshot));
         }
         log.beginAfter(snapshot.index());

@@ -152,7 +152,7 @@ final class HostCluster {
                     "G5",
                     "the log of " + host + " to shrink",
                     MAX_WAIT,
-                    () -> host.logBytes() <= SimulatedHost.MAX_LOG_BYTES);
+                    () -> host.files().logBytes() <= SimulatedHost.MAX_LOG_BYTES);
         }
         groups.forEach(group -> group.application.awaitSettled());
         await("G2", "all groups to converge and quiesce", MAX_WAIT, this::isSettled);

@@ -40,11 +40,7 @@ final class ReplicaEpisodes {
             remove(group, host);
         }
         delete(group, host, removed ? RaftHost::delete : RaftHost::destroy);
-        if (cluster.awaitResult(
-                "a refusal",
-                host.runtime()
-                        .create(group.id, Membership.ofVoters(List.of(host.member)))
-                        .handle((node, refusal) -> refusal == null))) {
+        if (succeeds(host.runtime().create(group.id, Membership.ofVoters(List.of(host.member))))) {
             throw new Violation("G4", host + " bootstrapped the deleted " + group + " again");
         }
         group.retryUntilDone(group.without(host), group::write);
@@ -61,9 +57,12 @@ final class ReplicaEpisodes {
         cluster.coverage.count(HostCounter.REJOINS);
     }
 
+    private boolean succeeds(CompletableFuture<?> request) {
+        return cluster.awaitResult("a refusal", request.handle((result, refusal) -> refusal == null));
+    }
+
     private void requireDeletionRefused(SimulatedGroup group, SimulatedHost host) {
-        if (cluster.awaitResult(
-                "a refusal", host.runtime().delete(group.id).handle((done, refusal) -> refusal == null))) {
+        if (succeeds(host.runtime().delete(group.id))) {
             throw new Violation("G4", host + " deleted a replica that is still a member of " + group);
         }
     }

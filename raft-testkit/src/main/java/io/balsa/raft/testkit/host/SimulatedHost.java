@@ -264,10 +264,6 @@ final class SimulatedHost extends SimulatedProcess {
         limitDiskSpace(0);
     }
 
-    long logBytes() {
-        return files().logBytes();
-    }
-
     HostFiles files() {
         return new HostFiles(this, disk());
     }

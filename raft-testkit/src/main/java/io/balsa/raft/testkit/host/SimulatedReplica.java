@@ -386,7 +386,8 @@ final class SimulatedReplica implements Probe {
                 running = true;
                 hasSoleVoterMembership = isSoleVoterIn(
                                 found.snapshot().map(SnapshotInfo::membership).orElse(found.initialMembership()))
-                        || found.memberships().stream().anyMatch(entry -> isSoleVoterIn(Membership.decode(entry.data())));
+                        || found.memberships().stream()
+                                .anyMatch(entry -> isSoleVoterIn(Membership.decode(entry.data())));
                 if (oracle.isUnderRepair(id)) {
                     cluster.coverage.count(HostCounter.REPAIRS);
                 }

@@ -3,6 +3,7 @@ package io.balsa.raft.testkit.oracle;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.storage.SnapshotInfo;
 import java.util.Arrays;
+import java.util.function.IntPredicate;
 
 /**
  * The cluster-wide committed log: for each index, the entry first seen committed there and the term in which it was
@@ -137,17 +138,7 @@ final class CommittedLog {
         if (term == commitTerms[size - 1]) {
             return startOfLastCommitTerm - 1L;
         }
-        int low = 0;
-        int high = size;
-        while (low < high) {
-            int middle = (low + high + 1) >>> 1;
-            if (commitTerms[middle - 1] < term) {
-                low = middle;
-            } else {
-                high = middle - 1;
-            }
-        }
-        return low;
+        return longestPrefix(at -> commitTerms[at] < term);
     }
 
     /**
@@ -161,11 +152,16 @@ final class CommittedLog {
         if (term == termAt(size)) {
             return startOfLastTerm - 1L;
         }
+        return longestPrefix(at -> commitTerms[at] <= term && terms[at] < term);
+    }
+
+    /** Finds by binary search how many leading entries match. The predicate takes an array position. */
+    private long longestPrefix(IntPredicate matches) {
         int low = 0;
         int high = size;
         while (low < high) {
             int middle = (low + high + 1) >>> 1;
-            if (commitTerms[middle - 1] <= term && terms[middle - 1] < term) {
+            if (matches.test(middle - 1)) {
                 low = middle;
             } else {
                 high = middle - 1;

@@ -3,7 +3,6 @@ package io.balsa.raft.testkit.oracle;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import java.util.Collection;
-import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -35,8 +34,7 @@ final class Electability {
                 id -> servers.contains(id) && wouldVote(views.apply(id).store(), candidate.store());
         return membership.isVoter(candidate.id)
                 && !candidate.store().isUnderRepair()
-                && isMajority(membership.voters(), votes)
-                && (!membership.isJoint() || isMajority(membership.outgoingVoters(), votes));
+                && Quorums.isQuorum(membership, votes);
     }
 
     /** Section 3.6.1: "the log with the later term is more up-to-date". If the terms are equal, the longer log is. */
@@ -44,9 +42,5 @@ final class Electability {
         return !voter.isUnderRepair()
                 && (voter.lastTerm() < candidate.lastTerm()
                         || (voter.lastTerm() == candidate.lastTerm() && voter.last() <= candidate.last()));
-    }
-
-    private static boolean isMajority(Set<NodeId> voters, Predicate<NodeId> counted) {
-        return 2 * voters.stream().filter(counted).count() > voters.size();
     }
 }

@@ -29,8 +29,7 @@ final class ElectionEligibility {
     private long latestContactNanos; // upper bound on the last leader contact, or else on the start time
     private long earliestContactNanos; // lower bound on the same time
     private boolean isRemoved;
-    private boolean
-            isLogComplete; // no durable entry is missing, except those that a leader says are not needed
+    private boolean isLogComplete; // no durable entry is missing, except those that a leader says are not needed
     private boolean isDiskFull;
     private long lastTransferNanos; // when a leadership transfer was last in progress
     private boolean hasRequestedTransfer;

@@ -182,7 +182,7 @@ final class ElectionRules {
             latestDeadlineNanos = latest;
         } else if (granted && latest - latestDeadlineNanos > 0) {
             // Only ever postpone the limit. The core refuses a repeated request if its log has grown since the vote,
-// and then keeps a deadline that may date from a time when more voters had a higher priority.
+            // and then keeps a deadline that may date from a time when more voters had a higher priority.
             latestDeadlineNanos = latest;
         } else if (timePassed
                 && (!eligibility.mustCampaign(core) || core.awaitsElectionTurn())

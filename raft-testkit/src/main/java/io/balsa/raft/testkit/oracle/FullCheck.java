@@ -24,19 +24,9 @@ final class FullCheck {
         committedBy = electorate;
         for (ServerView view : servers) {
             if (view.isUp && view.role == RaftRole.LEADER && view.term > term) {
-                checkLeader(view);
+                view.requireLeaderCompleteness(view.term);
             }
             checkUpToDate(view);
-        }
-    }
-
-    private void checkLeader(ServerView leader) {
-        long committed = committedLog.committedBefore(leader.term);
-        if (!leader.log.hasCommitted(committed)) {
-            throw new Violation(
-                    "S4",
-                    leader.id + " leads term " + leader.term + " without everything that is committed, up to "
-                            + committed);
         }
     }
 
@@ -82,7 +72,7 @@ final class FullCheck {
         }
         checkUpToDate(view);
         if (view.isUp && view.role == RaftRole.LEADER) {
-            checkLeader(view);
+            view.requireLeaderCompleteness(view.term);
             for (ServerView other : servers) {
                 if (other != view && other.leads(view.term)) {
                     throw new Violation("S1", view.id + " and " + other.id + " both lead term " + view.term);

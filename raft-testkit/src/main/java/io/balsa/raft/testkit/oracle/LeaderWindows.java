@@ -15,7 +15,6 @@ import io.balsa.raft.storage.EntryRun;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 
@@ -51,14 +50,8 @@ final class LeaderWindows {
 
         /** Drops the batches that a retransmission replaces. */
         void dropAfter(long index) {
-            Iterator<Batch> fromEnd = batches.descendingIterator();
-            while (fromEnd.hasNext()) {
-                Batch batch = fromEnd.next();
-                if (batch.lastIndex <= index) {
-                    return;
-                }
-                bytes -= batch.bytes;
-                fromEnd.remove();
+            while (!batches.isEmpty() && batches.getLast().lastIndex > index) {
+                bytes -= batches.removeLast().bytes;
             }
         }
 

@@ -37,15 +37,16 @@ final class MessageChecks implements Message.Handler {
     }
 
     private void requireTerm(Message message) {
-        if (sender.store().term() < message.term()) {
-            throw new Violation(
-                    "D3", message + " but its disk has " + sender.store().state());
-        }
+        requireHardState(message, sender.store().term() >= message.term());
     }
 
     private void requireVote(Message message, NodeId candidate) {
         requireTerm(message);
-        if (!sender.store().votedFor(candidate, message.term())) {
+        requireHardState(message, sender.store().votedFor(candidate, message.term()));
+    }
+
+    private void requireHardState(Message message, boolean isOnDisk) {
+        if (!isOnDisk) {
             throw new Violation(
                     "D3", message + " but its disk has " + sender.store().state());
         }

@@ -45,7 +45,7 @@ public final class SafetyOracle {
 
     private final KnownEntries knownEntries = new KnownEntries();
     private final CommittedLog committedLog;
-    private final TermLeaders termLeaders;
+    private final TermLeaders termLeaders = new TermLeaders();
     private final FullCheck fullCheck;
     private final CommitRules commits;
     private final ReadIndexRules reads;
@@ -69,7 +69,6 @@ public final class SafetyOracle {
         this.initialMembership = initialMembership;
         this.config = config;
         committedLog = new CommittedLog(initialMembership);
-        termLeaders = new TermLeaders(committedLog);
         fullCheck = new FullCheck(servers, committedLog);
         commits = new CommitRules(committedLog, termLeaders, fullCheck);
         reads = new ReadIndexRules(committedLog);

@@ -109,6 +109,16 @@ final class ServerView {
         return committedLog.isForced(index);
     }
 
+    /** Checks that this server, as leader of the term, has every entry that was committed in an earlier term (S4). */
+    void requireLeaderCompleteness(long leaderTerm) {
+        long committed = committedLog.committedBefore(leaderTerm);
+        if (!log.hasCommitted(committed)) {
+            throw new Violation(
+                    "S4",
+                    id + " leads term " + leaderTerm + " without everything that is committed, up to " + committed);
+        }
+    }
+
     boolean leads(long inTerm) {
         return isUp && role == RaftRole.LEADER && term == inTerm;
     }

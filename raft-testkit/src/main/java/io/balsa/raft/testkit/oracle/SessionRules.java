@@ -216,11 +216,12 @@ final class SessionRules implements SessionRequest.Handler<SessionAnswer> {
     }
 
     private boolean admitsResult(Session requester) {
-        return fitsAfterReclaiming(requester, session -> session.executions.size(), limits.maxUnacknowledgedInAll() - 1, idle -> {
-            if (!idle.executions.isEmpty()) {
-                idle.forgetUpTo(idle.executions.lastKey());
-            }
-        });
+        return fitsAfterReclaiming(
+                requester, session -> session.executions.size(), limits.maxUnacknowledgedInAll() - 1, idle -> {
+                    if (!idle.executions.isEmpty()) {
+                        idle.forgetUpTo(idle.executions.lastKey());
+                    }
+                });
     }
 
     private boolean admitsBytes(Session requester, int bytes) {
@@ -236,7 +237,8 @@ final class SessionRules implements SessionRequest.Handler<SessionAnswer> {
      * Whether the total usage of all sessions is within the limit. From {@link #RECLAIMING_LEVEL} on, this first
      * discards the results of other sessions until the total fits, starting with the least recently used.
      */
-    private boolean fitsAfterReclaiming(Session requester, ToLongFunction<Session> usage, long limit, Consumer<Session> reclaim) {
+    private boolean fitsAfterReclaiming(
+            Session requester, ToLongFunction<Session> usage, long limit, Consumer<Session> reclaim) {
         long total = sessions.values().stream().mapToLong(usage).sum();
         for (Session session : sessions.values()) {
             if (total > limit && level >= RECLAIMING_LEVEL && !session.equals(requester)) {

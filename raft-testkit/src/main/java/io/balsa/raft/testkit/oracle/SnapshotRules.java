@@ -126,7 +126,8 @@ final class SnapshotRules {
             throw new Violation(
                     "D6",
                     view.id + " drops entries up to " + compactTo + ", so that its log begins after " + base
-                            + "; its snapshot ends at " + snapshotIndex + ", and its commit index is " + ready.commitIndex());
+                            + "; its snapshot ends at " + snapshotIndex + ", and its commit index is "
+                            + ready.commitIndex());
         }
         if (base < baseIndex) {
             throw new Violation("D1", view.id + " has dropped entries up to " + baseIndex + " and has them again");

@@ -6,12 +6,7 @@ import java.util.Map;
 /** Records and checks the leader of each term (S1, S4). */
 final class TermLeaders {
 
-    private final CommittedLog committedLog;
     private final Map<Long, StoreView> leaders = new HashMap<>(); // by term, with the leader's store; never iterated
-
-    TermLeaders(CommittedLog committedLog) {
-        this.committedLog = committedLog;
-    }
 
     int count() {
         return leaders.size();
@@ -37,12 +32,7 @@ final class TermLeaders {
                     view.electorate().invariantViolatedByElection(view.id, term),
                     view.id + " leads term " + term + " without the votes of a quorum");
         }
-        long committed = committedLog.committedBefore(term);
-        if (!view.log.hasCommitted(committed)) {
-            throw new Violation(
-                    "S4",
-                    view.id + " leads term " + term + " without everything that is committed, up to " + committed);
-        }
+        view.requireLeaderCompleteness(term);
         view.ledTerm = term;
     }
 }

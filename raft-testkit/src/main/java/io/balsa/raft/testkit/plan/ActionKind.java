@@ -29,13 +29,5 @@ public enum ActionKind {
     /** Turns PreVote and pipelining off and makes commands wait for a batch, or restores the plan's settings. */
     SWITCH_SETTINGS,
     /** Sends a request that must be refused without any effect. */
-    ILLEGAL;
-
-    /** Whether it changes the members or the voters. */
-    public boolean changesMembership() {
-        return switch (this) {
-            case ADD_LEARNER, ADD_VOTER, PROMOTE, DEMOTE, REMOVE, REPLACE, SEVERAL, MOVE, PRIORITIZE -> true;
-            default -> false;
-        };
-    }
+    ILLEGAL
 }
