@@ -36,6 +36,7 @@ final class Follower extends Role {
     private @Nullable Membership cachedMembership; // cachedIsVoter was computed from it
     private boolean cachedIsVoter;
     private long verifiedIndex; // the log is known to match the leader's up to here
+    private long readIndex; // the highest one that this term's leader has sent; its entries may still be on their way
 
     Follower(RaftCore core, @Nullable NodeId leader, long electionDeadlineNanos) {
         super(core);
@@ -163,6 +164,7 @@ final class Follower extends Role {
         // entries after the new ones may come from a deposed leader.
         verifiedIndex = Math.max(verifiedIndex, request.lastIndex());
         log.commitTo(Math.min(request.leaderCommit(), request.lastIndex()));
+        commitToReadIndex();
         accept(request.from(), request.lastIndex());
     }
 
@@ -310,12 +312,17 @@ final class Follower extends Role {
         }
     }
 
-    /** The read index is committed, so advance the commit index as far as this log is known to match the leader's. */
     @Override
     public void onReadReply(ReadReply reply) {
         if (reply.from().equals(leader)) {
-            log.commitTo(Math.max(log.commitIndex(), Math.min(reply.index(), verifiedIndex)));
+            readIndex = Math.max(readIndex, reply.index());
+            commitToReadIndex();
             reads.onReply(reply);
         }
+    }
+
+    /** A read index is committed, so advance the commit index as far as this log is known to match the leader's. */
+    private void commitToReadIndex() {
+        log.commitTo(Math.min(readIndex, verifiedIndex));
     }
 }

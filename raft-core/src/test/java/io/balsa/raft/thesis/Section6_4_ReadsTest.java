@@ -263,6 +263,33 @@ class Section6_4_ReadsTest {
     }
 
     @Test
+    @DisplayName("at a follower commits the entries that its answer overtook, up to the read index")
+    void theAnswerCommitsLaterEntries() {
+        TestServer follower = follower();
+        read(follower, 8);
+        ReadRequest request = follower.takeSent(ReadRequest.class).get(0);
+        follower.receive(new ReadReply(1, ONE, TWO, request.id(), 3));
+
+        follower.receive(append(1, at(2, 1), 2, run(3, 1, "x", "y")));
+
+        assertThat(follower.core().commitIndex()).isEqualTo(3);
+    }
+
+    @Test
+    @DisplayName("at a follower commits no tail of a deposed leader when earlier entries arrive after its answer")
+    void theRememberedAnswerCommitsNoTailOfADeposedLeader() {
+        TestServer follower = Setup.cluster(3).log(1, 1, 1).currentTerm(2).server(2);
+        follower.receive(append(2, at(1, 1), 0));
+        read(follower, 8);
+        ReadRequest request = follower.takeSent(ReadRequest.class).get(0);
+        follower.receive(new ReadReply(2, ONE, TWO, request.id(), 3));
+
+        follower.receive(append(2, at(2, 1), 0));
+
+        assertThat(follower.core().commitIndex()).isEqualTo(2);
+    }
+
+    @Test
     @DisplayName("of a follower is answered by the leader when its round is confirmed")
     void theLeaderAnswersFollowers() {
         TestServer leader = Setup.cluster(3).leader(1);
