@@ -115,8 +115,14 @@ final class ChangedMembership {
      * the membership after the changes that overtook it.
      *
      * @param voting the members that must vote in the result
+     * @param steps the steps that must hold in the result, even if they made no difference to {@code base}
      */
-    static Membership rebased(Membership base, Membership requested, Set<NodeId> voting, Membership inEffect)
+    static Membership rebased(
+            Membership base,
+            Membership requested,
+            Set<NodeId> voting,
+            List<MembershipChange.Step> steps,
+            Membership inEffect)
             throws Refused {
         ChangedMembership changed = new ChangedMembership(inEffect);
         for (NodeId id : base.members().keySet()) {
@@ -136,6 +142,9 @@ final class ChangedMembership {
                 }
             }
         }
+        for (MembershipChange.Step step : steps) {
+            changed.reapply(step, base, requested);
+        }
         for (Member member : changed.members.values()) {
             if (!member.address()
                     .equals(inEffect.member(member.id()).orElse(member).address())) {
@@ -143,6 +152,28 @@ final class ChangedMembership {
             }
         }
         return changed.result();
+    }
+
+    /**
+     * Restores what a step asked for. A priority can change without superseding a waiting change, and the leader can
+     * promote a learner by itself. An address is never moved back, because that could cut the server off.
+     */
+    private void reapply(MembershipChange.Step step, Membership base, Membership requested) throws Refused {
+        NodeId id = PendingChange.serverOf(step);
+        Member wanted = requested.members().get(id);
+        if (wanted == null) {
+            return;
+        }
+        Member member = requireMember(id);
+        require(member.address().equals(wanted.address()), ChangeRefusal.SUPERSEDED);
+        // A new voter has had its priority since it became a learner, so a later priority follows the addition.
+        boolean repeatsPriority =
+                step instanceof MembershipChange.Add add && add.member().priority() != 0 && base.isVoter(id);
+        if (step instanceof MembershipChange.Alter || repeatsPriority) {
+            members.put(id, member.withPriority(wanted.priority()));
+        } else if (step instanceof MembershipChange.Demote) {
+            setRole(id, requested);
+        }
     }
 
     private void applyAttributeChanges(Member old, Member altered) throws Refused {

@@ -52,7 +52,9 @@ final class PendingChange {
             if (input.change().expectedIndex().isPresent()) {
                 ChangedMembership.requireSameExceptStores(base, log.membership());
             }
-            target = ChangedMembership.rebased(base, requested, awaited, log.membership());
+            List<MembershipChange.Step> steps =
+                    foundInEffect == null ? input.change().steps() : List.of();
+            target = ChangedMembership.rebased(base, requested, awaited, steps, log.membership());
             targetIndex = log.membershipIndex();
         }
         return target;

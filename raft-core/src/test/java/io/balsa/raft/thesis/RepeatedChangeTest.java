@@ -106,6 +106,53 @@ class RepeatedChangeTest {
         }
 
         @Test
+        @DisplayName("sets a priority that was already in effect when it was requested, and has changed since")
+        void setsAnOvertakenPriority() {
+            startAndAwaitLearner(begin().addVoter(member(4)).alter(member(2)));
+            change(begin().alter(member(2).withPriority(1)));
+            settle(2, 3);
+
+            settle(2, 3, 4);
+
+            assertThat(Actions.notices(leader, Notice.ChangeDone.class))
+                    .extracting(done ->
+                            done.request() + ": priority " + done.membership().priorityOf(id(2)))
+                    .containsExactly("2: priority 1", "1: priority 0");
+        }
+
+        @Test
+        @DisplayName("is withdrawn if an earlier change moves a server from the address that it names")
+        void withdrawnByAnEarlierMove() {
+            startAndAwaitLearner(begin().addVoter(member(4)).alter(Member.of(2, "moved")));
+            startAndAwaitLearner(begin().addVoter(member(5)).alter(member(2)));
+
+            settle(2, 3, 4);
+            settle(2, 3, 4, 5);
+
+            assertThat(replies()).containsExactly("1 done", "2 SUPERSEDED");
+        }
+
+        @Test
+        @DisplayName("demotes a learner whose vote the leader has restored since the request")
+        void demotesARestoredVoter() {
+            recordStores();
+            replyToHeartbeat(leader, 3, Actions.nextRound(leader), 34);
+            confirm(2);
+            settle(2);
+            assertThat(learners(leader)).containsExactly(3L);
+            changeRepeatably(begin().addVoter(member(4)).demote(id(3)));
+            settle(2, 3);
+            confirm(2, 3);
+            settle(2, 3);
+            assertThat(voters(leader)).containsExactly(1L, 2L, 3L);
+
+            settle(2, 3, 4);
+
+            assertThat(replies()).containsExactly("1 done");
+            assertThat(voters(leader)).containsExactly(1L, 2L, 4L);
+        }
+
+        @Test
         @DisplayName("is withdrawn by removing the learner")
         void withdrawnByRemoval() {
             startAndAwaitLearner(ADD);
