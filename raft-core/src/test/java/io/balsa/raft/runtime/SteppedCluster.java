@@ -33,9 +33,11 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -67,6 +69,8 @@ final class SteppedCluster implements AutoCloseable {
         final SteppedNode.Recorder recorder = new SteppedNode.Recorder();
         final SteppedAgents agents = new SteppedAgents();
         final NodeRuntime node;
+        private final Set<NodeId> senders = new TreeSet<>(); // a real transport learns their addresses
+        private List<NodeId> peers = List.of();
         private @Nullable Receiver receiver;
 
         Server(long id) {
@@ -99,7 +103,9 @@ final class SteppedCluster implements AutoCloseable {
         }
 
         @Override
-        public void members(Collection<Member> peers) {}
+        public void members(Collection<Member> members) {
+            peers = members.stream().map(Member::id).toList();
+        }
 
         @Override
         public void send(NodeId to, Frame frame) {
@@ -108,7 +114,7 @@ final class SteppedCluster implements AutoCloseable {
                 sent.add(message);
             }
             frames.put(message.from(), frame);
-            if (!loses.test(message)) {
+            if (!loses.test(message) && (peers.contains(to) || senders.contains(to))) {
                 network.add(frame);
             }
         }
@@ -212,6 +218,7 @@ final class SteppedCluster implements AutoCloseable {
             Message message = MessageCodec.decode(frame.joined());
             Server receiver = servers.get(message.to().value());
             if (receiver != null) {
+                receiver.senders.add(message.from());
                 Objects.requireNonNull(receiver.receiver).onFrame(message.from(), frame.group(), frame.joined());
             }
         }

@@ -119,6 +119,7 @@ public final class ReadyDispatcher {
         // Published before the write, which may truncate or compact entries that are being loaded.
         if (ready.role() == RaftRole.LEADER) {
             leadership.leads(ready.term());
+            monitor.peers().learn(core); // or the transport would drop the first probe to a new member
         } else {
             leadership.doesNotLead();
         }
