@@ -95,6 +95,14 @@ public sealed interface Input {
         }
     }
 
+    /** A follower waits to apply this committed entry, so a leader should not leave the announcement to its next heartbeat. */
+    record CommitAwaited(NodeId follower, long index) implements Input {
+        @Override
+        public void dispatch(Handler handler) {
+            handler.onCommitAwaited(this);
+        }
+    }
+
     /** The writes of all {@link Ready} batches up to {@code number} are durable. */
     record Persisted(long number) implements Input {
         @Override
@@ -294,6 +302,9 @@ public sealed interface Input {
 
         /** See {@link ReadRequested}. */
         void onReadRequested(ReadRequested input);
+
+        /** See {@link CommitAwaited}. */
+        void onCommitAwaited(CommitAwaited input);
 
         /** See {@link Persisted}. */
         void onPersisted(Persisted input);

@@ -244,6 +244,14 @@ final class Leader extends Role {
     }
 
     @Override
+    void onCommitAwaited(Input.CommitAwaited input) {
+        Progress follower = replicator.follower(input.follower());
+        if (follower != null) {
+            follower.awaitCommit(Math.min(input.index(), log.commitIndex()));
+        }
+    }
+
+    @Override
     void onPersisted(long number) {
         advanceCommit();
     }

@@ -35,6 +35,8 @@ final class Progress {
     private Mode mode = Mode.PROBE;
     private long matchIndex;
     private long nextIndex;
+    private long sentCommitIndex; // the highest index that an AppendEntries has allowed the follower to commit
+    private long awaitedCommitIndex;
     private boolean awaitsProbe; // in PROBE mode, the one message is in flight
     private boolean awaitsLoad; // old entries are being read
     private boolean loadFailed; // the read failed; retry after the next heartbeat
@@ -248,6 +250,19 @@ final class Progress {
             inflight.add(lastIndex, bytes);
         }
         nextIndex = lastIndex + 1;
+    }
+
+    void onCommitSent(long index) {
+        sentCommitIndex = Math.max(sentCommitIndex, index);
+    }
+
+    void awaitCommit(long index) {
+        awaitedCommitIndex = Math.max(awaitedCommitIndex, index);
+    }
+
+    /** Whether the follower waits for a commit that no AppendEntries has announced to it. */
+    boolean awaitsCommit() {
+        return awaitedCommitIndex > sentCommitIndex;
     }
 
     /** Records that the follower's log is durable up to {@code index}. A stale reply changes nothing. */

@@ -345,6 +345,11 @@ public final class RaftCore implements Input.Handler {
     }
 
     @Override
+    public void onCommitAwaited(Input.CommitAwaited input) {
+        role.onCommitAwaited(input);
+    }
+
+    @Override
     public void onPersisted(Input.Persisted input) {
         log.onPersisted(input.number());
         disk.onPersisted(input.number());

@@ -138,8 +138,11 @@ final class Replicator {
         return true;
     }
 
+    /** An awaited commit gets its own message only when the log is all committed. Until then, new entries may carry it. */
     private boolean hasMessageFor(Progress follower) {
-        return follower.nextIndex() <= log.lastIndex() || follower.mode() == Progress.Mode.PROBE;
+        return follower.nextIndex() <= log.lastIndex()
+                || follower.mode() == Progress.Mode.PROBE
+                || (follower.awaitsCommit() && log.commitIndex() == log.lastIndex());
     }
 
     private void sendNext(Progress follower) {
@@ -181,6 +184,7 @@ final class Replicator {
             bytes += runs.get(i).sizeBytes();
         }
         follower.onSent(request.lastIndex(), bytes);
+        follower.onCommitSent(Math.min(request.leaderCommit(), request.lastIndex()));
         follower.onReplicationActivity(core.nowNanos());
     }
 

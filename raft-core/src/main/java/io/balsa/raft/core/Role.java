@@ -108,6 +108,8 @@ abstract sealed class Role implements Message.Handler permits Follower, Campaign
         core.emit(new Notice.ReadFailed(input.read(), Notice.Refusal.NOT_LEADER));
     }
 
+    void onCommitAwaited(Input.CommitAwaited input) {}
+
     void onPersisted(long number) {}
 
     void onLoaded(Input.Loaded input) {}

@@ -362,7 +362,7 @@ public final class RunningNode implements Transport.Receiver {
                     peers,
                     pendingBytes));
         }
-        return new NodeMessageRouter(core, intake, forwarder, divergence, removal, sender);
+        return new NodeMessageRouter(core, intake, forwarder, divergence, removal);
     }
 
     private void wakeRestorer() {
@@ -464,6 +464,9 @@ public final class RunningNode implements Transport.Receiver {
                 policy == ReadPolicy.LEASE && parts.config().leaseReads());
         if (policy == ReadPolicy.LOCAL) {
             apply.readAt(0, read);
+            if (minIndex > apply.committed().commitIndex()) {
+                consensus.awaitCommit(minIndex);
+            }
         } else {
             consensus.read(read);
         }

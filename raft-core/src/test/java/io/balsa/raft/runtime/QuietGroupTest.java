@@ -2,9 +2,12 @@ package io.balsa.raft.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.Applied;
+import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.SnapshotConfig;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.message.InstallSnapshot;
+import io.balsa.raft.message.ReadRequest;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
@@ -21,10 +24,12 @@ final class QuietGroupTest {
                     .snapshots(SnapshotConfig.builder().trailingEntries(0).build())
                     .build());
     private long leader;
+    private long follower;
 
     @BeforeEach
     void elect() {
         leader = cluster.awaitLeader();
+        follower = cluster.follower();
         cluster.advance(Duration.ofSeconds(5));
         cluster.sent.clear();
     }
@@ -32,6 +37,74 @@ final class QuietGroupTest {
     @AfterEach
     void close() {
         cluster.close();
+    }
+
+    @Test
+    void aForwardedCommandCompletes() {
+        CompletableFuture<Applied> command = cluster.propose(follower, "x");
+
+        assertThat(command).isCompleted();
+        assertThat(cluster.applied(follower)).containsExactly("x");
+    }
+
+    @Test
+    void aLocalReadOnAFollowerReachesACommittedIndex() {
+        CompletableFuture<Boolean> read =
+                readOnFollower(cluster.propose(leader, "x").join().index());
+
+        passInquiryDelay();
+
+        assertThat(read).isCompleted();
+        assertThat(cluster.applied(follower)).containsExactly("x");
+    }
+
+    @Test
+    void aLocalReadAsksNothingIfNewEntriesBringItsCommit() {
+        CompletableFuture<Boolean> read =
+                readOnFollower(cluster.propose(leader, "x").join().index());
+
+        assertThat(cluster.propose(leader, "y")).isCompleted();
+        passInquiryDelay();
+
+        assertThat(read).isCompleted();
+        assertThat(cluster.sent(ReadRequest.class)).isEmpty();
+    }
+
+    @Test
+    void aLocalReadOfAFutureIndexAsksOnceAndKeepsWaiting() {
+        CompletableFuture<Boolean> read = readOnFollower(1000);
+
+        passInquiryDelay();
+        passInquiryDelay();
+
+        assertThat(read).isNotDone();
+        assertThat(cluster.sent(ReadRequest.class)).hasSize(1);
+    }
+
+    @Test
+    void localReadsAskASilentLeaderOnce() {
+        cluster.loses = message -> message instanceof ReadRequest;
+        CompletableFuture<Boolean> first = readOnFollower(1000);
+        passInquiryDelay();
+
+        CompletableFuture<Boolean> second = readOnFollower(1001);
+        passInquiryDelay();
+
+        assertThat(first).isNotDone();
+        assertThat(second).isNotDone();
+        assertThat(cluster.sent(ReadRequest.class)).hasSize(1);
+    }
+
+    private CompletableFuture<Boolean> readOnFollower(long minIndex) {
+        CompletableFuture<Boolean> read = cluster.node(follower).read(ReadPolicy.LOCAL, minIndex, () -> true);
+        cluster.settle();
+        return read;
+    }
+
+    private void passInquiryDelay() {
+        cluster.pause(Duration.ofMillis(2));
+        cluster.server(follower).agents.step("consensus");
+        cluster.settle();
     }
 
     @Test

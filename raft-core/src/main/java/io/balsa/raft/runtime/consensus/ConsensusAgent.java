@@ -148,6 +148,13 @@ public final class ConsensusAgent extends AbstractAgent {
         afterRequestUnlessHeld();
     }
 
+    /** Reports that a local read waits for an index above the commit index. */
+    public void awaitCommit(long index) {
+        if (upkeep.awaitCommit(index)) {
+            requestUpkeep();
+        }
+    }
+
     public void ask(AdminRequest request) {
         upkeep.put(request);
         upkeepRequested = true;

@@ -7,6 +7,7 @@ import io.balsa.raft.RaftException;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.RaftRole;
+import io.balsa.raft.core.Input;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.message.ForwardedFailure;
 import io.balsa.raft.message.ForwardedFailure.Reason;
@@ -22,6 +23,8 @@ import io.balsa.raft.transport.Frame;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
  * The leader's side of forwarding. A forwarded proposal is appended at most once: only the leader of its term accepts
@@ -168,12 +171,21 @@ public final class ForwardedIntake {
         return !replies.isEmpty();
     }
 
-    /** Sends queued replies and returns whether a flush is needed. */
-    boolean sendReplies() {
+    /** Sends queued replies, and returns an input for each follower that must now apply its commands to complete them. */
+    List<Input.CommitAwaited> sendReplies() {
         if (replies.isEmpty()) {
-            return false;
+            return List.of();
         }
-        replies.takeAll().forEach(sender::send);
-        return true;
+        SortedMap<NodeId, Long> awaited = new TreeMap<>();
+        for (NodeMessage reply : replies.takeAll()) {
+            sender.send(reply);
+            if (reply instanceof ForwardedResult result) {
+                awaited.merge(result.to(), result.entry().index(), Math::max);
+            }
+        }
+        sender.flush();
+        return awaited.entrySet().stream()
+                .map(each -> new Input.CommitAwaited(each.getKey(), each.getValue()))
+                .toList();
     }
 }

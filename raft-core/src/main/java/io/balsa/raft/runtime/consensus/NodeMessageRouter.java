@@ -10,7 +10,6 @@ import io.balsa.raft.message.HashReport;
 import io.balsa.raft.message.HashRequest;
 import io.balsa.raft.message.NodeMessage;
 import io.balsa.raft.message.StateDiverged;
-import io.balsa.raft.runtime.agent.Sender;
 import io.balsa.raft.runtime.divergence.DivergenceWatch;
 import io.balsa.raft.runtime.request.Proposal;
 import java.util.ArrayList;
@@ -29,8 +28,7 @@ public record NodeMessageRouter(
         ForwardedIntake intake,
         Optional<Forwarder> forwarder,
         DivergenceWatch divergence,
-        RemovalWatch removal,
-        Sender sender)
+        RemovalWatch removal)
         implements NodeMessage.Handler {
 
     void receive(NodeMessage message) {
@@ -96,15 +94,12 @@ public record NodeMessageRouter(
         return here;
     }
 
-    /** Expires timeouts and sends replies, at the end of a duty cycle. */
+    /** Expires timeouts, at the end of a duty cycle. */
     void poll(long nowNanos) {
         if (forwarder.isPresent()) {
             forwarder.get().poll(core, nowNanos);
         }
         divergence.poll(nowNanos);
-        if (intake.sendReplies()) {
-            sender.flush();
-        }
     }
 
     boolean isSteady() {

@@ -113,6 +113,11 @@ public final class Requests extends NoticeAdapter {
         return lastRead;
     }
 
+    /** Whether the core has yet to answer these reads. */
+    boolean isReading(long number) {
+        return reads.containsKey(number);
+    }
+
     @Override
     public void onAppended(Notice.Appended notice) {
         Proposed batch = takeProposed(notice.batch());

@@ -38,6 +38,7 @@ public final class Upkeep {
     private final CatchUpWatch catchUp = new CatchUpWatch();
     private final Inbox<Input> inputs = new Inbox<>();
     private final ReadBatcher reads;
+    private final CommitInquiry inquiry;
     private final Inbox<PendingRead<?>> leaseReads = new Inbox<>();
     private final Inbox<AdminRequest> adminRequests = new Inbox<>();
     private List<Input> takenInputs = List.of();
@@ -64,6 +65,7 @@ public final class Upkeep {
         monitor = dispatcher.monitor();
         removal = router.removal();
         reads = new ReadBatcher(requests.callbacks());
+        inquiry = new CommitInquiry(core, requests);
         inputs.put(new Input.Started());
     }
 
@@ -89,6 +91,11 @@ public final class Upkeep {
 
     void put(AdminRequest request) {
         adminRequests.put(request);
+    }
+
+    /** Returns whether the caller must request a full cycle. */
+    boolean awaitCommit(long index) {
+        return inquiry.await(index);
     }
 
     // --- the steps of a full cycle, in order ---
@@ -166,6 +173,10 @@ public final class Upkeep {
     }
 
     int stepRequests(long nowNanos) {
+        Optional<Input> request = inquiry.poll(nowNanos);
+        if (request.isPresent()) {
+            step(request.get());
+        }
         return stepReads(reads.due(nowNanos), false) + stepReads(leaseReads.takeAll(), true) + stepAdminRequests();
     }
 
@@ -194,7 +205,7 @@ public final class Upkeep {
 
     /** Ends the cycle. The core must have no Ready pending. */
     int poll(long nowNanos) {
-        int work = stepFeatures(nowNanos);
+        int work = stepFeatures(nowNanos) + sendForwardedReplies();
         router.poll(nowNanos);
         removal.poll();
         host.poll(nowNanos);
@@ -203,6 +214,15 @@ public final class Upkeep {
             monitor.watchdog().poll(core, nowNanos).ifPresent(inputs::put);
         }
         return work;
+    }
+
+    private int sendForwardedReplies() {
+        List<Input.CommitAwaited> awaited = router.intake().sendReplies();
+        if (awaited.isEmpty()) {
+            return 0;
+        }
+        awaited.forEach(this::step);
+        return dispatchReady();
     }
 
     private int stepFeatures(long nowNanos) {
@@ -243,6 +263,7 @@ public final class Upkeep {
                 && (core.role() == RaftRole.LEADER || catchUp.isContacted())
                 && inputs.isEmpty()
                 && reads.isEmpty()
+                && inquiry.isIdle()
                 && features.isSteady()
                 && router.isSteady()
                 && removal.isSteady()
@@ -253,6 +274,7 @@ public final class Upkeep {
     boolean hasWork() {
         return !inputs.isEmpty()
                 || reads.hasWork()
+                || inquiry.hasWork()
                 || !leaseReads.isEmpty()
                 || !adminRequests.isEmpty()
                 || features.hasWork()
@@ -262,8 +284,8 @@ public final class Upkeep {
     }
 
     long earlierDeadline(long deadlineNanos) {
-        return host.earlierDeadline(
-                reads.earlierDeadline(router.earlierDeadline(features.earlierDeadline(deadlineNanos))));
+        long earliest = inquiry.earlierDeadline(features.earlierDeadline(deadlineNanos));
+        return host.earlierDeadline(reads.earlierDeadline(router.earlierDeadline(earliest)));
     }
 
     void expectCycleBy(long deadlineNanos) {

@@ -98,6 +98,11 @@ final class EventMarks implements Input.Handler, Notice.Handler {
     }
 
     @Override
+    public void onCommitAwaited(Input.CommitAwaited input) {
+        coverage.see(Mark.INPUT_COMMIT_AWAITED);
+    }
+
+    @Override
     public void onPersisted(Input.Persisted input) {
         coverage.see(Mark.INPUT_PERSISTED);
     }

@@ -77,6 +77,7 @@ public enum Mark {
     INPUT_RECEIVED,
     INPUT_PROPOSED,
     INPUT_READ_REQUESTED,
+    INPUT_COMMIT_AWAITED,
     INPUT_PERSISTED,
     /** Marks {@link io.balsa.raft.core.Input.DiskSpaceChanged}. */
     INPUT_ROOM_CHANGED,
