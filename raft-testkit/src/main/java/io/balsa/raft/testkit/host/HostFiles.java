@@ -75,15 +75,21 @@ final class HostFiles {
     }
 
     /** Flips a bit of a group's newest snapshot. The host may be running. */
-    void flipSnapshotBit(SimulatedGroup group) {
+    FlippedBit flipSnapshotBit(SimulatedGroup group, OffsetChoice offsetChoice) {
         group.oracle.onCorrupted(host.member.id());
         Disk directory = disk.directory("group-" + group.id);
         List<String> snapshots = list(directory, ".snap");
-        flip(directory, snapshots.get(snapshots.size() - 1), draws::nextLong);
+        String name = snapshots.get(snapshots.size() - 1);
+        return new FlippedBit(name, flip(directory, name, offsetChoice));
     }
 
-    private void flip(Disk directory, String name, OffsetChoice offsetChoice) {
-        withFile(directory, name, file -> {
+    /** Flips the bit back, which stands for restoring the file from a copy. */
+    void restoreSnapshot(SimulatedGroup group, FlippedBit bit) {
+        flip(disk.directory("group-" + group.id), bit.file, size -> bit.offset);
+    }
+
+    private long flip(Disk directory, String name, OffsetChoice offsetChoice) {
+        return withFile(directory, name, file -> {
             long offset = offsetChoice.within(file.size());
             host.cluster.world.log(host, () -> "has a flipped bit in " + name + " at " + offset);
             ByteBuffer oneByte = file.readAll(ByteBuffer.allocate(1), offset);
@@ -121,7 +127,16 @@ final class HostFiles {
         long to(DiskFile file) throws IOException;
     }
 
-    private interface OffsetChoice {
+    /** A flipped bit in a snapshot. */
+    record FlippedBit(String file, long offset) {
+
+        /** The header of a simulated group's snapshot takes one sector. */
+        boolean isInHeader() {
+            return offset < SECTOR_BYTES;
+        }
+    }
+
+    interface OffsetChoice {
         long within(long sizeBytes);
     }
 }

@@ -11,6 +11,7 @@ import io.balsa.raft.runtime.host.HostRuntime;
 import io.balsa.raft.storage.HostStorage;
 import io.balsa.raft.storage.Storage;
 import io.balsa.raft.storage.StorageException;
+import io.balsa.raft.storage.file.CorruptionException;
 import io.balsa.raft.storage.file.SharedFileStorage;
 import io.balsa.raft.testkit.Draws;
 import io.balsa.raft.testkit.SimulatedDisk;
@@ -65,6 +66,8 @@ final class SimulatedHost extends SimulatedProcess {
     private long backlogUntilNanos;
     private boolean starting;
     private int crashes;
+    private @Nullable String refusableFile; // its corruption may keep a replica from opening
+    private boolean refused;
 
     SimulatedHost(HostCluster cluster, int number) {
         this(cluster, number, Draws.stream(cluster.plan.seed(), "host " + number));
@@ -141,6 +144,16 @@ final class SimulatedHost extends SimulatedProcess {
         starting = false;
         crashIfDiskFailed();
         cluster.advance(0);
+    }
+
+    /** Starts the host, and returns whether a replica refused to open because this file is corrupt. Other failures are violations. */
+    boolean startRefuses(String corruptFile) {
+        refusableFile = corruptFile;
+        refused = false;
+        start();
+        cluster.advance(HostCluster.ELECTION_TIMEOUT);
+        refusableFile = null;
+        return refused;
     }
 
     private NodeRuntime build(int group, Membership initial, Storage storage, Transport transport, Seams seams) {
@@ -275,6 +288,13 @@ final class SimulatedHost extends SimulatedProcess {
     // --- checks ---
 
     void onFailure(Object where, Throwable cause) {
+        for (Throwable reason = cause; reason != null; reason = reason.getCause()) {
+            if (reason instanceof CorruptionException corruption
+                    && corruption.file().equals(refusableFile)) {
+                refused = true;
+                return;
+            }
+        }
         boolean injected = (diskFaults().hasLostPower() || diskFaults().hasInjectedError())
                 && (cause instanceof SimulatedDisk.PowerCut || FailureCauses.isStorageFailure(cause));
         if (!injected) {

@@ -74,6 +74,8 @@ final class SimulatedReplica implements Probe {
     private long publishedSnapshots;
     private long sentMessages;
     private boolean hasSoleVoterMembership;
+    private boolean aloneInSnapshot; // in the newest one, or without one in the initial membership
+    private boolean aloneInPreviousSnapshot; // false until it has published one
 
     SimulatedReplica(
             SimulatedHost host,
@@ -221,6 +223,11 @@ final class SimulatedReplica implements Probe {
         return hasSoleVoterMembership;
     }
 
+    /** Whether it is the only voter in the snapshot before its newest, to which a restart would fall back. */
+    boolean isAloneInPreviousSnapshot() {
+        return aloneInPreviousSnapshot;
+    }
+
     /** How many snapshots it has taken or received. */
     long publishedSnapshots() {
         return publishedSnapshots;
@@ -340,7 +347,9 @@ final class SimulatedReplica implements Probe {
 
     private void onPublished(SnapshotInfo snapshot) {
         publishedSnapshots++;
-        hasSoleVoterMembership = isSoleVoterIn(snapshot.membership());
+        aloneInPreviousSnapshot = aloneInSnapshot;
+        aloneInSnapshot = isSoleVoterIn(snapshot.membership());
+        hasSoleVoterMembership = aloneInSnapshot;
     }
 
     private boolean isSoleVoterIn(Membership membership) {
@@ -384,8 +393,9 @@ final class SimulatedReplica implements Probe {
                 oracle.onStart(id, found, entriesOf(found));
                 host.onOpened(group, found.identity().storeId());
                 running = true;
-                hasSoleVoterMembership = isSoleVoterIn(
-                                found.snapshot().map(SnapshotInfo::membership).orElse(found.initialMembership()))
+                aloneInSnapshot = isSoleVoterIn(
+                        found.snapshot().map(SnapshotInfo::membership).orElse(found.initialMembership()));
+                hasSoleVoterMembership = aloneInSnapshot
                         || found.memberships().stream()
                                 .anyMatch(entry -> isSoleVoterIn(Membership.decode(entry.data())));
                 if (oracle.isUnderRepair(id)) {

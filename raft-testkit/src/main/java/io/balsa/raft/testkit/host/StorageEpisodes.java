@@ -66,7 +66,7 @@ final class StorageEpisodes {
         SimulatedReplica victim = group.awaitLeader(group.hosts);
         compact(group, victim);
         long published = victim.publishedSnapshots();
-        victim.host.files().flipSnapshotBit(group);
+        HostFiles.FlippedBit bit = victim.host.files().flipSnapshotBit(group, draws::nextLong);
         cluster.coverage.count(HostCounter.SNAPSHOTS_CORRUPTED);
         if (victim.host.scrubs() && draws.nextBoolean()) {
             cluster.await(
@@ -78,6 +78,7 @@ final class StorageEpisodes {
         }
         if (draws.chance(0.2)) {
             victim.host.crash();
+            restoreIfRefused(group, victim, bit);
         } else {
             makeMajorityDependOnLaggingHost(group, victim.host, lagging);
         }
@@ -86,6 +87,23 @@ final class StorageEpisodes {
         group.retryUntilDone(group.hosts, group::write);
         cluster.settle();
         compact(group, victim.host.replica(group).orElseThrow());
+    }
+
+    /**
+     * A stopped replica with a corrupt snapshot must be repaired by its peers, with one documented exception: if the corrupt
+     * header was its only record of them, it cannot tell itself from a sole voter, whose log a repair would destroy. It then
+     * refuses to open, and the operator restores the file.
+     *
+     * @return whether it refused
+     */
+    boolean restoreIfRefused(SimulatedGroup group, SimulatedReplica victim, HostFiles.FlippedBit bit) {
+        boolean refused =
+                bit.isInHeader() && victim.isAloneInPreviousSnapshot() && victim.host.startRefuses(bit.file());
+        if (refused) {
+            victim.host.crash();
+            victim.host.files().restoreSnapshot(group, bit);
+        }
+        return refused;
     }
 
     private void makeMajorityDependOnLaggingHost(SimulatedGroup group, SimulatedHost leader, SimulatedHost lagging) {

@@ -181,7 +181,7 @@ public final class StoreOpening {
                 snapshots = findSnapshots(identity.identity(), files, 0);
             }
             StoreRepair repair = new StoreRepair(disk, identity, hardState);
-            List<String> setAside = repair.removeCorruption(corruption, recovery.remains(files), snapshots.newest());
+            List<String> setAside = repair.removeCorruption(corruption, recovery.remains(files), snapshots);
             return reexamine(identity.identity(), hardState, Optional.of(corruption), setAside);
         }
     }
@@ -203,7 +203,8 @@ public final class StoreOpening {
         }
         hardState.repair();
         adoptTerm(newest.get().last(), hardState, hardState.logSynced());
-        List<String> setAside = new StoreRepair(disk, identity, hardState).discard(found.log.summary(), newest.get());
+        List<String> setAside =
+                new StoreRepair(disk, identity, hardState).discard(found.log.summary(), found.snapshots);
         return setAside.isEmpty() ? found : reexamine(identity.identity(), hardState, found.corruption, setAside);
     }
 

@@ -10,6 +10,7 @@ import io.balsa.raft.storage.file.directory.FileNames;
 import io.balsa.raft.storage.file.directory.IdentityFile;
 import io.balsa.raft.storage.file.directory.NewFile;
 import io.balsa.raft.storage.file.io.BadBlocks;
+import io.balsa.raft.storage.file.snapshot.SnapshotRecovery;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -63,21 +64,20 @@ final class StoreRepair {
      *
      * @param corruption the corruption that recovery found
      * @param remains the usable part of the log
-     * @param newest the newest intact snapshot
      * @return the files that were set aside
      * @throws CorruptionException {@code corruption} itself, if no other voter could supply the lost entries, or if the
      *     latest term and vote are lost too
      */
-    List<String> removeCorruption(CorruptionException corruption, LogRemains remains, Optional<SnapshotInfo> newest)
+    List<String> removeCorruption(CorruptionException corruption, LogRemains remains, SnapshotRecovery snapshots)
             throws IOException {
         RecoveredLog log = remains.intact();
         boolean resumed = earlierMarker.filter(RepairMarker::isInProgress).isPresent();
-        if ((!resumed && isSoleVoter(log.summary(), newest)) || log.hardStateVersion() > hardState.version()) {
+        if ((!resumed && isSoleVoter(log.summary(), snapshots)) || log.hardStateVersion() > hardState.version()) {
             throw corruption;
         }
         RepairMarker marker = new RepairMarker(positionToRecord(remains), RepairMarker.Phase.TRUNCATING);
         marker.write(disk, owner());
-        LogPosition covered = newest.map(SnapshotInfo::last).orElse(LogPosition.ZERO);
+        LogPosition covered = snapshots.newest().map(SnapshotInfo::last).orElse(LogPosition.ZERO);
         if (remains.isEmpty() || log.summary().base().index() > covered.index()) {
             restartLog(covered);
         } else {
@@ -92,10 +92,11 @@ final class StoreRepair {
      *
      * @return the files that were set aside
      */
-    List<String> discard(LogSummary log, SnapshotInfo newest) throws IOException {
-        if (isSoleVoter(log, Optional.of(newest))) {
+    List<String> discard(LogSummary log, SnapshotRecovery snapshots) throws IOException {
+        if (isSoleVoter(log, snapshots)) {
             return List.of();
         }
+        SnapshotInfo newest = snapshots.newest().orElseThrow();
         LogPosition last = log.last().isAtLeastAsUpToDateAs(newest.last()) ? log.last() : newest.last();
         return discard(new RepairMarker(promised(last), RepairMarker.Phase.DISCARDING));
     }
@@ -155,12 +156,12 @@ final class StoreRepair {
     }
 
     /** Whether this node is the only voter, according to the data that is left. */
-    private boolean isSoleVoter(LogSummary log, Optional<SnapshotInfo> newest) {
-        LogPosition covered = newest.map(SnapshotInfo::last).orElse(LogPosition.ZERO);
+    private boolean isSoleVoter(LogSummary log, SnapshotRecovery snapshots) {
+        LogPosition covered = snapshots.newest().map(SnapshotInfo::last).orElse(LogPosition.ZERO);
         if (!promised(log.last()).equals(log.last()) && !promised(covered).equals(covered)) {
             return false; // a repair implies other voters, even if their membership entry is lost
         }
-        return identity.isSoleVoter(log.memberships(), newest);
+        return identity.isSoleVoter(log.memberships(), snapshots.newestHeader());
     }
 
     private void truncate(LogRemains remains) throws IOException {

@@ -209,6 +209,6 @@ final class GroupOpening {
      * the membership entry that names them may be among the lost entries.
      */
     private boolean isSoleVoter() throws IOException {
-        return !isRepairing() && index.log().isSoleVoter(store.segments, entry().owner(), snapshots.newest());
+        return !isRepairing() && index.log().isSoleVoter(store.segments, entry().owner(), snapshots.newestHeader());
     }
 }

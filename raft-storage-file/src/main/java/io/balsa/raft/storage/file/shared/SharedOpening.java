@@ -16,6 +16,7 @@ import io.balsa.raft.storage.file.directory.SharedNames;
 import io.balsa.raft.storage.file.directory.StoreDirectory;
 import io.balsa.raft.storage.file.io.BadBlocks;
 import io.balsa.raft.storage.file.io.Closing;
+import io.balsa.raft.storage.file.snapshot.SnapshotRecovery;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -174,12 +175,13 @@ public final class SharedOpening {
         if (replay.unattributedCorruption().isEmpty() && replayed.firstBroken().isEmpty()) {
             return replayed;
         }
-        Optional<SnapshotInfo> snapshot = directories.findSnapshots(group, 0).newest();
+        SnapshotRecovery snapshots = directories.findSnapshots(group, 0);
+        Optional<SnapshotInfo> snapshot = snapshots.newest();
         // A repair starts only if there are other voters, but the entry that names them may be among those lost.
         boolean repairing = Stream.concat(Stream.of(replayed.last()), snapshot.map(SnapshotInfo::last).stream())
                 .noneMatch(last -> last.isAtLeastAsUpToDateAs(group.promised()));
         boolean repairable = context.settings().repairFromPeers()
-                && (repairing || !replayed.isSoleVoter(segments, group.owner(), snapshot));
+                && (repairing || !replayed.isSoleVoter(segments, group.owner(), snapshots.newestHeader()));
         if (replay.unattributedCorruption().isPresent()) {
             long term =
                     Math.max(group.hardState().currentTerm(), replayed.last().term());

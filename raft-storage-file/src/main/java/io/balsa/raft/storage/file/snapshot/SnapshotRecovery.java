@@ -31,6 +31,7 @@ public final class SnapshotRecovery {
     private final List<LogPosition> partialSnapshots = new ArrayList<>(); // newest first
     private final List<CorruptionException> corruption = new ArrayList<>();
     private Optional<SnapshotInfo> newest = Optional.empty();
+    private Optional<SnapshotInfo> newestCorrupt = Optional.empty(); // from the first header that is still intact
     private Optional<LogPosition> resumable = Optional.empty();
     private final List<String> corruptFiles = new ArrayList<>();
     private boolean hasPooledFiles;
@@ -68,6 +69,9 @@ public final class SnapshotRecovery {
             } catch (CorruptionException e) {
                 corruption.add(e);
                 corruptFiles.add(name);
+                if (newestCorrupt.isEmpty()) {
+                    newestCorrupt = readHeader(FileNames.lastOf(name), name);
+                }
             }
         }
         published.subList(0, corruption.size()).clear();
@@ -100,14 +104,17 @@ public final class SnapshotRecovery {
 
     /** Whether a partial snapshot is newer than the newest complete one, and its header matches its name. */
     private boolean isResumable(LogPosition last, String name) throws IOException {
-        if (last.index() <= newest.map(SnapshotInfo::index).orElse(0L)) {
-            return false;
-        }
+        return last.index() > newest.map(SnapshotInfo::index).orElse(0L)
+                && readHeader(last, name).isPresent();
+    }
+
+    /** Empty if the header is corrupt, or describes another store or position. */
+    private Optional<SnapshotInfo> readHeader(LogPosition last, String name) throws IOException {
         try (DiskFile file = disk.open(name)) {
             return SnapshotHeader.read(file)
                     .filter(header -> header.identity().equals(identity)
                             && header.info().last().equals(last))
-                    .isPresent();
+                    .map(SnapshotHeader::info);
         }
     }
 
@@ -124,6 +131,14 @@ public final class SnapshotRecovery {
     /** The newest intact snapshot. */
     public Optional<SnapshotInfo> newest() {
         return newest;
+    }
+
+    /**
+     * The newest snapshot whose header is intact. A header has its own checksum, so its membership is reliable even if the contents
+     * are corrupt.
+     */
+    public Optional<SnapshotInfo> newestHeader() {
+        return newestCorrupt.or(() -> newest);
     }
 
     /** The remaining snapshots, newest first. */

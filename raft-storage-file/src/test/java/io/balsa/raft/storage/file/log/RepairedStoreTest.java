@@ -1,6 +1,7 @@
 package io.balsa.raft.storage.file.log;
 
 import static io.balsa.raft.storage.file.fixture.Samples.IDENTITY;
+import static io.balsa.raft.storage.file.fixture.Samples.INITIAL_MEMBERSHIP;
 import static io.balsa.raft.storage.file.fixture.Samples.announced;
 import static io.balsa.raft.storage.file.fixture.Samples.entries;
 import static io.balsa.raft.storage.file.fixture.Samples.open;
@@ -211,9 +212,14 @@ class RepairedStoreTest {
 
     /** A store with five entries, whose log is compacted up to a snapshot at entry 4. */
     private static FaultyDisk compactedStore() {
+        return compactedStore(INITIAL_MEMBERSHIP);
+    }
+
+    /** The snapshot names several voters, whatever the initial membership. */
+    private static FaultyDisk compactedStore(Membership initial) {
         FaultyDisk disk = new FaultyDisk();
         FileStorage storage = storageWithRepair(disk);
-        open(storage);
+        storage.open(IDENTITY, initial);
         storage.writeHardState(voted(1, 1));
         storage.append(runOfSize(1, 1, 2000));
         storage.append(runOfSize(2, 1, 3000));
@@ -248,6 +254,31 @@ class RepairedStoreTest {
         StoredState repaired = open(storageWithRepair(disk));
         assertThat(repaired.last()).isEqualTo(covered).isEqualTo(repaired.promised());
         assertThat(disk.list()).doesNotContain(FileNames.REPAIR_MARKER);
+    }
+
+    @Test
+    @DisplayName("is repaired if only the header of its corrupt snapshot names its peers")
+    void peersInACorruptSnapshot() {
+        Membership alone = Membership.ofVoters(List.of(new Member(IDENTITY.node(), "http://10.0.0.1:7001")));
+        FaultyDisk disk = compactedStore(alone);
+        flip(disk, FileNames.snapshot(new LogPosition(4, 1)), 530);
+
+        StoredState found = storageWithRepair(disk).open(IDENTITY, alone);
+
+        assertThat(found.last()).isEqualTo(LogPosition.ZERO);
+        assertThat(found.promised()).isEqualTo(new LogPosition(5, 1));
+    }
+
+    @Test
+    @DisplayName("is refused if the only header that named its peers is corrupt")
+    void peersInACorruptHeader() {
+        Membership alone = Membership.ofVoters(List.of(new Member(IDENTITY.node(), "http://10.0.0.1:7001")));
+        FaultyDisk disk = compactedStore(alone);
+        flip(disk, FileNames.snapshot(new LogPosition(4, 1)), 100);
+        FaultyDisk before = disk.copy();
+
+        assertThatThrownBy(() -> storageWithRepair(disk).open(IDENTITY, alone)).isInstanceOf(CorruptionException.class);
+        assertThat(disk.contents()).isEqualTo(before.contents());
     }
 
     @Test
