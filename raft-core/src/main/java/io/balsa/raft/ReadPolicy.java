@@ -18,6 +18,6 @@ public enum ReadPolicy {
      * may stop with it, so a deposed leader can resume with a lease that still looks valid.
      */
     LEASE,
-    /** Sees what this server has applied, with no messages. Arbitrarily stale on a partitioned server. */
+    /** Sees what this server has applied, and needs no leader. Arbitrarily stale on a partitioned server. */
     LOCAL
 }

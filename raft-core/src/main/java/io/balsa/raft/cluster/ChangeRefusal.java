@@ -56,8 +56,8 @@ public enum ChangeRefusal {
     /** A requested feature level is lower than the active one. */
     LEVEL_BELOW_ACTIVE,
     /**
-     * A later change cancelled this one while it waited for a new server to catch up. That server stays a learner,
-     * unless the later change removed it.
+     * Another change cancelled this one while it waited for a new server to catch up. That server stays a learner,
+     * unless the other change removed it.
      */
     SUPERSEDED
 }
