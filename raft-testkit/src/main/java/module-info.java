@@ -2,7 +2,7 @@
 @org.jspecify.annotations.NullMarked
 module io.balsa.raft.testkit {
     requires static org.jspecify;
-    requires static info.picocli; // of the command line only, whose jar brings it
+    requires static info.picocli; // only for the command line, whose jar bundles it
     requires static org.junit.jupiter.api;
     requires java.management;
     requires transitive io.balsa.raft;

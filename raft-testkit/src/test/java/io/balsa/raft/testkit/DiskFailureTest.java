@@ -37,7 +37,7 @@ class DiskFailureTest {
                 assertThat(failure).isNull();
                 break;
             }
-            if (failure == null) { // a file's read is the only operation that is repeated
+            if (failure == null) { // the storage retries only a failed read
                 assertThat(faults.hitOperation()).isEqualTo("READ");
                 disk.crash(Crash.LOSE_ALL, new Draws(operation));
                 assertThat(scenario.isFinalState(StorageScenario.recover(disk))).isTrue();
@@ -54,7 +54,7 @@ class DiskFailureTest {
 
             long operations = faults.operations();
             assertThatThrownBy(scenario::syncAgain).isInstanceOf(RuntimeException.class);
-            assertThat(faults.operations()).as("nothing is tried again").isEqualTo(operations);
+            assertThat(faults.operations()).as("the storage does not access the disk again").isEqualTo(operations);
 
             disk.crash(Crash.PROCESS_ONLY, new Draws(operation));
             assertThat(scenario.permits(StorageScenario.recover(disk))).isTrue();
@@ -68,7 +68,7 @@ class DiskFailureTest {
     }
 
     @Test
-    @DisplayName("once while entries are read: retries the read and continues")
+    @DisplayName("in a single read of entries: retries the read and continues")
     void failedRead() {
         FailAt faults = FailAt.error();
         SimulatedDisk disk = new SimulatedDisk("disk", faults);
@@ -129,13 +129,13 @@ class DiskFailureTest {
             boolean bootstrapped = scenario.log().size() > 1;
             if (bootstrapped) {
                 assertThat(scenario.permits(StorageScenario.recover(disk)))
-                        .as("still full")
+                        .as("recovery while the disk is still full")
                         .isTrue();
             }
             disk.crash(Crash.KEEP_RANDOM, new Draws(capacity));
             disk.capacity(Long.MAX_VALUE);
             assertThat(scenario.permits(StorageScenario.recover(disk)))
-                    .as("with free space again")
+                    .as("recovery after space was freed")
                     .isTrue();
             disk.crash(Crash.LOSE_ALL, new Draws(capacity));
             StorageScenario.Recovered found = StorageScenario.recover(disk);

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-@DisplayName("A power cut before or during each operation of a file storage")
+@DisplayName("A power cut in a file storage")
 class DiskPowerCutTest {
 
     private static final List<Crash> MODES = List.of(Crash.values());
@@ -32,7 +32,7 @@ class DiskPowerCutTest {
     @Tag("long")
     @ParameterizedTest(name = "{0}")
     @EnumSource(Crash.class)
-    @DisplayName("and again during recovery never loses synced data")
+    @DisplayName("never loses synced data, at any operation and even if the power fails again during recovery")
     void everyOperation(Crash mode) {
         int before = cuts;
         for (int seed = 1; seed <= SEEDS; seed++) {
@@ -53,7 +53,7 @@ class DiskPowerCutTest {
         StorageScenario scenario = new StorageScenario(disk, new Draws(seed));
         boolean cut = isCut(() -> scenario.run(STEPS));
         String label =
-                mode + ", seed " + seed + ", operation " + operation + " (" + power.hit() + "), part " + fraction;
+                mode + ", seed " + seed + ", operation " + operation + " (" + power.hit() + "), completed fraction " + fraction;
         Draws draws = new Draws(31L * operation + seed);
         disk.crash(mode, draws);
         Crash next = mode;

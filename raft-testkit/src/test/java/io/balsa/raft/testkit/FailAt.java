@@ -40,7 +40,7 @@ final class FailAt implements Faults {
         return operations;
     }
 
-    /** The operation and file that failed, if any. */
+    /** The operation that failed and its file; empty if no operation has failed. */
     String hit() {
         return hitOperation.isEmpty() ? "" : hitOperation + " " + hitFile;
     }

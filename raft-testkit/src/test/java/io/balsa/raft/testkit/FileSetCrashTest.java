@@ -19,7 +19,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Cuts the power, or fails the disk once, at every operation of a scenario. */
+/**
+ * Tests file sets (snapshots that consist of several files) under a power cut or an I/O error at every disk operation.
+ */
 class FileSetCrashTest {
 
     private static final int SEEDS = Integer.getInteger("files.crashSeeds", 1);

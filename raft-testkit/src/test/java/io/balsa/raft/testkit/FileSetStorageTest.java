@@ -34,6 +34,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** Tests the storage of file sets, which are snapshots that consist of several files. */
 class FileSetStorageTest {
 
     private static final int LARGE = 2 * FileManifest.BLOCK_BYTES + 1000;

@@ -68,7 +68,7 @@ final class FileSetStore {
         return bytes;
     }
 
-    /** An unsynced, immutable database file. */
+    /** Creates an unsynced, immutable database file, which a snapshot can hard-link. */
     SnapshotFile linked(String name, int size) throws IOException {
         try (DiskFile file = disk.create("db/" + name)) {
             file.writeAll(ByteBuffer.wrap(content(size)), 0);
@@ -123,7 +123,10 @@ final class FileSetStore {
         }
     }
 
-    /** Sends chunks as a leader does until the position reaches {@code end}, and returns the bytes sent. */
+    /**
+     * Receives a snapshot in chunks up to the offset {@code end}, and commits it if it is complete. Returns the number
+     * of bytes that a leader would have sent.
+     */
     long receive(SnapshotInfo info, byte[] stream, int chunkBytes, int end) {
         long sent = 0;
         try (SnapshotSink sink = storage.receiveSnapshot(info)) {

@@ -50,8 +50,7 @@ class PowerCutTest {
                 .as("commands acknowledged between the cuts")
                 .isGreaterThan(10 * CUTS);
         System.out.printf(
-                "%d cuts, %d commands acknowledged, %d of them in the end on every server, %d not acknowledged%n",
-                run.outages, run.acknowledged.size(), run.acknowledged.size(), run.proposed - run.acknowledged.size());
+                "%d cuts, %d commands acknowledged, %d not acknowledged%n", run.outages, run.acknowledged.size(), run.proposed - run.acknowledged.size());
     }
 
     @Test
@@ -109,7 +108,7 @@ class PowerCutTest {
                 disks.forEach(disk -> disk.crash(SimulatedDisk.Crash.LOSE_ALL, draws));
                 power.switchOn();
                 if (random.nextInt(4) == 0) {
-                    power.cutAt(1 + random.nextInt(60)); // recovery may be cut short, too
+                    power.cutAt(1 + random.nextInt(60)); // the power may also fail during recovery
                 }
             } while (!start());
             power.cutAt(Long.MAX_VALUE);
@@ -198,7 +197,7 @@ class PowerCutTest {
             }
         }
 
-        /** Runs until all servers have applied everything that was acknowledged, and checks it. */
+        /** Runs until all servers have applied a new command, and checks that each has every acknowledged command. */
         private void converge() {
             String marker = "m" + outages;
             for (int steps = 0; !applied.stream().allMatch(journal -> journal.contains(marker)); steps++) {

@@ -102,7 +102,7 @@ class SimulatedDiskTest {
     }
 
     @Test
-    @DisplayName("fails every operation without power, and invalidates open handles for good")
+    @DisplayName("fails every operation while the power is off, and open handles stay invalid afterwards")
     void failsWithoutPower() throws IOException {
         DiskFile file = durable("file", "0123456789");
         cutAt(Operation.WRITE, 0);
@@ -179,7 +179,7 @@ class SimulatedDiskTest {
     }
 
     @Test
-    @DisplayName("keeps both a truncation and later growth or neither, and never shows the truncated data")
+    @DisplayName("shows zeros instead of the old data where a truncated file has grown again")
     void truncatedAndGrown() throws IOException {
         DiskFile file = durable("file", "0123456789");
         file.truncate(4);

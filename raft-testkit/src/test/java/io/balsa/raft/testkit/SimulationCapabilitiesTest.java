@@ -51,7 +51,10 @@ class SimulationCapabilitiesTest {
         }
     }
 
-    /** Appends one letter per call to its log. */
+    /**
+     * Logs one letter per call: o for open, e for clear, a for apply, c for commit, r for a commit that replaces all
+     * records, and x for close.
+     */
     private record LoggedDatabase(StringBuilder log, Map<Long, byte[]> records) implements DurableStateMachine {
 
         @Override
@@ -101,7 +104,7 @@ class SimulationCapabilitiesTest {
     }
 
     @Test
-    @DisplayName("blames the commands if the validator refuses them all")
+    @DisplayName("reports a faulty command generator if the validator refuses every command")
     void needsValidCommands() {
         assertThat(failuresOf(() -> new Validated(0))).containsExactly(Kind.OPTION);
     }

@@ -41,7 +41,7 @@ class SimulationFindingsTest {
         return report.failures().get(0);
     }
 
-    /** The log index of this command in the trace of a correct run with the same seed. */
+    /** The log index of the nth command, counted from 1, in a passing run with the same seed. */
     private static long indexOfCommand(int number) {
         List<Long> indexes = new ArrayList<>();
         Simulation.<StateMachine>of(() -> command -> {
@@ -95,7 +95,7 @@ class SimulationFindingsTest {
     }
 
     @Test
-    @DisplayName("is the same object after a restart")
+    @DisplayName("is reused by its supplier after a restart")
     void sameInstance() {
         StateMachine one = command -> new byte[0];
 
@@ -155,7 +155,7 @@ class SimulationFindingsTest {
     private static final class NullResult implements StateMachine {
 
         @Override
-        @SuppressWarnings("NullAway") // that is the fault
+        @SuppressWarnings("NullAway") // returning null is the bug under test
         public byte[] apply(Command command) {
             return null;
         }

@@ -23,7 +23,7 @@ class SimulationSnapshotsTest {
 
     private static final int SEEDS = 12;
 
-    /** Counts all commands, and those of odd length. The result is only the first count. */
+    /** Counts all commands, and separately the commands of odd length. A command's result reveals only the total. */
     private static class Counting implements StateMachine {
 
         long all;
@@ -69,7 +69,7 @@ class SimulationSnapshotsTest {
         }
     }
 
-    /** Writes its state as of the write, not as of the capture. */
+    /** Reads its state only when the snapshot is written, not when it is captured. */
     private static final class LateCapture extends Counting {
 
         @Override
@@ -110,13 +110,13 @@ class SimulationSnapshotsTest {
     }
 
     @Test
-    @DisplayName("passes if they hold the whole state")
+    @DisplayName("passes if the snapshots hold the whole state")
     void passes() {
         run(Counting::new, true).assertPassed();
     }
 
     @Test
-    @DisplayName("detects that they omit part of the state")
+    @DisplayName("detects a snapshot that omits part of the state")
     void incompleteSnapshot() {
         SimulationReport report = run(IncompleteSnapshots::new, true);
 
@@ -134,13 +134,13 @@ class SimulationSnapshotsTest {
     }
 
     @Test
-    @DisplayName("detects that they hold the state at the write instead of the capture")
+    @DisplayName("detects a snapshot that includes commands applied after its capture")
     void lateCapture() {
         assertSnapshotFailure(run(LateCapture::new, true));
     }
 
     @Test
-    @DisplayName("detects that they cannot be read")
+    @DisplayName("detects a snapshot that cannot be read")
     void unreadable() {
         SimulationReport report = run(Unreadable::new, false);
 

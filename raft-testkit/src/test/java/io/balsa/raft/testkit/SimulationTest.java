@@ -37,7 +37,7 @@ class SimulationTest {
 
     @Tag("long")
     @Test
-    @DisplayName("passes a correct one, and reports the totals")
+    @DisplayName("passes if the state machine is correct, and reports the totals")
     void passesACorrectStateMachine() {
         SimulationReport report = counting().seeds(1, SEEDS).threads(2).run();
 
@@ -103,7 +103,7 @@ class SimulationTest {
     }
 
     @Test
-    @DisplayName("passes a correct one on seven servers")
+    @DisplayName("passes on seven servers")
     void passesOnSevenServers() {
         SimulationReport report = counting().servers(7).seeds(1, 10).threads(2).run();
 
@@ -112,7 +112,7 @@ class SimulationTest {
     }
 
     @Test
-    @DisplayName("returns the same trace each time, under both method names")
+    @DisplayName("returns the same trace each time, from trace() and from the deprecated story()")
     @SuppressWarnings("deprecation") // the released name must keep working
     void trace() {
         SimulationReport report = counting()

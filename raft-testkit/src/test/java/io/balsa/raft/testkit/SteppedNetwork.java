@@ -28,7 +28,7 @@ final class SteppedNetwork {
         return new SteppedTransport();
     }
 
-    /** Whether a frame was delivered. */
+    /** Delivers the next frame of a random link. Returns false if no frame is queued. */
     boolean deliverOne(RandomGenerator random) {
         List<String> busy = new ArrayList<>();
         links.forEach((link, queue) -> {

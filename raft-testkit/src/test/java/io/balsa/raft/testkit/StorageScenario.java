@@ -15,8 +15,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A seeded sequence of storage calls, and a model of what may be recovered afterwards: every state of the log and hard
- * state, and how far the last two syncs made them durable.
+ * A seeded sequence of storage calls, and a model of what may be recovered afterwards. The model keeps every version of
+ * the log and of the hard state, and remembers which versions the last two syncs made durable.
  */
 final class StorageScenario {
 
@@ -150,18 +150,18 @@ final class StorageScenario {
         return logs.get(logs.size() - 1);
     }
 
-    /** Whether this is the scenario's final state. */
+    /** Whether the store has the scenario's final log and hard state. */
     boolean isFinalState(Recovered recovered) {
         return recovered.entries().equals(log())
                 && recovered.state().hardState().equals(hardStates.get(hardStates.size() - 1));
     }
 
-    /** Whether this may be found after a crash. */
+    /** Whether a store may have these contents after a crash. */
     boolean permits(Recovered recovered) {
         return permits(recovered, lastSync);
     }
 
-    /** Whether this may be found after a crash if the batch that was synced last is corrupt. */
+    /** Whether a store may have these contents after a crash, if the last synced batch is corrupt. */
     boolean permitsWithoutLastBatch(Recovered recovered) {
         return permits(recovered, previousSync);
     }

@@ -22,7 +22,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * A sync of the term and vote has failed, so the written data stays readable but never reaches the disk. The next
- * process finds it and repairs the file. A power cut at any point of that repair must not lose what was durable before.
+ * process reads that data and repairs the file. A power cut at any point of that repair must not lose what was durable
+ * before.
  */
 @Tag("long")
 @DisplayName("A durable vote")
@@ -70,7 +71,7 @@ class VoteSurvivesRepairTest {
 
     @ParameterizedTest(name = "{0}")
     @EnumSource(Crash.class)
-    @DisplayName("survives the next change after a close that failed to sync its copy")
+    @DisplayName("survives a power cut during the next vote, after a close failed to sync the vote's second copy")
     void survivesACloseThatFailed(Crash mode) {
         int cuts = 0;
         for (long operation = 0; operation < 10; operation++) {

@@ -71,7 +71,7 @@ public record Plan(
         return draw(seed, traits(seed));
     }
 
-    /** The options that this seed draws, without any trait. */
+    /** The options that this seed draws, without any optional feature ({@link Trait}). */
     public static Plan basic(long seed) {
         return draw(seed, Set.of());
     }
@@ -86,7 +86,10 @@ public record Plan(
                         : plan.withTraits(traits).forDatabases();
     }
 
-    /** Makes sessions and log repairs more likely in runs with a database, because they complicate its recovery the most. */
+    /**
+     * Makes sessions and log repairs more likely in a run with a database, because these two complicate the database's
+     * recovery the most.
+     */
     private Plan forDatabases() {
         if (!has(Trait.DURABLE)) {
             return this;
@@ -143,7 +146,7 @@ public record Plan(
                 .preVote(false)
                 .snapshots(noSnapshots)
                 .build();
-        double lateProbability = (seed & 1) * 0.05; // a late message may belong to a term that its receiver once led
+        double lateProbability = (seed & 1) * 0.05; // a late message can outlast its receiver's leadership
         NetworkProfile slow = new NetworkProfile(500_000, 8_000_000, true, 0, 0, lateProbability, lateProbability);
         RunTiming longer = new RunTiming(60 * SECOND, 8 * SECOND, 4, SECOND / 30, 0, false, false);
         return new Plan(
@@ -268,7 +271,7 @@ public record Plan(
                 seed, initialMembership, config, faults, other, timing, driftPpm, sizes, operatorProfile, traits);
     }
 
-    /** Returns a copy with these rates. */
+    /** Returns a copy with these durations and rates. */
     public Plan with(RunTiming other) {
         return new Plan(
                 seed,
@@ -309,7 +312,7 @@ public record Plan(
         return traits.contains(trait);
     }
 
-    /** How many servers there are, members or not. */
+    /** The number of servers: the initial members and the spare servers. */
     public int size() {
         return initialMembership.members().size() + operatorProfile.spares();
     }

@@ -6,8 +6,9 @@ package io.balsa.raft.testkit.plan;
  * @param chaosNanos the length of the chaos phase
  * @param faultIntervalNanos the mean time between faults
  * @param clients the number of clients
- * @param clientPauseNanos the mean time from a client's reply to its next request
- * @param quietTail whether clients are idle in the last third of the chaos phase, because any write hides some bugs
+ * @param clientPauseNanos the mean time that a client waits between a reply and its next request
+ * @param quietTail whether clients are idle in the last third of the chaos phase. Some bugs show only while no new
+ *     entries are written.
  * @param sessionPercent the percentage of commands proposed in a session
  * @param checksStability whether the liveness phase includes a period in which the leader must not change
  */

@@ -6,8 +6,8 @@ package io.balsa.raft.testkit.plan;
  * @param number its position among the run's faults, from 1
  * @param atNanos the virtual time of injection
  * @param victim the target server, counted from 1, or {@link #LEADER}
- * @param durationNanos its duration
- * @param seed the seed for the random choices made when it runs
+ * @param durationNanos how long the fault lasts
+ * @param seed the seed for the random choices made when the fault is injected
  */
 public record ScheduledFault(int number, long atNanos, Fault fault, int victim, long durationNanos, long seed) {
 

@@ -44,7 +44,10 @@ public final class SeededDecisions implements Decisions {
         return scheduledFaults;
     }
 
-    /** Adds false reports of a peer's death. They should be harmless, so there are many, drawn from their own random stream. */
+    /**
+     * Adds false reports that a peer's process has exited. Such a report should be harmless, so a run gets many of
+     * them. They are drawn from their own random stream.
+     */
     private void addFalseDeaths(List<ScheduledFault> scheduledFaults) {
         Draws draws = Draws.stream(plan.seed(), "false deaths at work");
         long maxGap = draws.logUniform(SECOND / 10, 2 * SECOND);
@@ -78,7 +81,7 @@ public final class SeededDecisions implements Decisions {
         List<ActionKind> kinds = new ArrayList<>(plan.operatorProfile().actionKinds());
         Draws draws = Draws.stream(plan.seed(), "operator");
         long meanGap = plan.operatorProfile().actionIntervalNanos();
-        // short, so that the triggered fault hits while only some servers have the change
+        // The delay is short, so that a fault that follows an action hits while only some servers have the change.
         long maxFaultDelay = 3 * plan.networkProfile().maxDelayNanos() + SECOND / 100;
         long at = draws.between(SECOND, 2 * SECOND + meanGap);
         while (at < plan.timing().chaosNanos() && !kinds.isEmpty()) {
@@ -98,7 +101,7 @@ public final class SeededDecisions implements Decisions {
         if (mayBeJoint && drawn.waitsForEvent() && drawn != Trigger.NEW_LEADER) {
             drawn = drawn == Trigger.INSTALLING
                     ? Trigger.THEN_CUT_OFF
-                    : Trigger.THEN_CRASH; // possibly during the joint phase
+                    : Trigger.THEN_CRASH; // the fault may then hit the joint phase
         }
         return plan.hasMildFaults() && !drawn.waitsForEvent() ? Trigger.ANY : drawn;
     }

@@ -1,12 +1,14 @@
 package io.balsa.raft.testkit.plan;
 
-/** An optional feature of a run. About one seed in six has some. */
+/** An optional feature of a run. About one seed in six enables at least one of them. */
 public enum Trait {
-    /** The state machine keeps its data and the library's records in a simulated database. */
+    /**
+     * The state machine keeps its data and the library's records (such as the applied index) in a simulated database.
+     */
     DURABLE,
     /** The state machine's snapshots are sets of files. */
     FILE_SNAPSHOTS,
-    /** The state machine overrides batch apply. */
+    /** The state machine applies commands in batches. */
     BATCH_APPLY,
     /** The leader validates commands, and clients propose some invalid ones. */
     VALIDATOR,

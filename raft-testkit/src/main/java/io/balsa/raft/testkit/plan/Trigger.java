@@ -1,6 +1,9 @@
 package io.balsa.raft.testkit.plan;
 
-/** When an admin action runs once it is due. Most triggers make it coincide with an election, a snapshot transfer or a fault. */
+/**
+ * Decides when an admin action runs after its scheduled time has come. Most triggers make the action coincide with an
+ * election, a snapshot transfer or a fault.
+ */
 public enum Trigger {
     /** As soon as it is due. */
     ANY,

@@ -26,11 +26,12 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
- * Tests the database faults that {@code ClusterRun} cannot inject, because its oracle would report them as violations.
+ * Tests the database faults that {@code ClusterRun} cannot inject, because its invariant checks would report the faults
+ * themselves as violations.
  *
- * <p>A node must refuse a database that does not match its log, and leave it unchanged (P3). A replica whose data has
- * diverged must be quarantined, so that it serves no reads, and stay so across restarts. A rebuild must remove the
- * diverged data, even if the local snapshot contains it (P4).
+ * <p>A node must refuse a database that does not match its log, and must leave that database unchanged (P3). A replica
+ * whose data has diverged must be quarantined, which means that it serves no reads. The quarantine must survive
+ * restarts. A rebuild must remove the diverged data, even if the local snapshot contains it (P4).
  */
 public final class DatabaseScenario {
 
@@ -119,7 +120,8 @@ public final class DatabaseScenario {
         int id = cluster.awaitLeader(1, 2, 3).store().id() % 3 + 1;
         Replica victim = replicas.get(id - 1);
         cluster.get(id).journal().add("stray row");
-        cluster.write("hides the row", 1, 2, 3); // its result is equal everywhere, so the stray row goes unnoticed
+        // This command has the same result on every node, so the nodes do not notice the stray row yet.
+        cluster.write("hides the row", 1, 2, 3);
         if (draws.nextBoolean()) {
             cluster.awaitDone(cluster.get(id).node().snapshots().trigger()).join();
         }
@@ -145,8 +147,8 @@ public final class DatabaseScenario {
     }
 
     /**
-     * Restarts the node right after it commits the wrong result and before it reports the hash, which then survives
-     * only in the database.
+     * Restarts the node after its database has committed the wrong result, but before the node has reported its hash of
+     * results to the leader. After the restart, the node must read that hash from the database.
      */
     private void restartBeforeReport(Replica victim) {
         List<String> journal = cluster.get(victim.store.id()).journal();

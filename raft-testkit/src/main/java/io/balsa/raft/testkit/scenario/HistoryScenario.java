@@ -50,8 +50,8 @@ public final class HistoryScenario {
     }
 
     /**
-     * Bootstraps two clusters in turn, and leaves the second running. Returns the first one's stores, starting with
-     * node 3's.
+     * Bootstraps two clusters in turn, and leaves the second running. Returns the stores of the first cluster, starting
+     * with that of node 3.
      */
     private List<LifecycleCluster.Store> bootstrappedTwice() {
         List<LifecycleCluster.Store> foreign = draws.nextBoolean()

@@ -63,7 +63,7 @@ public final class LifecycleCluster {
     /** A data directory, and the initial members that its node is started with. */
     record Store(int id, SimulatedDisk disk, Membership initial) {}
 
-    /** A running node; the journal lists the commands and level changes that it has applied. */
+    /** A running node. Its journal lists the commands and level changes that it has applied. */
     record Instance(
             Store store,
             SupportedLevels levels,
@@ -109,7 +109,9 @@ public final class LifecycleCluster {
         return config;
     }
 
-    /** An empty store. Its node joins unless it is among the initial members. */
+    /**
+     * Creates an empty store. Its node bootstraps the cluster if it is among the initial members, and otherwise joins.
+     */
     Store newStore(int id, int... initial) {
         List<Member> members =
                 Arrays.stream(initial).mapToObj(LifecycleCluster::member).toList();
@@ -120,7 +122,7 @@ public final class LifecycleCluster {
         return Member.of(id, SimulatedNetwork.address(id, 0));
     }
 
-    /** Starts a node on this store, after killing any that runs under its id. */
+    /** Starts a node on this store, after killing any running node with the same id. */
     void start(Store store, SupportedLevels levels) {
         start(store, levels, UnaryOperator.identity(), NodeParts.Options.DEFAULT);
     }

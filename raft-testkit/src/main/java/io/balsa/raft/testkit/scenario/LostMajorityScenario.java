@@ -11,8 +11,8 @@ import io.balsa.raft.testkit.oracle.Violation;
 import java.util.List;
 
 /**
- * Nodes 2 and 3 lose their disks and start again with the initial membership. They must not bootstrap over node 1's
- * data (H3), and the documented recovery must bring that data back.
+ * Nodes 2 and 3 lose their disks and start again with the initial membership. They must not bootstrap a new history
+ * while node 1 has the data (H3). The documented recovery, which forces a membership on node 1, must keep that data.
  */
 public final class LostMajorityScenario {
 
@@ -47,7 +47,10 @@ public final class LostMajorityScenario {
         coverage.count(Counter.SECOND_BOOTSTRAPS_REFUSED);
     }
 
-    /** Node 1 may be elected if the voters' store ids were never recorded. It then replicates its data. */
+    /**
+     * Checks that no wiped node leads a history other than node 1's. Node 1 itself may be elected, if the membership
+     * never recorded the voters' store ids. It then replicates its data.
+     */
     private void requireNoNewHistory() {
         for (int step = 0; step < STEPS; step++) {
             cluster.advance(STEP_NANOS);

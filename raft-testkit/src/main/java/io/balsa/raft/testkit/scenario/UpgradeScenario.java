@@ -17,8 +17,8 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Requests the activation of a level during upgrades, downgrades, elections and a join. The level may be activated only
- * if every member supported it (F1). All nodes must change level at the same entry, and no node may apply entries of a
- * level that it does not support (F2). In the end, all nodes must apply a new command (H2).
+ * after every member has supported it (F1). All nodes must change level at the same entry, and no node may apply
+ * entries of a level that it does not support (F2). In the end, all nodes must apply a new command (H2).
  */
 public final class UpgradeScenario {
 

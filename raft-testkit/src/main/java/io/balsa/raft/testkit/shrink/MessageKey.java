@@ -3,9 +3,8 @@ package io.balsa.raft.testkit.shrink;
 import java.util.Comparator;
 
 /**
- * Identifies a message by its link, its kind and its sequence number for that link and kind, from 1.
- * See
- * {@link io.balsa.raft.testkit.plan.Decisions#fate}.
+ * Identifies a message by its link (sender and receiver), its kind and its number. The messages of each link and kind
+ * are counted from 1. See {@link io.balsa.raft.testkit.plan.Decisions#fate}.
  */
 public record MessageKey(int link, int kind, long number) implements Comparable<MessageKey> {
 

@@ -23,11 +23,11 @@ import java.util.stream.Collectors;
 /**
  * A plan's options as the keys and values of a scenario file. A missing option takes a value that injects no faults.
  *
- * <p>Stored scenarios fix the keys: {@code weather} is the network profile, {@code strikeEach} the mean time between faults,
- * {@code acts} the kinds of admin actions and {@code errandEach} the mean time between them. {@code spares} counts the
- * servers that wait to be added, {@code quietTail} idles the clients near the end of the chaos phase, and {@code
- * stability} requires a stable leader afterwards. {@link NetworkProfile} defines {@code lateness} and {@code
- * staleness}.
+ * <p>The keys cannot be renamed, because stored scenarios use them. Among them, {@code weather} is the network profile,
+ * {@code strikeEach} the mean time between faults, {@code acts} the kinds of admin actions and {@code errandEach} the
+ * mean time between them. {@code spares} counts the servers that wait to be added, {@code quietTail} idles the clients
+ * near the end of the chaos phase, and {@code stability} requires a stable leader afterwards. {@link NetworkProfile}
+ * defines {@code lateness} and {@code staleness}.
  */
 final class Options {
 

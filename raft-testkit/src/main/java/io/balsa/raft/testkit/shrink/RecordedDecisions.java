@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Records the decisions of a delegate. */
+/** Wraps another source of decisions, and records the client steps and message fates that a run requests. */
 public final class RecordedDecisions implements Decisions {
 
     private final Decisions decisions;

@@ -22,7 +22,8 @@ import java.util.function.Function;
  * A run with its external decisions listed explicitly. The seed still draws the client steps of the liveness phase, and
  * the fate (loss, delay or duplication) of each unlisted message.
  *
- * @param invariant the invariant that the run violates, or violated before the bug was fixed; empty if none
+ * @param invariant the code of the invariant that the run violates, or that it violated before the bug was fixed; empty
+ *     if there is no such invariant
  * @param plan the options
  * @param scheduledFaults the scheduled faults, in time order
  * @param adminActions the admin actions, in time order
@@ -104,7 +105,7 @@ public record Scenario(
             return fate != null ? fate : seeded.fate(link, kind, number);
         }
 
-        /** A skipped step still takes time, so that later steps do not shift much. */
+        /** A skipped step has the server -1. It keeps its pause, so that the times of later steps do not shift much. */
         @Override
         public ClientStep step(int client, long number) {
             ClientStep drawn = seeded.step(client, number);

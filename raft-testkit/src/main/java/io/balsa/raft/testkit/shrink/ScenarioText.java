@@ -51,7 +51,7 @@ public final class ScenarioText {
             "InstallSnapshotReply",
             "TimeoutNow");
 
-    private static final int LINK_RADIX = 256;
+    private static final int LINK_RADIX = 256; // a link is sender * LINK_RADIX + receiver
 
     private final List<ScheduledFault> scheduledFaults = new ArrayList<>();
     private final List<AdminAction> adminActions = new ArrayList<>();
@@ -64,7 +64,7 @@ public final class ScenarioText {
 
     // --- writing ---
 
-    /** Formats a scenario, after the comment if there is one. */
+    /** Formats a scenario. The lines of the comment come first. */
     public static String write(Scenario scenario, String comment) {
         StringBuilder text = new StringBuilder();
         comment.lines().forEach(line -> text.append("# ").append(line).append('\n'));

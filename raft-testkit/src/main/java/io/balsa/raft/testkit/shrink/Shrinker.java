@@ -25,9 +25,10 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * Minimizes a failing run. It reduces network faults, removes scheduled faults, client steps and message fates (delays,
- * losses and duplicates), shortens the chaos phase and simplifies the options, as long as the same invariant is
- * violated. The result is deterministic unless the time limit is reached.
+ * Minimizes a failing run. The shrinker removes scheduled faults, client steps and message fates (delays, losses and
+ * duplicates). It also makes the network more reliable, shortens the chaos phase and simplifies the options. It keeps a
+ * change only if the run still violates the same invariant. The result is deterministic unless the time limit is
+ * reached.
  */
 public final class Shrinker {
 
@@ -35,9 +36,9 @@ public final class Shrinker {
      * The result of shrinking.
      *
      * @param scenario the smallest scenario found
-     * @param result the result of its run
+     * @param result the result of running that scenario
      * @param runs the number of runs tried
-     * @param complete whether it is minimal; false if a limit was reached first
+     * @param complete whether the search finished before it reached the limit on runs or time
      */
     public record Shrunk(Scenario scenario, RunResult result, int runs, boolean complete) {}
 
@@ -151,7 +152,10 @@ public final class Shrinker {
                     + " runs");
         }
 
-        /** Keeps a candidate that violates the same invariant, without the decisions that its run did not use. */
+        /**
+         * Runs a candidate, and returns whether it violates the same invariant. If so, it becomes the best scenario,
+         * less the decisions that its run did not use.
+         */
         private boolean attempt(Scenario candidate) {
             if (isLimitReached()) {
                 return false;

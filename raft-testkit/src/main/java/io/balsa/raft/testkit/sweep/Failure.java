@@ -7,7 +7,7 @@ import io.balsa.raft.testkit.plan.Plan;
  * A seed whose run violated an invariant.
  *
  * @param plan the run's plan
- * @param event the number of the event at which it was detected
+ * @param event the number of the event at which the violation was detected
  * @param simulatedNanos the virtual time of that event
  * @param violation the violation
  */

@@ -119,7 +119,7 @@ public final class Sweep {
         try {
             long before = threads.getCurrentThreadCpuTime();
             while (!shouldStop()) {
-                // Every position taken must be reported, because the totals are summed in seed order.
+                // A worker that takes a position must report its outcome, because all later outcomes wait for it.
                 long next = nextPosition.getAndIncrement();
                 if (next >= request.count()) {
                     return;

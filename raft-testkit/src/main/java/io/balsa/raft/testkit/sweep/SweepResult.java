@@ -16,7 +16,7 @@ import java.util.Locale;
  * @param coverage the coverage counters
  * @param failures the failures, in seed order
  * @param wallNanos the elapsed time
- * @param cpuNanos the CPU time of its threads
+ * @param cpuNanos the CPU time of the sweep's threads
  */
 public record SweepResult(
         long seeds, Volume volume, Coverage coverage, List<Failure> failures, long wallNanos, long cpuNanos) {
@@ -38,10 +38,15 @@ public record SweepResult(
         }
     }
 
-    /** The minimum sweep size at which a {@link Mark} that never occurred counts as missing coverage. */
+    /**
+     * In a sweep of at least this many seeds, every {@link Mark} (a kind of input, message or other event) must occur.
+     */
     public static final long MIN_SEEDS_FOR_MARKS = 500;
 
-    /** The minimum rate of client operations per simulated second; below it, a large sweep has too little coverage. */
+    /**
+     * A sweep of at least {@link #MIN_SEEDS_FOR_MARKS} seeds must complete this many client operations per simulated
+     * second.
+     */
     public static final double MIN_OPERATIONS_PER_SECOND = 20;
 
     private static double perSecond(long amount, long nanos) {

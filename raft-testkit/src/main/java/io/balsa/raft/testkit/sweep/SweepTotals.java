@@ -15,7 +15,7 @@ final class SweepTotals {
     /**
      * The outcome of a run.
      *
-     * @param result its result, unless an exception escaped
+     * @param result the run's result; empty if the run threw an exception
      */
     record Outcome(Optional<RunResult> result, Optional<Failure> failure) {
 

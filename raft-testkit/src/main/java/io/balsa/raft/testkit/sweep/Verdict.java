@@ -26,7 +26,10 @@ public enum Verdict {
         return exitCode;
     }
 
-    /** The word that starts a sweep's last line. Scripts may match it, so low coverage keeps its released word. */
+    /**
+     * The word that starts a sweep's last line. Low coverage prints {@code SHORT}, because users' scripts may match
+     * that word.
+     */
     @Override
     public String toString() {
         return this == LOW_COVERAGE ? "SHORT" : name();

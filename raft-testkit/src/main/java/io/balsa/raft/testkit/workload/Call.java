@@ -10,11 +10,11 @@ import java.util.function.LongSupplier;
  *
  * @param client the client's number, from 1
  * @param number the operation's number
- * @param draws the source of its random choices
- * @param node the node that it calls
+ * @param draws the source of the operation's random choices
+ * @param node the node that the client calls
  * @param machine that node's state machine; may be read only on the node's apply thread
  * @param clock the virtual time
- * @param done called when the operation completes, with any outcome
+ * @param done must be run when the operation completes, with any outcome
  */
 public record Call(
         int client, long number, Draws draws, RaftNode node, StateMachine machine, LongSupplier clock, Runnable done) {

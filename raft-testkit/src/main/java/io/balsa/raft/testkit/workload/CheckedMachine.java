@@ -14,7 +14,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/** Wraps a user's state machine for one incarnation of a server. Its failures end the run, but never reach the node. */
+/**
+ * Wraps a user's state machine for one incarnation of a server. A failure of the state machine is reported to the
+ * {@link Checker}, which ends the run, instead of stopping the node.
+ */
 final class CheckedMachine<M extends StateMachine> implements BatchStateMachine {
 
     /** Checks the behaviour of state machines. */
@@ -27,13 +30,13 @@ final class CheckedMachine<M extends StateMachine> implements BatchStateMachine 
          */
         byte[] onReply(CheckedMachine<M> machine, Command command, Reply reply);
 
-        /** A state machine modified an array that it had returned as its last result. */
+        /** Called if a state machine has modified the array that it returned as its last result. */
         void onChangedResult(CheckedMachine<M> machine);
 
-        /** A state machine threw while its state was captured, written or restored. */
+        /** Called if a state machine threw while its state was captured, written or restored. */
         void onFailure(CheckedMachine<M> machine, String when, Throwable failure);
 
-        /** A state machine was restored, and should hold the state after its last command. */
+        /** Called after a restore, when the state must be that after the snapshot's last command. */
         void onRestored(CheckedMachine<M> machine);
     }
 
@@ -68,7 +71,7 @@ final class CheckedMachine<M extends StateMachine> implements BatchStateMachine 
         return lastIndex;
     }
 
-    /** Whether it was restored from a snapshot. */
+    /** Whether the state machine was restored from a snapshot. */
     boolean isRestored() {
         return restored;
     }
@@ -100,7 +103,7 @@ final class CheckedMachine<M extends StateMachine> implements BatchStateMachine 
         Transactions.commit(machine);
     }
 
-    /** Whether a node would append this command. */
+    /** Whether the state machine's validator, if it has one, accepts this command. */
     boolean accepts(byte[] command) {
         try {
             if (machine instanceof CommandValidator validator) {
@@ -134,7 +137,7 @@ final class CheckedMachine<M extends StateMachine> implements BatchStateMachine 
         }
     }
 
-    /** Reports failures of the snapshot writer, but does not blame it for those of the disk or the node. */
+    /** Reports failures of the user's snapshot writer, except those that the node's output stream caused. */
     private final class CheckedWriter implements SnapshotWriter {
 
         private final SnapshotWriter writer;

@@ -63,7 +63,7 @@ final class ClientChannel implements SessionChannel {
         node = call.node();
     }
 
-    /** Ends the process, which receives no further replies. */
+    /** Simulates the exit of the client process, which then receives no further replies. */
     void end() {
         ended = true;
         abandonPending();
@@ -110,7 +110,7 @@ final class ClientChannel implements SessionChannel {
         }
     }
 
-    /** Abandons requests that have been pending for long, and occasionally recent ones. */
+    /** Abandons the requests that have timed out, and a random share of the others. */
     void abandonSlowRequests(Call call) {
         Draws draws = call.draws();
         for (Attempt attempt : List.copyOf(attempts)) {

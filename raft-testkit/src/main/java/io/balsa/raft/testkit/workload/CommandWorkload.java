@@ -97,7 +97,7 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
                 return known.get()
                         .reply()
                         .result()
-                        .clone(); // the first result, so that a mismatch causes no further failures
+                        .clone(); // return the first result, so that a mismatch causes no further failures
             }
             History.Entry entry = History.entry(command, reply, machine);
             if (!reply.hasResult()) {
@@ -133,8 +133,8 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
     }
 
     /**
-     * Compares the state with that of the previous call, and throws if they differ at the same index. Returns a
-     * constant, because the caller has nothing left to compare.
+     * Compares this state machine's state with the one that the previous call saw, and throws if they differ at the
+     * same index. The comparison is made here in order to diagnose a difference, so the caller only gets a constant.
      */
     @Override
     public Object stateOf(StateMachine machine) {
@@ -336,8 +336,8 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
     }
 
     /**
-     * Closes the state machines of the run. They stay open until its end, because a state that is compared then may be
-     * a view of one.
+     * Closes the state machines of the run. They stay open until the run ends, because a state that the final checks
+     * compare may be a view of a state machine's data.
      *
      * @return the first failure to close
      */
@@ -345,7 +345,10 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
         return resources.closeAll();
     }
 
-    /** Checks the reads that observed the state at this index. */
+    /**
+     * Checks the reads that observed the state up to this index, starting at position {@code first} of the sorted
+     * reads. Returns the position of the next unchecked read.
+     */
     private int checkReads(M replayed, int first, long index) {
         int next = first;
         while (next < reads.size() && reads.get(next).result.index <= index) {

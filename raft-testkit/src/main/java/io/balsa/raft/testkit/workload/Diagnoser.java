@@ -31,7 +31,7 @@ final class Diagnoser<M extends StateMachine> {
         return "index " + entry.index() + ", command " + application.format(entry.data());
     }
 
-    /** A command returned a different result than before. */
+    /** Diagnoses a command that returned different results on two state machines. */
     UserFault onDifferentReplies(History.Entry known, String actor, boolean restored, Reply reply) {
         String difference = known.actor() + " " + known.reply() + ", " + actor + " " + reply;
         Optional<Difference> earlier = replay.firstDifference(history.upTo(known.index() - 1));
@@ -52,7 +52,7 @@ final class Diagnoser<M extends StateMachine> {
                 "state machines diverge at " + locationOf(entry) + ": " + found.description() + suffix);
     }
 
-    /** The first state machine to apply a command returned no result. */
+    /** Diagnoses a command that threw or returned null on the first state machine that applied it. */
     UserFault onNoResult(History.Entry entry) {
         List<History.Entry> entries = new ArrayList<>(history.upTo(entry.index()));
         entries.add(entry);
@@ -68,7 +68,7 @@ final class Diagnoser<M extends StateMachine> {
                 .withCause(entry.reply().cause());
     }
 
-    /** State machines that applied the same commands up to this index hold different states. */
+    /** Diagnoses different states in state machines that applied the same commands up to this index. */
     UserFault onDifferentStates(long index, boolean restored, String difference) {
         Optional<Difference> initial = replay.initialDifference();
         if (initial.isPresent()) {
@@ -76,8 +76,8 @@ final class Diagnoser<M extends StateMachine> {
                     Kind.STATE,
                     "the states of two state machines to which nothing was applied are not equal: "
                             + initial.get().description()
-                            + ". What .state(...) returns needs equals, and nothing in it that differs from object to"
-                            + " object");
+                            + ". The value that .state(...) returns needs equals, and must not contain anything"
+ + " that is specific to one instance");
         }
         return replay.firstDifference(history.upTo(index))
                 .map(found -> divergence(found, "; in the run it showed after index " + index + ": " + difference))
@@ -91,14 +91,14 @@ final class Diagnoser<M extends StateMachine> {
                                         : "the first diverging command is unknown")));
     }
 
-    /** A query returned a wrong result. */
+    /** Reports a query that returned a wrong result. */
     UserFault onDifferentRead(long index, String difference) {
         return history.at(index)
                 .map(entry -> at(Kind.READ, entry, difference))
                 .orElseGet(() -> UserFault.of(Kind.READ, difference));
     }
 
-    /** A returned result array was modified. */
+    /** Reports a result array that was modified after it had been returned. */
     UserFault onChangedResult(CheckedMachine<M> machine) {
         String difference = "the state machine of " + machine
                 + " has changed an array that it had returned as a result; the proposer would get the changed one";
@@ -107,7 +107,7 @@ final class Diagnoser<M extends StateMachine> {
                 .orElseGet(() -> UserFault.of(Kind.EXCEPTION, difference));
     }
 
-    /** A state could not be captured, written or restored. */
+    /** Reports a state that could not be captured, written or restored. */
     UserFault onFailure(CheckedMachine<M> machine, String when, Throwable failure) {
         return UserFault.of(
                         Kind.SNAPSHOT,

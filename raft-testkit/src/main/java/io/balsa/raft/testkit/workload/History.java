@@ -15,7 +15,7 @@ final class History {
     /**
      * An applied command.
      *
-     * @param run a run with this command as its only entry
+     * @param run the command, stored as a batch of log entries with only one entry
      * @param reply the reply of the first state machine that applied it
      * @param actor the name of that state machine
      * @param restored whether that state machine was restored from a snapshot

@@ -20,9 +20,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the results that clients receive against the apply order, which the simulator knows. A history is linearizable
- * if every operation takes effect at its index and the indexes agree with real time. Also checks that all state
- * machines return the same result for a command.
+ * A record of the applied commands by index. The ledger checks the results that clients receive against this order. A
+ * history is linearizable if every operation takes effect at its index and the indexes agree with real time. The ledger
+ * also checks that all state machines return the same result for a command.
  */
 public final class Ledger {
 
@@ -41,7 +41,7 @@ public final class Ledger {
     private final OutcomeCounts outcomes = new OutcomeCounts();
     private Consumer<Supplier<String>> trace = line -> {};
     private Optional<Violation> violation = Optional.empty();
-    private long highestSeen; // by a client whose operation has returned
+    private long highestSeen; // the highest index that a completed client operation has observed
 
     /**
      * Creates an empty ledger.
@@ -84,8 +84,8 @@ public final class Ledger {
     }
 
     /**
-     * Wraps a future's handler in {@link #check}. It is meant for {@code CompletableFuture.handle}, which is cheaper than
-     * {@code whenComplete}, because that creates a second exception for each failure.
+     * Wraps a future's handler in {@link #check}. The result is meant for {@code CompletableFuture.handle}. The
+     * alternative, {@code whenComplete}, is slower because it creates a second exception for each failure.
      */
     <T> BiFunction<T, @Nullable Throwable, Boolean> checking(BiConsumer<T, @Nullable Throwable> handler) {
         return (result, failure) -> {
@@ -106,7 +106,7 @@ public final class Ledger {
      * Records a state machine's result for a command.
      *
      * @return whether this is the first state machine to apply it
-     * @throws Violation if another one returned a different result
+     * @throws Violation if another state machine returned a different result
      */
     public boolean onApplied(int server, Command command, byte[] result) {
         Entry known = entry(command.index());
@@ -148,14 +148,17 @@ public final class Ledger {
         return highestSeen;
     }
 
-    /** Records a proposal. The array must not be modified afterwards. */
+    /** Records a proposal, and returns {@link #minVisibleIndex}. The array must not be modified afterwards. */
     public long propose(byte[] command) {
         tally(command).unresolved++;
         trace.accept(() -> "propose " + format.apply(command));
         return minVisibleIndex();
     }
 
-    /** A command was acknowledged. */
+    /**
+     * Checks an acknowledged command. It must have been applied after {@code minIndex}, which {@link #propose}
+     * returned.
+     */
     public void onAcknowledged(long minIndex, byte[] command, Applied done) {
         outcomes.count(OutcomeCounts.Kind.ACKNOWLEDGED);
         trace.accept(() -> format.apply(command) + " is acknowledged at " + done.index() + ", with the result "
@@ -192,7 +195,7 @@ public final class Ledger {
         highestSeen = Math.max(highestSeen, index);
     }
 
-    /** A command failed. */
+    /** Records a command that was refused, or whose outcome is unknown. */
     public void onFailed(byte[] command, Throwable failure) {
         trace.accept(() -> format.apply(command) + " fails: " + failure.getMessage());
         requireRaftException(failure);
@@ -204,7 +207,9 @@ public final class Ledger {
         }
     }
 
-    /** A request may fail only with one of the library's exceptions; any other has escaped from the node (A1). */
+    /**
+     * Checks that a request failed with one of the library's exceptions. Any other exception is an internal error (A1).
+     */
     public static void requireRaftException(Throwable failure) {
         if (raftException(failure).isEmpty()) {
             throw new Violation("A1", "a client got an unexpected exception: " + failure, failure);
@@ -223,7 +228,10 @@ public final class Ledger {
         return cause instanceof RaftException exception ? Optional.of(exception) : Optional.empty();
     }
 
-    /** Checks at the end of a run that no refused command took effect, and none was lost or applied twice (R5, R6). */
+    /**
+     * Checks at the end of a run that no refused command took effect, and that no command was lost or applied twice
+     * (R5, R6).
+     */
     public void finish() {
         tallies.forEach((command, tally) -> {
             if (tally.applied < tally.acknowledged || tally.applied > tally.acknowledged + tally.unresolved) {

@@ -23,7 +23,7 @@ final class MachineFactory<M extends StateMachine> {
     /**
      * Creates a state machine.
      *
-     * @throws UserFault if the supplier fails or returns a used one
+     * @throws UserFault if the supplier fails or returns a state machine that it has returned before
      */
     M create() {
         M machine;

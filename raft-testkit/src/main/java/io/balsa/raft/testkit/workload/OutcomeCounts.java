@@ -12,11 +12,11 @@ public final class OutcomeCounts {
         READ,
         /** A linearizable read was served by a server that did not lead. */
         READ_BY_FOLLOWER,
-        /** A linearizable read was served that had failed before, under another leader. */
+        /** A linearizable read succeeded after the client's previous attempt had failed in an earlier term. */
         READ_RETRIED,
         /** A local read was served. */
         READ_LOCALLY,
-        /** A read was served by a query that threw. */
+        /** A read was served, and its query threw an exception. */
         QUERY_THREW,
         /** A compare-and-set found what it expected. */
         SWAPPED,
@@ -49,7 +49,7 @@ public final class OutcomeCounts {
         return of(Kind.ACKNOWLEDGED) + of(Kind.READ) + of(Kind.READ_LOCALLY);
     }
 
-    /** The number of outcomes of all kinds. */
+    /** The number of completed operations, with any outcome. */
     public long all() {
         return served() + of(Kind.UNKNOWN) + of(Kind.REFUSED) + of(Kind.READ_REFUSED);
     }

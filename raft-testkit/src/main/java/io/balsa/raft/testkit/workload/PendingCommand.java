@@ -8,7 +8,7 @@ package io.balsa.raft.testkit.workload;
  * @param value the register's value if the command succeeds
  * @param command the encoded command
  * @param minIndex the lowest index that the operation may observe
- * @param historyId its id in the history
+ * @param historyId the operation's id in the {@link RegisterHistory}
  */
 record PendingCommand(
         int client,

@@ -21,21 +21,21 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Records client operations for the linearizability checker. The checker does not rely on log indexes, so it also
- * cross-checks the {@link Ledger}, which does.
+ * Records client operations for the linearizability checker. Unlike the {@link Ledger}, the checker does not rely on
+ * log indexes, so the two check each other.
  *
- * <p>The expected order is that of the log: a command at its index, and a read after the index whose state it saw.
- * Every run verifies this order, and searches for another only if it fails. To test the checker itself, some runs
- * search without the hint.
+ * <p>The checker gets the log order as a hint: a command comes at its index, and a read after the index whose state it
+ * saw. Every run verifies this order, and searches for another one only if the log order is not a valid linearization.
+ * To test the checker itself, some runs search without the hint.
  *
- * <p>Commands with unknown outcomes make the search slow. Such a command therefore ends when a state machine first
- * applies it, and is left out if none does, so a read of its value is a violation. Among equal commands, those that
- * began first are assumed to be the applied ones.
+ * <p>Commands with unknown outcomes make the search slow. Such a command therefore counts as completed when a state
+ * machine first applies it. If no state machine applies it, it is left out, so that a read of its value is a violation.
+ * If only some of several equal commands were applied, these are assumed to be the ones that were proposed first.
  */
 final class RegisterHistory {
 
     private static final long MAX_STEPS = 5_000_000;
-    // more steps would only cost time, since an order is known to exist
+    // The search without a hint gets fewer steps, because a valid order is already known to exist.
     private static final long MAX_SAMPLE_STEPS = 200_000;
 
     /**
@@ -44,8 +44,8 @@ final class RegisterHistory {
     private record EqualCommands(List<Long> ids, SortedSet<Long> indexes) {}
 
     private final History<RegisterModel.Input, RegisterModel.Output> history = new History<>();
-    private final Set<Long> reads = new TreeSet<>(); // still pending
-    private final Set<Long> commands = new TreeSet<>(); // not yet ended in the history
+    private final Set<Long> reads = new TreeSet<>();
+    private final Set<Long> commands = new TreeSet<>(); // not yet completed or failed in the history
     private final Map<ByteBuffer, EqualCommands> byBytes = new LinkedHashMap<>();
     private final Map<Long, EqualCommands> byId = new HashMap<>(); // by command id; never iterated
     // results of applied commands; never iterated
@@ -121,7 +121,7 @@ final class RegisterHistory {
     }
 
     /**
-     * A command was acknowledged, at this index.
+     * Records that a command was acknowledged at this index.
      *
      * @param swapped for a compare-and-set, whether it succeeded
      */
@@ -136,7 +136,7 @@ final class RegisterHistory {
         }
     }
 
-    /** A read saw this value at this index. */
+    /** Records that a read saw this value at this index. */
     void completeRead(long id, String value, long index, long nowNanos) {
         history.guess(id, readOrderAfter(index));
         complete(id, new RegisterModel.Value(valueOf(value)), nowNanos);
@@ -148,7 +148,7 @@ final class RegisterHistory {
         history.complete(id, output, nowNanos);
     }
 
-    /** An operation was refused, or its outcome is unknown. */
+    /** Records that an operation was refused, or that its outcome is unknown. */
     void fail(long id, Outcome outcome, long nowNanos) {
         boolean read = reads.remove(id);
         boolean certain = outcome == Outcome.NOT_APPLIED;
@@ -161,10 +161,10 @@ final class RegisterHistory {
     }
 
     /**
-     * Checks that the log order, or else any order, linearizes the history (R1).
+     * Checks that the history is linearizable (R1). The log order is tried first.
      *
      * @param sample whether to search even if the log order is valid
-     * @throws Violation if there is no such order, or none was found within the limit
+     * @throws Violation if the history is not linearizable, or the search reached its step limit
      */
     void check(boolean sample) {
         reads.forEach(history::failed); // a read without a reply constrains nothing
@@ -183,7 +183,10 @@ final class RegisterHistory {
         return LinearizabilityChecker.search(history, new RegisterModel(), MAX_SAMPLE_STEPS);
     }
 
-    /** Assigns log indexes to equal commands in the order of their invocation. Some may get none. */
+    /**
+     * Assigns log indexes to equal commands in the order of their invocation. The commands that are left without an
+     * index were not applied.
+     */
     private void assignIndexes(EqualCommands equal) {
         Iterator<Long> free = equal.indexes.iterator();
         for (long id : equal.ids) {

@@ -23,12 +23,12 @@ import org.jspecify.annotations.Nullable;
 /** Clients that put, delete, compare-and-set and read a few registers. No value is ever written twice. */
 public final class RegisterWorkload implements Workload {
 
-    /** A register that these clients never use, and the history leaves out. */
+    /** A register for commands that do not come from these clients. Its commands are not recorded in the history. */
     public static final String UNUSED_KEY = "unused";
 
     private static final int KEYS = 4;
     private static final double THROWING_QUERY_SHARE = 0.25;
-    private static final int LARGE_VALUE_BYTES = 900; // bytes
+    private static final int LARGE_VALUE_BYTES = 900;
 
     private static final int SEARCHED_SEEDS = 8; // one history in this many is searched without a hint
 
@@ -38,7 +38,9 @@ public final class RegisterWorkload implements Workload {
 
     private record Seen(String value, long index) {}
 
-    /** Thrown by a query. The exception reveals the state, so it is checked like a result. */
+    /**
+     * Thrown by a query. The exception carries the value that the query saw, and that value is checked like a result.
+     */
     private static final class QueryException extends RuntimeException {
 
         private static final long serialVersionUID = 1L;
@@ -175,7 +177,7 @@ public final class RegisterWorkload implements Workload {
                 call.client(), client -> new SessionClient(ledger, sessions, listener(call.clock())));
     }
 
-    /** Most values are short; some fill a whole message if the message limit is small. */
+    /** Returns padding for a value. It is usually empty, but sometimes long enough to fill a small AppendEntries. */
     private String padding(Draws draws) {
         return draws.chance(largeShare) ? "-".repeat(LARGE_VALUE_BYTES / 2 + draws.nextInt(LARGE_VALUE_BYTES / 2)) : "";
     }

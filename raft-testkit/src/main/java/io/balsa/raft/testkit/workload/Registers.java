@@ -62,7 +62,7 @@ final class Registers implements StateMachine {
         };
     }
 
-    /** Captures a copy of the few values; it is written later. */
+    /** Copies the values, because the snapshot is written while later commands are applied. */
     @Override
     public Optional<SnapshotWriter> snapshot() {
         SortedMap<String, String> captured = new TreeMap<>(values);

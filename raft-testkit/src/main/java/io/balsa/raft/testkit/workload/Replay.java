@@ -12,7 +12,7 @@ final class Replay<M extends StateMachine> {
     /**
      * The first disagreement.
      *
-     * @param entry the command; empty if they disagree before the first one
+     * @param entry the command; empty if the state machines already differ before the first command
      * @param isInStates whether only their states differ, not their results
      */
     record Difference(Optional<History.Entry> entry, boolean isInStates, String description) {}
@@ -38,7 +38,10 @@ final class Replay<M extends StateMachine> {
         return compareStates(Optional.empty(), createMachines());
     }
 
-    /** The first difference in results, among the replays or from the run, or in states if those are compared. */
+    /**
+     * Finds the first command whose replayed result differs from its result in the run. If states are compared, a
+     * command after which the replayed states differ counts as well.
+     */
     Optional<Difference> firstDifference(List<History.Entry> entries) {
         List<M> replicas = createMachines();
         boolean withStates = compareStates(Optional.empty(), replicas).isEmpty();
@@ -56,7 +59,7 @@ final class Replay<M extends StateMachine> {
 
     private Optional<Difference> compareResults(History.Entry entry, List<M> replicas) {
         Optional<Difference> found = Optional.empty();
-        for (M machine : replicas) { // apply it to all, so that none falls behind
+        for (M machine : replicas) { // every replica applies the command, even after a difference was found
             Reply reply = Reply.of(machine, entry.command());
             if (found.isEmpty() && !reply.equals(entry.reply())) {
                 found = Optional.of(new Difference(

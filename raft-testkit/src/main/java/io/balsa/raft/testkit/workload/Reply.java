@@ -67,7 +67,7 @@ final class Reply {
         return cause;
     }
 
-    /** Returns a copy with a private array. */
+    /** Returns a copy that does not share the result array. */
     Reply copy() {
         return new Reply(result.clone(), failure, cause);
     }

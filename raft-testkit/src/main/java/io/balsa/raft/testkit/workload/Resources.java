@@ -14,12 +14,15 @@ final class Resources {
         open.push(resource);
     }
 
-    /** The node has closed this one. */
+    /** Forgets a resource that the node has closed. */
     void remove(AutoCloseable resource) {
         open.remove(resource);
     }
 
-    /** Closes all, newest first, so a writer goes before its state machine. Returns the first failure. */
+    /**
+     * Closes all resources, newest first, so that a snapshot writer is closed before its state machine. Returns the
+     * first failure.
+     */
     Optional<UserFault> closeAll() {
         Optional<UserFault> first = Optional.empty();
         while (!open.isEmpty()) {

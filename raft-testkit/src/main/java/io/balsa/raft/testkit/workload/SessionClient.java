@@ -20,9 +20,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client that uses one session after another. It retries unanswered commands in later calls, on whichever node the
- * call names, and sometimes while the first attempt is still pending. It may also crash and resume as a new process
- * from its saved state. Requests that completed long ago are sometimes delivered again.
+ * A client that uses one session after another. It retries an unanswered command during a later {@link Call}, on that
+ * call's node, sometimes while the first attempt is still pending. The client may also crash and resume as a new
+ * process from its saved state, and it sometimes resends requests that completed long ago.
  */
 final class SessionClient {
 
@@ -150,7 +150,7 @@ final class SessionClient {
         return true;
     }
 
-    /** Retries failures at once, except for abandoned requests, which a later call retries. */
+    /** A policy that retries a failed request at once. An abandoned request is instead retried during a later call. */
     private static SessionRetry immediateRetries(int attempts) {
         SessionRetry retry = SessionRetry.times(attempts);
         return (channel, attemptsMade, failure) -> failure instanceof ClientChannel.RequestAbandoned
@@ -199,7 +199,7 @@ final class SessionClient {
         }
     }
 
-    /** Drops an expired session. Its unknown outcomes stay unknown. */
+    /** Forgets the session if it has expired. Its unresolved commands are never retried. */
     private void dropIfExpired(OpenSession current, Throwable failure) {
         if (failure instanceof SessionExpiredException && openSession.equals(Optional.of(current))) {
             ledger.log(() -> "session " + current.session.id() + " has expired");
@@ -217,7 +217,7 @@ final class SessionClient {
         }));
     }
 
-    /** Ends the process, and resumes the session in a new one from the saved state. */
+    /** Simulates a crash of the client, and resumes the session from its saved state on a new channel. */
     private void crashAndResume(OpenSession current, Call call) {
         SortedMap<Long, byte[]> unresolved = current.session.unresolved();
         if (!unresolved.keySet().equals(current.unresolved.keySet())) {

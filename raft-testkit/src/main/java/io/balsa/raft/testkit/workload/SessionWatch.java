@@ -16,7 +16,8 @@ final class SessionWatch {
     /** A command that must never be applied. */
     private static final ByteBuffer FORBIDDEN = ByteBuffer.wrap(Registers.put("k0", "never"));
 
-    private final Set<Long> ids = new HashSet<>(); // these collections are never iterated
+    // These sets are never iterated, so their hash order cannot affect a run.
+    private final Set<Long> ids = new HashSet<>();
     private final Set<ByteBuffer> proposed = new HashSet<>();
     private final Set<ByteBuffer> applied = new HashSet<>();
 
@@ -53,7 +54,7 @@ final class SessionWatch {
         return ByteFormat.of(command.data()) + ", at " + command.index();
     }
 
-    /** Checks the reply to a late duplicate: it must not be executed again or get a different result. */
+    /** Checks the reply to a late duplicate: the request must not be executed again, and its result must not change. */
     static void requireDuplicateAnswer(SessionAnswer.Executed first, SessionAnswer duplicate) {
         boolean same = duplicate instanceof SessionAnswer.Executed executed
                 && executed.repeated()

@@ -11,7 +11,9 @@ final class Transactions {
 
     private Transactions() {}
 
-    /** Opens and initializes a new database. One that already has records is left unchanged. */
+    /**
+     * Opens and initializes a new database. If the database already has records, this throws and leaves it unchanged.
+     */
     static void open(StateMachine machine) {
         if (machine instanceof DurableStateMachine database) {
             database.open((key, value) -> {

@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
-/** A fault in the user's application, not in the library. */
+/** A violation caused by a bug in the user's application, not in the library. */
 public final class UserFault extends Violation {
 
     private static final long serialVersionUID = 1L;

@@ -8,7 +8,8 @@ import java.io.InputStream;
 import java.util.Optional;
 
 /**
- * Records the results of a state machine. It splits batches, because the listener needs the state after each command.
+ * Records the results of a state machine in the {@link Ledger}. Commands are always applied one at a time, because the
+ * listener needs the state after each command.
  */
 final class WatchedMachine<M extends StateMachine> implements StateMachine {
 

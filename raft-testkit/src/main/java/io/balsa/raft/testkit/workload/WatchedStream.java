@@ -4,7 +4,10 @@ import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 
-/** A stream that records whether it has thrown, so that the snapshot writer is not blamed for its failures. */
+/**
+ * A stream that records whether it has thrown, so that a failure of the stream is not attributed to the snapshot
+ * writer.
+ */
 final class WatchedStream extends FilterOutputStream {
 
     private boolean failed;

@@ -11,13 +11,16 @@ public interface Workload {
     /** Performs one client operation. */
     void operate(Call call);
 
-    /** Sends many commands without waiting for their results. This server may never manage to replicate them. */
+    /**
+     * Sends many commands without waiting for their results. The server that receives them may be unable to replicate
+     * them.
+     */
     void flood(Call call);
 
     /** Abandons pending requests, since a session may still be waiting for a server that it no longer uses. */
     default void abandonPending() {}
 
-    /** The state of a machine, to compare it with that of another which has applied the same commands. */
+    /** Extracts the state. State machines that have applied the same commands must give equal values. */
     Object stateOf(StateMachine machine);
 
     /** The record of proposals and results. */

@@ -18,7 +18,7 @@ public final class CrashModes {
         return ALL.get(draws.nextInt(ALL.size()));
     }
 
-    /** Draws a mode for a power cut during a write, usually one that tears the write. */
+    /** Draws a mode for a power cut during a write. The mode usually leaves the write partly on disk. */
     public static Crash torn(Draws draws) {
         return draws.nextBoolean() ? TORN.get(draws.nextInt(TORN.size())) : any(draws);
     }

@@ -17,11 +17,12 @@ public final class Cut {
         this.victimLeads = victimLeads;
     }
 
+    /** The kind of partition that this cut belongs to. */
     public Fault shape() {
         return shape;
     }
 
-    /** Whether the server that this cut targets is the leader now. */
+    /** Whether the server that this network fault targets is the leader now. */
     public boolean victimLeads() {
         return victimLeads.getAsBoolean();
     }

@@ -9,7 +9,7 @@ public final class FailureCauses {
 
     private FailureCauses() {}
 
-    /** The oracle's violation behind this failure, if any. */
+    /** Finds an invariant violation in this failure's chain of causes. */
     public static Optional<Violation> violationIn(Throwable cause) {
         for (Throwable reason = cause; reason != null; reason = reason.getCause()) {
             if (reason instanceof Violation found) {
@@ -20,7 +20,8 @@ public final class FailureCauses {
     }
 
     /**
-     * Returns the violation behind a failure, or reports the failure as an internal error (A1). Both name the place.
+     * Returns the violation that caused a failure, or else reports the failure as an internal error (A1). In both cases
+     * the message starts with {@code where}.
      */
     public static Violation asViolation(Object where, Throwable cause) {
         return violationIn(cause)

@@ -109,7 +109,7 @@ public abstract class ForwardingStorage implements Storage {
         delegate.close();
     }
 
-    /** All entries of the log that was just opened. */
+    /** Reads all entries of the log, given the state that {@link #open} has just returned. */
     public final List<EntryRun> entriesOf(StoredState found) {
         long first = found.base().index() + 1;
         long last = found.last().index();

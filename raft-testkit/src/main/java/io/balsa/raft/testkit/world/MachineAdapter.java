@@ -18,8 +18,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Wraps a workload's state machine, and adds the optional interfaces that the run's plan selects. The node detects them
- * by type, so each combination is a separate class.
+ * Wraps a workload's state machine, and adds the optional interfaces that the run's plan selects. A node detects these
+ * interfaces with {@code instanceof}, so each combination needs its own class.
  */
 public record MachineAdapter(
         StateMachine machine,

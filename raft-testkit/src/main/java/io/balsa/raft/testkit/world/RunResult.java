@@ -9,7 +9,7 @@ import java.util.Optional;
 /**
  * The outcome of a run.
  *
- * @param hash equal for two runs with the same events
+ * @param hash a hash of the run, which is equal for two runs with the same events
  * @param events the number of events executed
  * @param simulatedNanos the duration in virtual time
  * @param committed the index of the last committed entry

@@ -25,7 +25,7 @@ public final class ServerClock implements Clock {
         return originNanos + now + now / MILLION * ppm + now % MILLION * ppm / MILLION;
     }
 
-    /** The minimum virtual time in which this clock advances by this amount. */
+    /** The virtual time that must pass for this clock to advance by {@code nanos}. */
     public long worldNanos(long nanos) {
         return nanos >= Long.MAX_VALUE / 2 ? nanos : nanos - nanos / (MILLION + ppm) * ppm + 1;
     }

@@ -84,7 +84,10 @@ public final class ServerDisk implements SimulatedDisk.Faults {
         cutsInLog = true;
     }
 
-    /** Arms a power cut in the directory sync that follows the rename of the nth snapshot from now. */
+    /**
+     * Arms a power cut in the publication of a snapshot, that is, in the directory sync that follows the rename of the
+     * nth snapshot from now.
+     */
     public void cutPowerInPublication(int nth) {
         publicationsUntilPowerCut = nth;
     }
@@ -104,7 +107,7 @@ public final class ServerDisk implements SimulatedDisk.Faults {
         return true;
     }
 
-    /** Disarms pending faults. Those that have fired keep their effect. */
+    /** Disarms the faults that have not fired yet. Faults that have fired keep their effect. */
     public void endFaults() {
         publicationsUntilPowerCut = 0;
         powerCutStep = null;
@@ -131,7 +134,7 @@ public final class ServerDisk implements SimulatedDisk.Faults {
         wroteHardState = false;
     }
 
-    /** Whether an I/O error was injected in this incarnation, which allows the node to stop. */
+    /** Whether an I/O error was injected in this incarnation, so that the node may legitimately stop. */
     public boolean hasInjectedError() {
         return injectedError;
     }
@@ -209,7 +212,7 @@ public final class ServerDisk implements SimulatedDisk.Faults {
         return file.startsWith("log-");
     }
 
-    /** Occasionally makes a read or write short. */
+    /** Occasionally transfers fewer bytes than a read or write asked for. */
     @Override
     public int atMost(Operation operation, String file, int bytes) {
         return bytes > 1 && draws.chance(0.02) ? 1 + draws.nextInt(bytes) : bytes;

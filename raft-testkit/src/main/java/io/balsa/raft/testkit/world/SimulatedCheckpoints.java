@@ -28,8 +28,9 @@ import java.util.function.BooleanSupplier;
  * Turns a state machine's stream snapshot into a set of files on the server's disk, like a database checkpoint. Each
  * incarnation has its own instance.
  *
- * <p>The stream is split into fixed-size files, which are numbered from its end. Because it ends in constant padding,
- * most files are identical across snapshots and servers, while some reuse a name for different content.
+ * <p>The stream is split into fixed-size files, which are numbered from its end. The stream ends in constant padding,
+ * so most files are identical across snapshots and servers. The other files keep their names while their content
+ * changes.
  */
 public final class SimulatedCheckpoints {
 
@@ -57,8 +58,8 @@ public final class SimulatedCheckpoints {
     }
 
     /**
-     * Whether the store holds files of a file set but still declares storage format 1. An older release would open such
-     * a store, and delete the set as corrupt.
+     * Whether the store holds a multi-file snapshot but still declares storage format 1, which has no such snapshots.
+     * An older release would open that store, and delete the snapshot as corrupt.
      */
     public static boolean hasFilesInOldFormat(Disk store) {
         try {

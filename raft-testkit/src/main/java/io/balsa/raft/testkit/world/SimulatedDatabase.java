@@ -28,8 +28,8 @@ import java.util.function.ObjLongConsumer;
 public final class SimulatedDatabase {
 
     /**
-     * The points at which the power can fail. Those after {@code COMMIT} are the steps of a restore or a clear, in
-     * order.
+     * The points at which the power can fail. {@code COMMIT} comes just before an ordinary commit. The other constants
+     * are the steps of a restore or a clear, in order.
      */
     public enum Step {
         COMMIT(Counter.CRASHES_IN_TRANSACTION),
@@ -73,8 +73,8 @@ public final class SimulatedDatabase {
     }
 
     /**
-     * Sometimes loses the latest transactions, and returns how many. A database may buffer them, so a process crash
-     * suffices.
+     * Simulates a crash, and returns how many of the latest transactions it lost. Even a process crash can lose some,
+     * because a database may buffer them in memory.
      */
     public int crash() {
         int lost = size() > 0 && draws.chance(0.4) ? (int) draws.logUniform(1, size()) : 0;
@@ -134,7 +134,8 @@ public final class SimulatedDatabase {
     }
 
     /**
-     * Connects a new state machine, whose snapshot writers must be reusable. {@code onStep} throws to inject a fault.
+     * Connects a new state machine. Each transaction keeps a snapshot writer of that state machine, and may run it
+     * several times. {@code onStep} is called at each {@link Step}, and may throw to inject a fault.
      */
     public Connection connect(StateMachine machine, Consumer<Step> onStep) {
         return new Connection(machine, onStep);
@@ -204,8 +205,8 @@ public final class SimulatedDatabase {
         }
 
         /**
-         * Replaces the data in either way that the contract allows: in the next transaction, or in place after dropping
-         * the records.
+         * Replaces the data in one of the two ways that the contract allows. Either the new data becomes part of the
+         * next transaction, or the records are dropped first and the data is then overwritten outside a transaction.
          */
         void replace(Replacement replacement) throws IOException {
             requireIdle("restores");

@@ -38,7 +38,7 @@ public final class SimulatedNetwork {
         /**
          * The message is about to be delivered.
          *
-         * @param sentNumber its position in the link's sending order
+         * @param sentNumber the message's position in the link's sending order
          */
         default void onDelivered(Message message, int link, long sentNumber) {}
 
@@ -48,7 +48,7 @@ public final class SimulatedNetwork {
         /** A duplicate of the message is about to be delivered. */
         default void onDuplicated(Message message) {}
 
-        /** A cut dropped the message. */
+        /** The message was dropped because its link is cut. */
         default void onBlocked(Message message) {}
 
         /** This cut has dropped its first message. */
@@ -58,10 +58,11 @@ public final class SimulatedNetwork {
     private static final String SCHEME = "simulated:";
     private static final Pattern ADDRESS = Pattern.compile(SCHEME + "\\d{1,9}(/.*)?");
     private static final int MAX_SERVERS = 256;
-    private static final int KIND_OFFSET = 1; // offset in every encoded message
+    private static final int KIND_OFFSET = 1; // of the kind byte in an encoded message
     private static final int KINDS = 32;
-    private static final int OTHER_GROUP = 0; // not a message kind: a frame of a group other than 0
-    private static final int END_OF_PROCESS = 15; // not a message kind: connections closed by a process exit
+    // A fate is drawn per message kind. These two codes give a fate to events that are not Raft messages.
+    private static final int OPAQUE_FRAME = 0; // a frame that the watcher does not see
+    private static final int END_OF_PROCESS = 15; // a process exit closes its connections
     private static final int FIRST_NODE_MESSAGE_KIND = 64; // the first kind that is not a Raft message; see NodeMessage
 
     private final World world;
@@ -101,7 +102,10 @@ public final class SimulatedNetwork {
         return from * MAX_SERVERS + to;
     }
 
-    /** Returns one of a server's addresses. The server listens on all variants until it is {@linkplain #move moved}. */
+    /**
+     * Returns one of a server's addresses, which differ only in {@code variant}. The server listens on all of them
+     * until it is {@linkplain #move moved}.
+     */
     public static String address(int server, int variant) {
         return SCHEME + server + "/" + variant;
     }
@@ -125,8 +129,8 @@ public final class SimulatedNetwork {
     }
 
     /**
-     * Delivers a message now, unless its link is cut. It reuses the stamp (the history id header) of the link's latest
-     * frame, because nodes that enforce history ids drop frames without one.
+     * Delivers a message now, unless its link is cut. The message gets the stamp (the header with the history id) of
+     * the link's latest frame, because a node that enforces history ids drops frames without a stamp.
      */
     public void redeliver(Message message) {
         int link = link((int) message.from().value(), (int) message.to().value());
@@ -158,8 +162,8 @@ public final class SimulatedNetwork {
     }
 
     /**
-     * Ends all loss, duplication, delays and cuts. Messages in flight still arrive, except for {@code TimeoutNow}: one
-     * of the current term legitimately deposes the leader however late it arrives (dissertation, section 3.10).
+     * Ends all loss, duplication, delays and cuts. Messages in flight still arrive, except for {@code TimeoutNow}. That
+     * message would legitimately depose the leader of its term however late it arrived (dissertation, section 3.10).
      */
     public void endFaults() {
         if (!faultFree) {
@@ -210,8 +214,8 @@ public final class SimulatedNetwork {
     }
 
     /**
-     * Simulates a machine whose server process has ended: it closes its connections and refuses new ones. Peers that
-     * can reach it notice, unless the server restarts first.
+     * Simulates the exit of a server's process: the operating system closes its connections and refuses new ones. Peers
+     * that can reach the machine notice the exit, unless the server restarts first.
      */
     public void closeConnectionsOf(int server) {
         for (int other = 1; other < transports.length; other++) {
@@ -267,7 +271,7 @@ public final class SimulatedNetwork {
         ByteBuffer payload = frame.joined();
         Message message = MessageCodec.decode(payload.duplicate());
         if (LevelProbe.matches(message)) {
-            sendOpaque(from, to, advertised, frame); // a level probe is encoded as a pre-vote, but is not one
+            sendOpaque(from, to, advertised, frame); // it asks for feature levels, and is only encoded as a pre-vote
             return;
         }
         int link = link(from, to);
@@ -291,6 +295,7 @@ public final class SimulatedNetwork {
         }
     }
 
+    /** Returns the delay after clogs and in-order delivery are taken into account. A very late message is overtaken. */
     private long delay(int link, long drawnNanos) {
         long now = world.nowNanos();
         long arrival = Math.max(now + drawnNanos, cloggedUntil[link]);
@@ -384,7 +389,7 @@ public final class SimulatedNetwork {
             }
             int server = (int) to.value();
             if (transports[server] == null || !isOpen(link(self, server))) {
-                addresses.failed(to, address); // to a real transport, this looks like a wrong address
+                addresses.failed(to, address); // a real transport cannot tell this from a wrong address
             }
             if (frame.group() == 0) {
                 sendMessage(self, server, advertised, frame);

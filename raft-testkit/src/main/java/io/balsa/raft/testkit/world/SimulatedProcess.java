@@ -76,7 +76,7 @@ public abstract class SimulatedProcess implements WorldScheduler.Timing {
         return diskFull;
     }
 
-    /** Pauses the process for at least this long, like a garbage collection. */
+    /** Pauses the process for at least this long, as a garbage collection would. */
     public void pause(long nanos) {
         pausedUntilNanos = Math.max(pausedUntilNanos, world.nowNanos() + nanos);
     }

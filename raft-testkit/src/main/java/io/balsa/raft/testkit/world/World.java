@@ -55,7 +55,8 @@ public final class World {
 
     private static final long SOON_NANOS = 1_000_000;
 
-    // Most events are duty cycles that are due soon. A separate heap avoids sifting them past hundreds of timeouts.
+    // Most events are duty cycles that are due soon. They have their own small heap, because a heap that also
+    // holds hundreds of timeouts is slower.
     private final PriorityQueue<Event> soon = new PriorityQueue<>();
     private final PriorityQueue<Event> later = new PriorityQueue<>();
     private final Draws ties;
@@ -68,6 +69,7 @@ public final class World {
     /**
      * Creates a world at time zero with no events.
      *
+     * @param tieBreaks orders the events that are due at the same time
      * @param trace receives the trace, if one is wanted
      */
     public World(Draws ties, Optional<Trace> trace) {

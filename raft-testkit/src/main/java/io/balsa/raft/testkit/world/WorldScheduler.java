@@ -30,7 +30,7 @@ public final class WorldScheduler implements AgentScheduler {
             return nanos;
         }
 
-        /** A pause has delayed a duty cycle by this much. */
+        /** Called when a pause delays a duty cycle by this much. */
         default void onLate(Agent agent, long nanos) {}
     }
 
@@ -67,8 +67,8 @@ public final class WorldScheduler implements AgentScheduler {
         private final Agent agent;
         private final FailureHandler onFailure;
         private World.@Nullable Event cycle; // scheduled when there is work
-        private World.@Nullable Event alarm; // scheduled for the agent's deadline, which may have moved since
-        private boolean late; // the cycle is waiting for a process pause to end
+        private World.@Nullable Event alarm; // scheduled for the agent's deadline, which may since have changed
+        private boolean late;
         private boolean stopped;
         private boolean inCycle;
         private int idleCycles; // consecutive cycles that did no work and left the deadline overdue
@@ -106,7 +106,7 @@ public final class WorldScheduler implements AgentScheduler {
         private void onAlarm() {
             alarm = null;
             if (inCycle) {
-                return; // blocked on the disk while other events run; rescheduled when the cycle ends
+                return; // the agent is blocked on the disk; it sets the alarm again when its cycle ends
             }
             if (agent.nanosToDeadline() <= 0) {
                 run();
@@ -115,7 +115,10 @@ public final class WorldScheduler implements AgentScheduler {
             }
         }
 
-        /** An alarm that fires early is simply set again, so a deadline that keeps moving later costs nothing. */
+        /**
+         * Keeps an alarm that is due before the deadline, and sets it again when it fires. A deadline that is postponed
+         * often therefore creates few events.
+         */
         private void setAlarm() {
             long nanos = agent.nanosToDeadline();
             if (nanos == Long.MAX_VALUE) {

@@ -73,7 +73,7 @@ class CommandLineTest {
     }
 
     @Test
-    @DisplayName("runs one seed, the same each time")
+    @DisplayName("runs one seed, with the same result each time")
     void runs() {
         assertThat(run("run", "--seed", "7")).isZero();
         String first = lines().get(1);
@@ -108,7 +108,7 @@ class CommandLineTest {
     }
 
     @Test
-    @DisplayName("replays a scenario file, and names an invalid line")
+    @DisplayName("replays a scenario file, or reports its invalid line")
     void replaysAFile(@TempDir Path folder) throws IOException {
         Path good = Files.writeString(folder.resolve("good.scenario"), "seed = 1\nchaos = 2\n");
         Path bad = Files.writeString(folder.resolve("bad.scenario"), "seed = 1\nchaos = soon\n");

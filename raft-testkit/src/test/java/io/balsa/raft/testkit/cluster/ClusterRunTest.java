@@ -36,7 +36,7 @@ class ClusterRunTest {
     }
 
     @Test
-    @DisplayName("gives the same run when the full check runs after every event")
+    @DisplayName("gives the same run when all invariants are checked after every event")
     void isTheSameWithAllChecks() {
         for (long seed = 1; seed <= 5; seed++) {
             RunResult fast = new ClusterRun(seed).run();
@@ -48,7 +48,7 @@ class ClusterRunTest {
     }
 
     @Test
-    @DisplayName("loses no work and keeps its first leader when there are no faults")
+    @DisplayName("leaves no command's outcome unknown when there are no faults")
     void isStableWithoutFaults() {
         // Excludes forwarding: the run ends by stopping the leader, which leaves forwarded commands unresolved.
         List<Plan> plans = LongStream.iterate(1, seed -> seed + 1)

@@ -29,7 +29,7 @@ class NamedScenariosTest {
 
     private final ClusterRun run = new ClusterRun(plan());
 
-    /** The only randomness is in network delays and election timeouts. */
+    /** A plan without faults or admin actions, so that each test injects its own. */
     private static Plan plan() {
         Plan any = Plan.of(7, 3);
         return new Plan(

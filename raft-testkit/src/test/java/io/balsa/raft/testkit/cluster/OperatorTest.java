@@ -63,13 +63,13 @@ class OperatorTest {
         "TRANSFER, SWITCH_SETTINGS, TRANSFERS",
         "SNAPSHOT, EXPORT, SNAPSHOTS_TAKEN",
     })
-    @DisplayName("performs the actions that it requests")
+    @DisplayName("sends requests that take effect")
     void performsItsActions(ActionKind one, ActionKind other, Counter expected) {
         assertThat(runSeeds(Set.of(), EnumSet.of(one, other)).of(expected)).isPositive();
     }
 
     @Test
-    @DisplayName("has every illegal request refused without effect")
+    @DisplayName("sends illegal requests, which are refused and have no effect")
     void illegalRequestsAreRefused() {
         Coverage coverage = runSeeds(Set.of(), EnumSet.of(ActionKind.ILLEGAL));
 

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** A mutable copy of a stored state, with which a faulty storage misreports one component. */
+/** A mutable copy of a {@link StoredState}. A faulty storage uses it to return one wrong component. */
 final class AlteredState {
 
     NodeIdentity identity;

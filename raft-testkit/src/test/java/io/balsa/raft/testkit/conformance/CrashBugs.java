@@ -215,8 +215,8 @@ final class CrashBugs {
                 @Override
                 public List<EntryRun> read(long from, long to, int maxBytes) {
                     try {
-                        disk.list(); // FileStorage retries a failed file read, so the bug needs another operation
-                        // to fail
+                        // FileStorage retries a failed file read, so the injected error must hit another operation.
+ disk.list();
                         return super.read(from, to, maxBytes);
                     } catch (IOException | StorageException e) {
                         return List.of();

@@ -32,6 +32,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 final class DatabaseConformanceTest {
 
+    /** A bug of the database adapter, with the name of the check that must catch it. */
     enum Bug {
         NONE(""),
         FORGETS_RECORDS("resumes-after-close"),
@@ -109,7 +110,9 @@ final class DatabaseConformanceTest {
         };
     }
 
-    /** One file: a line of data, to which commands append, and a line for each record. */
+    /**
+     * A database in one text file. The first line is the data, to which commands append; each further line is a record.
+     */
     private final class TextDatabase implements DurableStateMachine, FileSnapshots {
 
         private final Path file;

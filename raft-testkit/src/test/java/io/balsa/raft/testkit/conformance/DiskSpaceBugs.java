@@ -12,7 +12,7 @@ import io.balsa.raft.storage.StorageFullException;
 import java.util.List;
 import java.util.Optional;
 
-/** Storage bugs in maintenance and on a full disk. Each names the check that must catch it. */
+/** Storage bugs in scrubbing and in the handling of a full disk. Each names the check that must catch it. */
 final class DiskSpaceBugs {
 
     static final List<StorageBug> ALL = List.of(

@@ -172,7 +172,7 @@ final class InstallBugs {
 
     private InstallBugs() {}
 
-    /** A storage whose log looks empty when it should not. */
+    /** A storage whose reads return no entries while {@link #isEmpty} is set. */
     private static class Emptied extends Wrapped {
 
         boolean isEmpty;

@@ -155,7 +155,7 @@ final class LogBugs {
 
     private LogBugs() {}
 
-    /** Reports every membership that was ever appended. */
+    /** A storage that reports every membership that was ever appended, even a truncated one. */
     private static Wrapped allMemberships(Storage correct, StorageBug.BugState bugState) {
         return new Wrapped(correct) {
             @Override
@@ -179,7 +179,7 @@ final class LogBugs {
         return EntryRun.of(run.firstIndex(), term, kind, payloads);
     }
 
-    /** Records the entries that this run truncates without replacing. */
+    /** Records the entries after this run, which an append of the run removes from the log. */
     static void recordDropped(Wrapped storage, StorageBug.BugState bugState, EntryRun run) {
         bugState.dropped.addAll(storage.runsFrom(run.lastIndex() + 1));
     }

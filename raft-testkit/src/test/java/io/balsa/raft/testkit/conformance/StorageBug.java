@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A storage with a deliberate bug.
  *
- * @param promise the name of the rule that it breaks
+ * @param promise the name of the conformance check that must catch the bug. {@link StorageConformance} defines these
+ *     names, and states the rule behind each.
  * @param storage the faulty storage
  */
 record StorageBug(String promise, StorageUnderTest storage) {
@@ -38,9 +39,9 @@ record StorageBug(String promise, StorageUnderTest storage) {
         @Nullable
         SnapshotInfo snapshot;
 
-        long compacted;
-        long installed;
-        int opened;
+        long compacted; // the index of the last compaction
+        long installed; // the index of the last installed snapshot
+        int opened; // how often the store was opened
         boolean crashed;
     }
 

@@ -68,7 +68,7 @@ class StorageConformanceTest {
 
     @ParameterizedTest
     @MethodSource("bugs")
-    @DisplayName("detects a bug for each promise, and names the broken promise")
+    @DisplayName("detects each deliberate bug, and names the promise (storage rule) that it breaks")
     void findsTheBug(StorageBug bug) {
         StoragePromise promise = promise(bug.promise());
 
@@ -105,7 +105,7 @@ class StorageConformanceTest {
     }
 
     @Test
-    @DisplayName("refuses a check that the storage lacks the ability for")
+    @DisplayName("refuses a check that needs an ability which the storage under test lacks")
     void refusesUnsupportedChecks() {
         StoragePromise promise = promise("synced-entries-survive");
         StorageUnderTest storage = () -> () -> FileStorage.open(parent);

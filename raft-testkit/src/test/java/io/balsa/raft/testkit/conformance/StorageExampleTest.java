@@ -26,7 +26,7 @@ class StorageExampleTest {
     @TempDir
     Path parent;
 
-    /** Each store has its own directory, which every storage of that store opens. */
+    /** Each store has its own directory. After a restart, a new storage opens the same directory. */
     private final StorageUnderTest mine = () -> {
         Path directory = Files.createTempDirectory(parent, "store");
         return () -> FileStorage.open(directory);

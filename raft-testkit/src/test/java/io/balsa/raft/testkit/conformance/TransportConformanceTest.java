@@ -36,7 +36,10 @@ class TransportConformanceTest {
         }
     }
 
-    /** Drops frames with a negative group id, misstates its limit, throws on bad addresses and does not advertise. */
+    /**
+     * Drops frames with a negative group id, reports a frame limit that it does not enforce, throws on bad addresses
+     * and does not advertise its address.
+     */
     private record Faulty(Transport delegate) implements Transport {
 
         @Override

@@ -37,7 +37,7 @@ class CoverageTest {
     }
 
     @ParameterizedTest(name = "{0} elections in {1} seeds: missed is {2}")
-    @DisplayName("scales floors with the number of seeds, and does not enforce those below five")
+    @DisplayName("scales each floor with the number of seeds, and ignores a scaled floor below five")
     @CsvSource({"4999,2000,true", "5000,2000,false", "2,1,true", "3,1,false", "24,10,true", "25,10,false"})
     void scalesFloors(long elections, long seeds, boolean missed) {
         coverage.count(Counter.ELECTIONS_WON, elections);
@@ -58,7 +58,7 @@ class CoverageTest {
     }
 
     @Test
-    @DisplayName("reports the counts, their bounds, and the unreachable marks")
+    @DisplayName("reports the counts, their floors, and the events that are not simulated")
     void formatsItsReport() {
         coverage.count(Counter.ELECTIONS_WON, 7);
         coverage.count(Counter.RESTARTS);

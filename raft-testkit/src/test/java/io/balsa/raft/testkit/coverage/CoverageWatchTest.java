@@ -35,7 +35,7 @@ class CoverageWatchTest {
     }
 
     @Test
-    @DisplayName("elections won, and as lost every candidacy that ends without a win")
+    @DisplayName("elections that were won, and candidacies that ended without a win")
     void elections() {
         cluster.ready(1, CANDIDATE, 1).roleChanged().unsynced();
         cluster.ready(1, CANDIDATE, 2).roleChanged().unsynced();
@@ -57,7 +57,7 @@ class CoverageWatchTest {
             cluster.watch.onSent(new RequestVoteReply(term, N2, N1, false));
         }
         cluster.ready(1, LEADER, 2).roleChanged().unsynced();
-        cluster.watch.onSent(new RequestVoteReply(2, N3, N2, false)); // because its log is longer: it has not voted
+        cluster.watch.onSent(new RequestVoteReply(2, N3, N2, false)); // server 3 refuses without having voted
         cluster.watch.finish();
 
         assertThat(count(Counter.SPLIT_VOTES)).isEqualTo(1);
@@ -89,20 +89,20 @@ class CoverageWatchTest {
         cluster.ready(3, LEADER, 3)
                 .roleChanged()
                 .notice(new Notice.Appended(1, 4, 3, 1))
-                .unsynced(); // 2 has crashed
+                .unsynced(); // server 2 has crashed
         cluster.ready(3, LEADER, 3).commit(4).unsynced();
         cluster.ready(4, LEADER, 4)
                 .roleChanged()
                 .notice(new Notice.Appended(1, 5, 4, 1))
                 .unsynced(); // nothing was in flight
         cluster.ready(4, FOLLOWER, 5).roleChanged().unsynced();
-        cluster.ready(5, LEADER, 6).roleChanged().unsynced(); // 4 has stepped down
+        cluster.ready(5, LEADER, 6).roleChanged().unsynced(); // server 4 has stepped down
 
         assertThat(count(Counter.LEADER_CHANGES_IN_FLIGHT)).isEqualTo(3);
     }
 
     @Test
-    @DisplayName("truncations by the entries dropped, and none if a log only grows")
+    @DisplayName("truncations, and long truncations separately, but not appends")
     void truncations() {
         cluster.ready(1, FOLLOWER, 1).append(entries(1, 12, 1)).unsynced();
         cluster.ready(1, FOLLOWER, 1).append(entries(13, 14, 1)).unsynced();
@@ -128,7 +128,7 @@ class CoverageWatchTest {
     }
 
     @Test
-    @DisplayName("figure 8 once when an entry that was durable on a majority is overwritten on each server in turn")
+    @DisplayName("the Raft paper's figure 8 (an entry on a majority is overwritten) once, not once per server")
     void figure8() {
         for (long id : new long[] {1, 2, 3}) {
             cluster.ready(id, FOLLOWER, 4)
@@ -143,7 +143,7 @@ class CoverageWatchTest {
     }
 
     @Test
-    @DisplayName("no figure 8 unless the entry was durable on a majority at one time")
+    @DisplayName("no figure 8 unless the entry was durable on a majority of the servers at the same time")
     void notFigure8() {
         cluster.ready(1, FOLLOWER, 4).append(entries(1, 1, 2)).synced();
         cluster.ready(2, FOLLOWER, 4).append(entries(1, 1, 2)).synced();
@@ -169,12 +169,12 @@ class CoverageWatchTest {
     }
 
     @Test
-    @DisplayName("refused pre-votes by their sole reason")
+    @DisplayName("refused pre-votes by reason, if only one reason applies")
     void preVotes() {
         RaftCore core = cluster.core(1, 3, 5);
         cluster.step(core, new Input.Received(new PreVote(2, N3, N1, new LogPosition(9, 3)))); // an old term
         cluster.step(core, new Input.Received(new PreVote(3, N3, N1, new LogPosition(9, 3)))); // granted
-        cluster.step(core, new Input.Received(new PreVote(3, N3, N1, new LogPosition(4, 3)))); // behind
+        cluster.step(core, new Input.Received(new PreVote(3, N3, N1, new LogPosition(4, 3)))); // a shorter log
         cluster.step(core, new Input.Received(new Heartbeat(3, N2, N1, 0, 1)));
         cluster.step(core, new Input.Received(new PreVote(3, N3, N1, new LogPosition(9, 3)))); // a leader is alive
 
@@ -230,11 +230,11 @@ class CoverageWatchTest {
     void betweenWrites() {
         HardState state = new HardState(1, Optional.of(N2));
         cluster.ready(1, FOLLOWER, 1).vote(2).append(entries(1, 1, 1)).unsynced();
-        cluster.watch.onCrash(N1); // before both
+        cluster.watch.onCrash(N1); // before both writes
         cluster.ready(1, FOLLOWER, 1).vote(2).append(entries(1, 1, 1)).unsynced();
         cluster.watch.onWritten(N1, state);
         cluster.watch.onWritten(N1, entries(1, 1, 1));
-        cluster.watch.onCrash(N1); // after both
+        cluster.watch.onCrash(N1); // after both writes
         cluster.starts(1, state, entries(1, 1, 1));
         assertThat(count(Counter.CRASHES_BETWEEN_WRITES)).isZero();
 

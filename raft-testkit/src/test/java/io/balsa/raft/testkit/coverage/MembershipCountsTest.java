@@ -136,7 +136,7 @@ class MembershipCountsTest {
     }
 
     @Test
-    @DisplayName("nothing for a server outside the cluster's range of ids, but throws")
+    @DisplayName("only known servers, and throws for an id outside the cluster's range")
     void rejectsUnknownServers() {
         assertThatThrownBy(() -> cluster.ready(8, FOLLOWER, 1).unsynced()).isInstanceOf(RuntimeException.class);
     }

@@ -11,7 +11,7 @@ import java.util.List;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("Among session entries,")
+@DisplayName("The coverage of sessions")
 class SessionCountsTest {
 
     private final Coverage coverage = new Coverage();
@@ -23,7 +23,7 @@ class SessionCountsTest {
     }
 
     @Test
-    @DisplayName("each counts once, however many servers apply it")
+    @DisplayName("counts each entry once, however many servers apply it")
     void countsEachOnce() {
         SessionAnswer repeated = new SessionAnswer.Executed(2, 1, true, new byte[1]);
         applies(3, repeated);
@@ -35,7 +35,7 @@ class SessionCountsTest {
     }
 
     @Test
-    @DisplayName("only those executed before count as suppressed duplicates")
+    @DisplayName("counts a suppressed duplicate only if the command was executed before")
     void countsOnlyRepetitionsAsDuplicates() {
         applies(1, new SessionAnswer.Opened(1));
         applies(2, new SessionAnswer.Executed(2, 1, false, new byte[1]));
@@ -47,7 +47,7 @@ class SessionCountsTest {
     }
 
     @Test
-    @DisplayName("every kind of answer and every refusal has its mark")
+    @DisplayName("records a mark for every kind of answer and every refusal")
     void marks() {
         applies(1, new SessionAnswer.Opened(1));
         applies(2, new SessionAnswer.KeptAlive());

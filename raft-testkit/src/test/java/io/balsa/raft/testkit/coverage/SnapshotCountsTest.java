@@ -52,7 +52,7 @@ class SnapshotCountsTest {
     }
 
     @Test
-    @DisplayName("those that were taken, and those that were installed")
+    @DisplayName("snapshots that were taken, and snapshots that were installed")
     void takenAndInstalled() {
         committed(9);
         RaftCore core = cluster.core(3, 1, 0);
@@ -97,7 +97,7 @@ class SnapshotCountsTest {
     }
 
     @Test
-    @DisplayName("chunks that arrived too late")
+    @DisplayName("chunks from an earlier term")
     void stale() {
         RaftCore core = cluster.core(3, 2, 0);
         cluster.watch.onStep(N3, core, new Input.Received(chunk(2, N1, snapshot(5, 1), 0, 5)));
@@ -122,7 +122,7 @@ class SnapshotCountsTest {
     }
 
     @Test
-    @DisplayName("chunks as inside the tail only while the snapshot ends above the commit index")
+    @DisplayName("chunks whose snapshot ends within the follower's acknowledged but uncommitted entries")
     void insideTheTail() {
         RaftCore core = cluster.core(3, 2, 8);
         cluster.watch.onSent(new AppendEntriesAccepted(2, N3, N1, 8));
@@ -137,7 +137,7 @@ class SnapshotCountsTest {
     }
 
     @Test
-    @DisplayName("whether the replaced log was longer or conflicted with the committed log")
+    @DisplayName("snapshots whose receiver has a longer log, or a log that conflicts with the committed one")
     void classifiesTheReceiversLog() {
         committed(9);
         cluster.watch.onStep(N3, cluster.core(3, 1, 3), new Input.SnapshotReceived(snapshot(5, 1)));
@@ -155,7 +155,7 @@ class SnapshotCountsTest {
     }
 
     @Test
-    @DisplayName("crashes between a durable snapshot and the pending log truncation")
+    @DisplayName("crashes after a snapshot is durable and before the log is compacted")
     void beforeTruncation() {
         long kept = RaftConfig.defaults().snapshots().trailingEntries();
         committed(kept + 9);
@@ -166,7 +166,7 @@ class SnapshotCountsTest {
         assertThat(cluster.watch.isLogTruncationPending(N1)).isTrue();
         cluster.watch.onLogPrefixDropped(N1);
         cluster.watch.onCrash(N1);
-        cluster.watch.onSnapshotPublished(N2, snapshot(9, 1)); // fewer entries than are kept anyway
+        cluster.watch.onSnapshotPublished(N2, snapshot(9, 1)); // too few entries for a compaction
         cluster.watch.onCrash(N2);
         assertThat(count(Counter.CRASHES_BEFORE_LOG_TRUNCATION)).isZero();
 

@@ -142,6 +142,7 @@ final class WatchedCluster {
             return this;
         }
 
+        /** Passes the Ready to the watch, without making it durable. */
         void unsynced() {
             long number = ++readyNumbers[(int) id.value()];
             watch.onReady(
@@ -159,6 +160,7 @@ final class WatchedCluster {
                             new Ready.Status(role, term, Optional.empty(), commitIndex, 0)));
         }
 
+        /** Passes the Ready to the watch, and reports it as durable. */
         void synced() {
             unsynced();
             watch.onDurable(id, readyNumbers[(int) id.value()]);

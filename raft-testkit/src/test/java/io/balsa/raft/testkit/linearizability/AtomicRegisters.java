@@ -13,7 +13,7 @@ import java.util.Optional;
 
 /**
  * Generates linearizable register histories. Each operation takes effect at one instant between its invocation and its
- * return. One with an unknown outcome takes effect after its invocation, or never.
+ * return. An operation with an unknown outcome takes effect at any time after its invocation, or never.
  */
 final class AtomicRegisters {
 

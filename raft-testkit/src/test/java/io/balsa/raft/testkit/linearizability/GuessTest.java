@@ -12,7 +12,10 @@ class GuessTest {
     private static final int WRITES = 16;
     private static final long LIMIT = 20_000;
 
-    /** All writes are concurrent, and the first ones return last. Reads see them one by one. */
+    /**
+     * All writes are concurrent, and return in the reverse order of their invocation. A reader sees them in invocation
+     * order.
+     */
     private static History<RegisterModel.Input, RegisterModel.Output> history(boolean guessed) {
         History<RegisterModel.Input, RegisterModel.Output> history = new History<>();
         long[] puts = new long[WRITES];
@@ -73,7 +76,7 @@ class GuessTest {
     }
 
     @Test
-    @DisplayName("that contradicts real time proves nothing")
+    @DisplayName("is not accepted if it contradicts real time")
     void contradictsRealTime() {
         History<RegisterModel.Input, RegisterModel.Output> history = new History<>();
         long get = history.invoke("a", new RegisterModel.Get("k"), 0);
@@ -88,7 +91,7 @@ class GuessTest {
     }
 
     @Test
-    @DisplayName("that is wrong never changes the verdict")
+    @DisplayName("does not change the verdict if it is wrong")
     void isHarmless() {
         assertThat(LinearizabilityChecker.check(guessedWrongly("1"), new RegisterModel(), LIMIT))
                 .isInstanceOf(Verdict.Linearizable.class);

@@ -25,11 +25,10 @@ final class Histories {
     private Histories() {}
 
     /**
-     * Parses a diagram with a line for each client and a column for each instant. The operations are
-     * {@code |-put 1-|}, {@code |-get none-|}, {@code |-del-|},
-     * {@code |-cas 1 2 ok-|}, {@code |-cas 1 2 no-|}. An operation that ends in {@code ?} has an unknown outcome. Where
-     * one begins and another ends in the same column, they overlap. The register is {@code x}, unless {@code @y} names
-     * another.
+     * Parses a diagram with a line for each client and a column for each instant. The operations are {@code |-put 1-|},
+     * {@code |-get none-|}, {@code |-del-|}, {@code |-cas 1 2 ok-|}, {@code |-cas 1 2 no-|}. An operation that ends in
+     * {@code ?} has an unknown outcome. Two operations overlap if one begins in the column in which the other ends. An
+     * operation uses the register {@code x}, unless it has a suffix such as {@code @y}.
      */
     static History<Input, Output> parse(String diagram) {
         List<Operation<Input, Output>> operations = new ArrayList<>();

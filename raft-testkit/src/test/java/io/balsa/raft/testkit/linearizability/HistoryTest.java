@@ -42,7 +42,7 @@ class HistoryTest {
     }
 
     @Test
-    @DisplayName("drops an operation that has certainly failed")
+    @DisplayName("drops an operation that is known to have had no effect")
     void failedIsDropped() {
         history.failed(history.invoke("a", "ask", 10));
 

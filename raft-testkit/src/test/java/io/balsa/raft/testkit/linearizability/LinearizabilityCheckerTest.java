@@ -126,8 +126,8 @@ class LinearizabilityCheckerTest {
                 history("two cas that both succeed", """
                         |-put 1-| |-cas 1 2 ok-|
                                   |-cas 1 3 ok-|"""),
-                history("a cas that fails for no reason", "|-put 1-| |-cas 1 2 no-|"),
-                history("a cas that succeeds for no reason", "|-put 1-| |-cas 2 3 ok-|"),
+                history("a cas that fails although its expected value is there", "|-put 1-| |-cas 1 2 no-|"),
+                history("a cas that succeeds although its expected value is not there", "|-put 1-| |-cas 2 3 ok-|"),
                 history("a failed cas that has had an effect", """
                         |-put 1-| |-cas 3 2 no-| |-get 2-|"""),
                 history("two creations", """
@@ -152,7 +152,7 @@ class LinearizabilityCheckerTest {
                 history("an unknown delete that is undone", """
                         |-put 1-| |-del-?
                                           |-get none-| |-get 1-|"""),
-                history("one bad register among good ones", """
+                history("one non-linearizable register among linearizable ones", """
                         |-put 1-| |-get 1-| |-put 2 @y-| |-get none @y-| |-put 3 @z-|"""));
     }
 

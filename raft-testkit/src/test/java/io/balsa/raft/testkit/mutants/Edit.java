@@ -5,12 +5,12 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * One run of changed lines in a diff. The removed tokens must match exactly. The context only picks the place: the one
- * where most of the adjacent tokens match.
+ * One block of adjacent changed lines in a diff. The removed tokens must match exactly. If they occur more than once,
+ * the edit applies where the most tokens of context ({@code before} and {@code after}) match.
  */
 record Edit(List<Token> before, List<Token> removed, List<Token> added, List<Token> after) {
 
-    /** Fewer matching tokens than this may be mere punctuation around a similar line. */
+    /** The minimum number of matching context tokens. Fewer could be just the punctuation around a similar line. */
     private static final int MIN_CONTEXT = 6;
 
     /** The edits of a hunk, whose lines begin with a space, a minus or a plus. */
@@ -39,6 +39,7 @@ record Edit(List<Token> before, List<Token> removed, List<Token> added, List<Tok
         return Token.allIn(side(lines, sign)).size();
     }
 
+    /** The code before the change if the sign is a minus, or after the change if it is a plus. */
     private static String side(List<String> lines, char sign) {
         return lines.stream()
                 .filter(line -> line.charAt(0) == ' ' || line.charAt(0) == sign)

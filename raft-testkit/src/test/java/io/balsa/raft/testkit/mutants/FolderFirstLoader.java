@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.function.LongFunction;
 
 /**
- * Loads the project's classes again, preferring those in a folder, so that they stay apart from the classes of the test
- * itself. All other classes come from the parent.
+ * Loads a second copy of the project's classes, separate from the copy that the test itself uses. Classes in the given
+ * folders take precedence over the class path. All other classes come from the parent.
  */
 public final class FolderFirstLoader extends URLClassLoader {
 

@@ -17,8 +17,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A Java agent that puts a mutant's method bodies into the running worker. All other classes keep their compiled code,
- * whereas a new class loader has to warm up again for each mutant.
+ * A Java agent that puts a mutant's method bodies into the running worker. All other classes keep their JIT-compiled
+ * code. With a new class loader for each mutant, the JIT would have to compile them again.
  */
 public final class HotSwap {
 
@@ -53,7 +53,7 @@ public final class HotSwap {
         try (Stream<Path> files = Files.walk(classes)) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
                 String resource = classes.relativize(file).toString().replace(File.separatorChar, '/');
-                // Initialized now, so that no static field keeps a value that mutated code computed.
+                // Initialize the class before the swap, so that mutated code never computes a static field.
                 Class<?> type = Class.forName(resource.replace(".class", "").replace('/', '.'));
                 mutated.add(new ClassDefinition(type, Files.readAllBytes(file)));
                 try (InputStream original = type.getResourceAsStream("/" + resource)) {

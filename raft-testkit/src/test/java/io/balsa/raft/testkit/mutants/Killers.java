@@ -53,7 +53,7 @@ final class Killers {
         return killers.getOrDefault(mutant.name(), Killer.NONE);
     }
 
-    /** Where the search for this mutant begins. */
+    /** The seed at which the search for this mutant begins: its recorded killer, or else 1. */
     long firstSeed(Mutant mutant) {
         return of(mutant).seed.orElse(1L);
     }
@@ -73,7 +73,7 @@ final class Killers {
         Files.write(file, lines);
     }
 
-    /** Replaces the table in a document, between the two marks. */
+    /** Replaces the table in a document, between its two HTML comments. */
     void writeTable(Path document, List<Mutant> mutants) throws IOException {
         List<String> lines = Files.readAllLines(document);
         int begin = lines.indexOf("<!-- table -->");

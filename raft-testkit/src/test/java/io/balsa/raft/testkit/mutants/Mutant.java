@@ -17,11 +17,11 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * A deliberate bug. Its file begins with a header:
+ * A deliberate bug, stored as a patch. Its file begins with a header:
  *
  * <pre>
  *   # bug: what is wrong
- *   # reference: the system that shipped it
+ *   # reference: a system that has had this bug
  *   # breaks: the invariants that must notice it
  *   # kind: safety or liveness
  *   # shows: the situation that exposes it
@@ -86,7 +86,7 @@ record Mutant(String name, Map<String, String> header, Patch patch) {
                                 || number.replaceAll("[a-z]", "").equals(selected));
     }
 
-    /** The seeds of a search: {@code from}, then those after it whose plan suits this mutant. */
+    /** The seeds of a search: {@code from}, and then the later seeds whose plans can expose this mutant. */
     List<Long> seeds(long from, int count) {
         if (header("needs").equals("HOSTS")) {
             return LongStream.iterate(-Math.abs(from), seed -> seed - 1)
@@ -107,7 +107,7 @@ record Mutant(String name, Map<String, String> header, Patch patch) {
         if (isLongWithFewFaults
                 && !header("breaks").contains("L4")
                 && !header("breaks").contains("L6")) {
-            return false; // such a run takes as long as several others, and only L4 and L6 need it
+            return false; // such a run is several times slower, and only invariants L4 and L6 need it
         }
         String needs = header("needs");
         if (needs.isEmpty()) {

@@ -29,15 +29,15 @@ final class MutantBuild {
     MutantBuild(Path root, Path target) throws IOException {
         project = new Sources(root);
         this.target = target;
-        // This module cannot depend on raft-remote, so that module must be built before its mutants.
+        // This module cannot depend on raft-remote, so build raft-remote before running its mutants.
         classPath =
                 System.getProperty("java.class.path") + File.pathSeparator + root.resolve("raft-remote/target/classes");
     }
 
     /**
-     * The folder with the classes that replace the original ones.
+     * Compiles a mutant, and returns the folder with its changed classes.
      *
-     * @throws IllegalStateException if the patch does not apply, or the outcome does not compile
+     * @throws IllegalStateException if the patch does not apply, or the patched code does not compile
      */
     Path build(Mutant mutant) {
         Path folder = target.resolve(mutant.name());

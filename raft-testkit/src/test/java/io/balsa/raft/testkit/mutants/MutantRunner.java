@@ -30,11 +30,14 @@ final class MutantRunner {
     static final Path TARGET = Path.of("target", "mutants");
     static final Path DOCUMENT = PATCHES.resolve("README.md");
 
-    /** Defaults to the number of processors. */
+    /** The number of parallel searches. It defaults to the number of processors. */
     static final int THREADS =
             Integer.getInteger("mutants.threads", Runtime.getRuntime().availableProcessors());
 
-    /** Whether assertions are enabled. Disabling them shows what the oracles catch alone. */
+    /**
+     * Whether assertions are enabled. Disabling them shows which mutants the simulator's invariant checks catch on
+     * their own.
+     */
     static final boolean ASSERTIONS = Boolean.parseBoolean(System.getProperty("mutants.assertions", "true"));
 
     /** The bound of a search: a mutant that passes this many seeds has survived. */
@@ -85,8 +88,8 @@ final class MutantRunner {
     }
 
     /**
-     * Applies the function to the items in parallel, each with exclusive use of a search, and returns the results in
-     * order.
+     * Applies the function to the items in parallel, and returns the results in order. Each thread has its own
+     * {@link Search}.
      */
     static <T, R> List<R> forEach(List<T> items, BiFunction<Search, T, R> work) throws InterruptedException {
         ExecutorService threads = Executors.newFixedThreadPool(THREADS);

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Refreshes the recorded seeds in {@code killers.csv} and the table in {@code raft-testkit/src/test/mutants/README.md}.
- * Profile {@code mutants}.
+ * It runs only in the Maven profile {@code mutants}.
  */
 @DisplayName("The mutants")
 class MutantTable {

@@ -9,7 +9,8 @@ import java.util.function.LongFunction;
 
 /**
  * Runs seeds in a separate process, so that a mutant that spins or exhausts memory can be killed. Each input line names
- * a class folder, how to load it, and the seeds. It writes one line per seed, up to the first that fails.
+ * a class folder, how to load it, and the seeds. The worker replies with one line per seed, and stops after the first
+ * seed that fails.
  */
 final class MutantWorker {
 

@@ -20,13 +20,13 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Checks the mutants against their recorded seeds; {@link MutantTable} refreshes those. */
+/** Checks the mutants against their recorded seeds; {@link MutantTable} refreshes the seeds. */
 @DisplayName("The simulation")
 class MutantsTest {
 
     @Tag("long")
     @Test
-    @DisplayName("kills one mutant for each invariant that a mutant breaks")
+    @DisplayName("kills the first mutant of each invariant")
     void killsOneForEachInvariant() throws IOException, InterruptedException {
         Map<String, Mutant> first = new TreeMap<>();
         for (Mutant mutant : Mutant.allIn(MutantRunner.PATCHES)) {

@@ -86,7 +86,10 @@ final class Patch {
         return patched;
     }
 
-    /** Whether a static initializer may change, which includes the tables of enum switches. */
+    /**
+     * Whether the patch may change a static initializer. A changed {@code case} counts, because javac compiles an enum
+     * switch to a static lookup table.
+     */
     boolean mayChangeStaticState() {
         return files.values().stream()
                 .flatMap(List::stream)

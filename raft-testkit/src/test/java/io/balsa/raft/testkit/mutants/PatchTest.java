@@ -38,7 +38,7 @@ class PatchTest {
     private Path root;
 
     @Test
-    @DisplayName("applies after imports, layout and distant context changed, and follows the classes that it names")
+    @DisplayName("still applies after imports, layout and distant context have changed, and classes have moved")
     void toleratesRefactoring() throws IOException {
         write("elsewhere", "Limit", "");
         write("old", "Gate", "int unrelated;");

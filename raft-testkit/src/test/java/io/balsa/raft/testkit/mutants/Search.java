@@ -31,7 +31,7 @@ final class Search implements Closeable {
      */
     record Kill(long seed, String invariant, String message) {}
 
-    /** How a worker gets a mutant's classes. It falls back to a new loader if the JVM refuses to swap them. */
+    /** How a worker gets a mutant's classes. A hot swap falls back to a new class loader if the JVM refuses it. */
     enum Loading {
         HOT_SWAP,
         NEW_LOADER
@@ -67,7 +67,7 @@ final class Search implements Closeable {
                 String reply = replies.poll(SEED_TIMEOUT_SECONDS, TimeUnit.SECONDS);
                 if (reply == null || reply.equals(END)) {
                     close();
-                    if (reply != null) { // a mutant's own errors are caught, so a dead worker does not count as a kill
+                    if (reply != null) { // the worker catches a mutant's errors, so its death is not a kill
                         throw new IllegalStateException(
                                 "the worker died at seed " + seed + " of " + classes + "; see " + errors);
                     }

@@ -6,8 +6,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A word, literal or punctuation character of Java source. Comments and whitespace are not tokens, and the package in
- * front of one of the project's class names is not part of the text.
+ * A word, literal or punctuation character of Java source. Comments and whitespace are not tokens. If one of the
+ * project's class names is fully qualified, the token's text omits the package.
  *
  * @param start offset of the first character
  * @param end offset after the last character

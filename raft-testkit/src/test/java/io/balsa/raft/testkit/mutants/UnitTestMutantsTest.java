@@ -17,7 +17,10 @@ import org.junit.platform.launcher.core.LauncherFactory;
 import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 import org.junit.platform.launcher.listeners.TestExecutionSummary;
 
-/** Checks the mutants whose header names a test of this module, raft-core or raft-remote instead of an invariant. */
+/**
+ * Checks the mutants that a test must kill, instead of the simulator. Each one's header names that test, which is in
+ * this module, raft-core or raft-remote.
+ */
 class UnitTestMutantsTest {
     private static final Path PATCHES = MutantRunner.PATCHES.resolve("by-test");
     private static final Path CORE_TESTS =

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("D9: entries that a follower acknowledged")
+@DisplayName("Entries that a follower has acknowledged (invariant D9)")
 class AcknowledgedTailTest {
 
     private final ScriptedCluster cluster = ScriptedCluster.of(3, 0);
@@ -25,13 +25,13 @@ class AcknowledgedTailTest {
     }
 
     @Test
-    @DisplayName("are not cut by a late request of the same leader")
+    @DisplayName("must not be truncated by a late request of the same leader")
     void lateRequest() {
         assertViolates("D9", () -> cluster.step(N2).appends(entries(2, 3, 1)).unsynced());
     }
 
     @Test
-    @DisplayName("are not dropped after a restart in the same term")
+    @DisplayName("must not be dropped after a restart in the same term")
     void afterRestart() {
         cluster.restarts(N2, ScriptedCluster.state(1, N1), ScriptedCluster.noOp(1, 1), entries(2, 4, 1));
 

@@ -93,7 +93,7 @@ class CatchUpRulesTest {
     }
 
     @Test
-    @DisplayName("L6: rejects a learner that has fewer")
+    @DisplayName("rejects a learner that lacks an entry from before the leader's term (L6)")
     void hasLess() {
         learnerHas(8);
 
@@ -111,7 +111,7 @@ class CatchUpRulesTest {
     }
 
     @Test
-    @DisplayName("L6: rejects a learner that reported a loss, even after a partial repair")
+    @DisplayName("rejects a learner that reported a loss, even after a partial repair (L6)")
     void hasReportedItsLoss() {
         learnerHas(9);
         acknowledges(9);

@@ -71,7 +71,7 @@ class ElectionRulesTest {
         }
 
         @Test
-        @DisplayName("accept ignoring a request from a non-leader or from an earlier term")
+        @DisplayName("accept a target that ignores a TimeoutNow from a non-leader or from an earlier term")
         void allowsRefusal() {
             heartbeatFromOther(server);
             server.receive(new TimeoutNow(1, THIRD, SELF));
@@ -81,7 +81,7 @@ class ElectionRulesTest {
     }
 
     @Nested
-    @DisplayName("for a server bound by a lease")
+    @DisplayName("for a voter while a leader may hold a lease")
     class BoundByLease {
 
         @Test
@@ -158,7 +158,7 @@ class ElectionRulesTest {
         }
 
         @Test
-        @DisplayName("reject a pre-vote granted while bound by the leader's lease (L4)")
+        @DisplayName("reject a pre-vote granted while the leader may still hold a lease (L4)")
         void preVoteDuringLease() {
             RealServer server = follower(LEASES); // the oracle assumes leases, but the core does not
             server.step(new Input.PeerGone(OTHER));
@@ -222,7 +222,7 @@ class ElectionRulesTest {
         }
 
         @Test
-        @DisplayName("reject a server that keeps waiting without a reason (L1)")
+        @DisplayName("reject a server that keeps waiting although its disk is within maxSyncDelay (L1)")
         void waitsWithoutReason() {
             RealServer server = withStalledDisk(Duration.ofSeconds(60));
 
@@ -246,7 +246,7 @@ class ElectionRulesTest {
         }
 
         @Test
-        @DisplayName("accept a lease that runs from the sending of the round that a quorum acknowledged")
+        @DisplayName("accept a lease that starts when the leader sends the heartbeats that a quorum then acknowledges")
         void allowed() {
             requestLeaseRead(new RealServer(LEASES, RealServer.options(LEASE, NEVER)));
         }

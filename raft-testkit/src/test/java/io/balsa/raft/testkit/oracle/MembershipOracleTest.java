@@ -188,6 +188,7 @@ class MembershipOracleTest {
             }
         }
 
+        /** Tries all pairs of majorities of two voter sets, which are given as bit masks. */
         private boolean alwaysIntersect(int a, int b) {
             for (int one = 1; one < 32; one++) {
                 for (int other = 1; other < 32; other++) {
@@ -207,7 +208,7 @@ class MembershipOracleTest {
     class Joint {
 
         @Test
-        @DisplayName("reject a joint phase that does not begin with the current voters or end with its target voters")
+        @DisplayName("reject a joint phase with the wrong old voters, or one that is followed by the wrong new voters")
         void wrongJointVoters() {
             Membership wrong = members(new long[] {3, 4, 5}, new long[] {1, 2}, new long[0]);
 
@@ -260,7 +261,7 @@ class MembershipOracleTest {
         }
 
         @Test
-        @DisplayName("reject an election by the majority of one half")
+        @DisplayName("reject an election by a majority of only the new voters")
         void electsByOneHalf() {
             replicateNoOpTo(N3);
             cluster.step(N3).appends(membershipEntry(2, 1, JOINT)).synced();
@@ -285,7 +286,7 @@ class MembershipOracleTest {
         void allowsOutgoing() {
             appendLeaderRemoval();
             cluster.restarts(N1, state(1, N1), noOp(1, 1), membershipEntry(2, 1, voters(2, 3)));
-            cluster.step(N1).role(RaftRole.PRE_CANDIDATE).unsynced(); // section 4.2.2
+            cluster.step(N1).role(RaftRole.PRE_CANDIDATE).unsynced(); // dissertation, section 4.2.2
             ScriptedCluster other = ScriptedCluster.of(3, 0);
             other.starts(N4, HardState.INITIAL);
             other.step(N4)
@@ -350,7 +351,7 @@ class MembershipOracleTest {
     class MembershipAtCommit {
 
         @Test
-        @DisplayName("accept a commit under the current membership in the Ready that appends the next")
+        @DisplayName("accept a commit under the current membership in the same Ready that appends a new membership")
         void allowsCommitBeforeChange() {
             cluster.step(N1).appends(entry(2, 1, "x")).synced();
             cluster.step(N2).appends(entry(2, 1, "x")).synced();
@@ -358,13 +359,13 @@ class MembershipOracleTest {
             cluster.step(N1)
                     .commits(2)
                     .appends(membershipEntry(3, 1, FOUR))
-                    .unsynced(); // two of four would be no quorum
+                    .unsynced(); // two of the four new voters are not a quorum
             cluster.oracle.fullCheck();
             assertThat(cluster.oracle.committed()).isEqualTo(2);
         }
 
         @Test
-        @DisplayName("reject a commit without a quorum of either the previous or the next membership (S7)")
+        @DisplayName("reject a commit that has a quorum in neither the previous nor the next membership (S7)")
         void tooFewForBoth() {
             cluster.step(N1).appends(entry(2, 1, "x")).synced();
 

@@ -23,14 +23,14 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("D8: a follower in term 2, with entries up to 5/1, may")
+@DisplayName("By invariant D8, a follower in term 2 whose log ends at index 5 in term 1 may")
 class MessageEffectsTest {
 
     private static final LogPosition LAST = new LogPosition(5, 1);
     private static final Durable BEFORE = new Durable(2, Optional.empty(), 5, 1);
 
     @Test
-    @DisplayName("take a later term from any message of that term but a PreVote")
+    @DisplayName("adopt the later term of any message except a PreVote")
     void term() {
         assertThat(allowing(new Durable(3, Optional.empty(), 5, 1)))
                 .containsExactly("RequestVote 3", "PreVoteReply 3", "Heartbeat 3", "TimeoutNow 3", "AppendEntries 3");
@@ -51,7 +51,7 @@ class MessageEffectsTest {
     }
 
     @Test
-    @DisplayName("change its log only to what a current AppendEntries carries")
+    @DisplayName("change its log only by storing the entries of an AppendEntries of its term")
     void log() {
         assertThat(allowing(new Durable(2, Optional.empty(), 7, 1))).containsExactly("AppendEntries 2");
         assertThat(allowing(new Durable(2, Optional.empty(), 4, 1))).isEmpty();

@@ -32,13 +32,14 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Measures and prints the cost of an oracle call in a cluster of five that only commits. */
+/** Measures and prints the cost of an oracle call in a five-server cluster that commits commands without any faults. */
 @Tag("long")
 @DisplayName("The oracle")
 class OracleSpeedTest {
 
     private static final int ROUNDS = Integer.getInteger("rounds", 40_000);
-    private static final int SLICES = 20; // per quarter; the fastest one ran without CPU contention
+    // Each quarter of the run is timed in slices. Only the fastest slice counts, because it had the least contention.
+    private static final int SLICES = 20;
 
     private final Membership membership = Membership.ofVoters(LongStream.rangeClosed(1, 5)
             .mapToObj(id -> Member.of(id, "fast:" + id))
@@ -126,7 +127,7 @@ class OracleSpeedTest {
         }
     }
 
-    /** One command, from the leader to all disks and state machines, and a round of heartbeats. */
+    /** Replicates, commits and applies one command on all servers, and exchanges one round of heartbeats. */
     private void round(long index) {
         List<EntryRun> runs = List.of(entry(index, 1, "set k" + index + " to a value"));
         LogPosition previous = new LogPosition(index - 1, 1);

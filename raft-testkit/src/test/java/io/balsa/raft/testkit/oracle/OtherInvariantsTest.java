@@ -47,7 +47,7 @@ class OtherInvariantsTest {
         }
 
         @Test
-        @DisplayName("accept a leader or follower read at the commit index of its request")
+        @DisplayName("accept a read on a leader or follower at the index that was committed when it was requested")
         void allowed() {
             commitUpTo(3);
             cluster.oracle.onStep(N1, new Input.ReadRequested(1));
@@ -119,7 +119,7 @@ class OtherInvariantsTest {
     @DisplayName("for learners (M5)")
     class Learners {
 
-        private final ScriptedCluster cluster = ScriptedCluster.of(3, 1); // 4 is a learner
+        private final ScriptedCluster cluster = ScriptedCluster.of(3, 1); // server 4 is a learner
 
         @Test
         @DisplayName("reject a learner that campaigns")
@@ -255,7 +255,7 @@ class OtherInvariantsTest {
         }
 
         @Test
-        @DisplayName("reject too many runs in one message")
+        @DisplayName("reject a message whose entries exceed the batch size")
         void batch() {
             cluster.elect(N1, 1, N1, N2);
 
@@ -277,7 +277,7 @@ class OtherInvariantsTest {
         }
 
         @Test
-        @DisplayName("accept traffic that was acknowledged, refused, retransmitted or committed in time")
+        @DisplayName("accept more entries once earlier ones were acknowledged, rejected, retransmitted or committed")
         void allowed() {
             cluster.elect(N1, 1, N1, N2);
 

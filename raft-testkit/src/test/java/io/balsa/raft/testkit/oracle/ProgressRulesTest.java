@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-@DisplayName("S11: a leader's view of a follower")
+@DisplayName("The progress that a leader records for a follower (invariant S11)")
 class ProgressRulesTest {
 
     private static final long STORE = 7;
@@ -47,7 +47,7 @@ class ProgressRulesTest {
     }
 
     @Test
-    @DisplayName("falls to a reported loss, and no further")
+    @DisplayName("goes back to the last index that the follower reports after a loss, and no further")
     void reportedLoss() {
         rules.onReceived(2, new AppendEntriesRejected(2, N2, N1, 4, new LogPosition(3, 1), true));
         rules.check(2, progress(3, 3, 3));
@@ -56,7 +56,7 @@ class ProgressRulesTest {
     }
 
     @Test
-    @DisplayName("starts over once when another store replies")
+    @DisplayName("starts over when the follower replies with a new store id, but only once")
     void newStore() {
         rules.onReceived(2, new HeartbeatReply(2, N2, N1, 4, STORE + 1, 0));
         rules.check(2, progress(0, 1, 1));

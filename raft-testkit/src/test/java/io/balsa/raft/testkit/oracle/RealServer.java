@@ -26,8 +26,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Server 1 of three, with a real core whose every action the oracle sees. The other two are scripted to cooperate.
- * Giving the core different settings from the oracle makes it break rules.
+ * Server 1 of three, with a real core whose every action the oracle sees. The other two servers are scripted to
+ * cooperate. A test provokes a violation by giving the core settings that differ from the oracle's.
  */
 final class RealServer {
 
@@ -70,7 +70,7 @@ final class RealServer {
         return nowNanos;
     }
 
-    /** From now on nothing that it writes becomes durable. */
+    /** From now on, the server's writes do not become durable. */
     void stallDisk() {
         isDiskStalled = true;
     }

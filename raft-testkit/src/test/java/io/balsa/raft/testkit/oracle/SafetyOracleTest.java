@@ -27,7 +27,7 @@ class SafetyOracleTest {
 
     private final ScriptedCluster cluster = ScriptedCluster.of(3, 0);
 
-    /** Server 1 leads term 1, and entries 1 and 2 are on the disks of 1 and 2, and committed. */
+    /** Server 1 leads term 1. Entries 1 and 2 are committed, and durable on servers 1 and 2. */
     private void commitTwoEntries() {
         cluster.elect(N1, 1, N1, N2);
         cluster.step(N1).appends(entry(2, 1, "x")).synced();
@@ -96,7 +96,7 @@ class SafetyOracleTest {
     }
 
     @Test
-    @DisplayName("reject equal entries after different prefixes, also with three terms at one index (S3)")
+    @DisplayName("reject equal entries after different prefixes, even if all three logs differ at one index (S3)")
     void prefixesDiffer() {
         cluster.elect(N1, 1, N1, N2);
         cluster.step(N2).term(3).appends(noOp(1, 2)).unsynced();
@@ -131,7 +131,7 @@ class SafetyOracleTest {
     }
 
     @Test
-    @DisplayName("accept a candidate that wins late, in a term before the last commit")
+    @DisplayName("accept a candidate that wins an old term after a later leader has committed")
     void allowsALateWinner() {
         ScriptedCluster five = ScriptedCluster.of(5, 0);
         five.collectsVotes(N5, 1, N5, N4, N3);
@@ -255,7 +255,7 @@ class SafetyOracleTest {
     }
 
     @Test
-    @DisplayName("accept overwriting an entry on a majority, as figure 8 allows")
+    @DisplayName("accept overwriting an entry on a majority, as in figure 8 (a) to (d) of the Raft paper")
     void allowsFigure8() {
         ScriptedCluster five = ScriptedCluster.of(5, 0);
         EntryRun ofTerm2 = entry(2, 2, "two");
@@ -288,15 +288,14 @@ class SafetyOracleTest {
         five.replicate(noOp(1, 1), N2, N3, N4, N5);
         five.collectsVotes(N1, 2, N1, N2, N3);
         five.step(N1).leads().appends(ofTerm2).synced();
-        five.elect(N5, 3, N5, N3, N4); // has an entry of term 3 at 2
+        five.elect(N5, 3, N5, N3, N4); // server 5 has an entry of term 3 at index 2
         five.collectsVotes(N1, 4, N1, N2, N3);
         five.step(N1).leads().appends(noOp(3, 4)).synced();
         five.replicate(ofTerm2, N2, N3, N4);
         five.replicate(noOp(3, 4), N2, N3);
         five.step(N1).commits(3).unsynced();
-        five.step(N4)
-                .commits(2)
-                .unsynced(); // less up-to-date than N5, which does not have what N4 knows to be committed
+        // Server 4 knows that entry 2 is committed. Server 5 lacks that entry, although its log is more up-to-date.
+        five.step(N4).commits(2).unsynced();
         five.oracle.fullCheck();
 
         assertThat(five.oracle.committed()).isEqualTo(3);

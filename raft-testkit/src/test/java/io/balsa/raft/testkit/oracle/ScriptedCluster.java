@@ -36,7 +36,10 @@ import java.util.TreeSet;
 import java.util.stream.LongStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 
-/** Scripted servers whose actions, right or wrong, are reported to an oracle. They begin running, with empty disks. */
+/**
+ * Scripted servers whose actions, correct or not, are reported to an oracle. All servers are running from the start,
+ * with empty disks.
+ */
 public final class ScriptedCluster {
 
     static final NodeId N1 = NodeId.of(1);
@@ -196,7 +199,9 @@ public final class ScriptedCluster {
         return new Step(id);
     }
 
-    /** Builds a server's next Ready, which is unchanged except for what the test sets. */
+    /**
+     * Builds a server's next Ready. The Ready repeats the server's current status, except for what the test changes.
+     */
     final class Step {
 
         private final NodeId id;
@@ -321,12 +326,12 @@ public final class ScriptedCluster {
         }
     }
 
-    /** Starts a server with only this on its disk. */
+    /** Starts a server with this hard state and log, and without a snapshot. */
     void starts(NodeId id, HardState state, EntryRun... log) {
         starts(id, 0, state, Optional.empty(), 0, log);
     }
 
-    /** Starts a server with this store, which holds these entries after a snapshot. */
+    /** Starts a server whose log consists of these entries and begins after the index {@code base}. */
     private void starts(
             NodeId id, long storeId, HardState state, Optional<SnapshotInfo> snapshot, long base, EntryRun... log) {
         LogPosition basePosition =

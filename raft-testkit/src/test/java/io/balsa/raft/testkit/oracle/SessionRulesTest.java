@@ -60,7 +60,7 @@ class SessionRulesTest {
         applies(16, command(2, 0, "b"), refused(SessionRefusal.SESSION_EXPIRED));
     }
 
-    /** Session 10 fills the table, and session 13 is opened. */
+    /** Session 10 uses up the limit on stored results that all sessions share. Then session 13 is opened. */
     private void fill() {
         rules.limitTo(new SessionLimits(5, 2, 2, 100, 100));
         applies(11, command(1, 0, "a"), executed(11, false));
@@ -68,6 +68,7 @@ class SessionRulesTest {
         applies(13, new SessionRequest.Open(EXPIRY), new SessionAnswer.Opened(13));
     }
 
+    /** Library level 3 gives sessions ids that are not log indexes, and lets one session evict another's results. */
     private void activateLevelThree(long index) {
         byte[] state =
                 ByteBuffer.allocate(6).put((byte) 2).put((byte) 1).putInt(3).array();
@@ -75,7 +76,7 @@ class SessionRulesTest {
     }
 
     @Test
-    @DisplayName("reject executing a command beyond the limit of all sessions, below level 3")
+    @DisplayName("reject executing a command below level 3 once the limit on stored results is reached")
     void reclaimsTooEarly() {
         fill();
 
@@ -103,7 +104,7 @@ class SessionRulesTest {
     }
 
     @Test
-    @DisplayName("reject an id at level 3 that is a log index")
+    @DisplayName("reject a session id at level 3 that is a log index")
     void idIsAnIndex() {
         activateLevelThree(11);
 
@@ -111,7 +112,7 @@ class SessionRulesTest {
     }
 
     @Test
-    @DisplayName("reject an id at level 3 that the history before a restore gave out")
+    @DisplayName("reject a session id at level 3 that was already assigned before a restore")
     void idReusedAfterRestore() {
         activateLevelThree(11);
         applies(13, new SessionRequest.Open(EXPIRY), new SessionAnswer.Opened(1L << 62));
@@ -176,7 +177,7 @@ class SessionRulesTest {
     }
 
     @Test
-    @DisplayName("reject a session that ends one entry too late")
+    @DisplayName("reject a session that expires one entry too late")
     void endsLate() {
         assertViolates(
                 "R4",
@@ -185,7 +186,7 @@ class SessionRulesTest {
     }
 
     @Test
-    @DisplayName("reject a session that ends one entry too early")
+    @DisplayName("reject a session that expires one entry too early")
     void endsEarly() {
         assertViolates(
                 "R4", () -> applies(SESSION + EXPIRY, command(1, 0, "a"), refused(SessionRefusal.SESSION_EXPIRED)));
@@ -200,7 +201,7 @@ class SessionRulesTest {
     }
 
     @Test
-    @DisplayName("reject a session whose id is not its entry's index")
+    @DisplayName("reject a session below level 3 whose id is not its entry's index")
     void anotherId() {
         assertViolates("R4", () -> applies(11, new SessionRequest.Open(EXPIRY), new SessionAnswer.Opened(SESSION)));
     }

@@ -106,7 +106,7 @@ class SnapshotOracleTest {
 
         @Test
         @DisplayName(
-                "accept a capture at the snapshot's index followed by further applies, or by entries that are not commands")
+                "accept a snapshot that is written after further applies, or whose last entry is not a command")
         void acceptsAppliesAfterTheCapture() {
             cluster.step(N1).appends(noOp(5, 1)).synced();
             cluster.replicate(noOp(5, 1), N2);
@@ -137,7 +137,7 @@ class SnapshotOracleTest {
         }
 
         @Test
-        @DisplayName("reject a snapshot with an earlier or later membership than that at its index (M8)")
+        @DisplayName("reject a snapshot whose membership is not the one in effect at its index (M8)")
         void wrongMembership() {
             EntryRun addsVoter = membershipEntry(5, 1, voters(1, 2, 3, 4));
             cluster.step(N1).appends(addsVoter, entry(6, 1, "x")).synced();

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("The oracle's checks of wiped servers")
+@DisplayName("The oracle's checks of servers that restart with a wiped disk and a new store id")
 class StoreOracleTest {
 
     private static final long STORE = 33;
@@ -45,8 +45,8 @@ class StoreOracleTest {
     void allowsForgetting() {
         cluster.oracle.onSent(new AppendEntriesAccepted(1, N3, N1, 2, STORE));
         cluster.restartsWiped(N3, NEXT_STORE);
-        cluster.oracle
-                .fullCheck(); // server 1 has the committed entries on disk, and no leader depends on server 3's vote
+        // The check passes: server 1 has the committed entries on disk, and no leader depends on server 3's vote.
+        cluster.oracle.fullCheck();
         cluster.step(N3)
                 .votes(1, N2)
                 .role(RaftRole.FOLLOWER)

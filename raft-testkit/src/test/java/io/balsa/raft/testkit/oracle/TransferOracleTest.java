@@ -125,7 +125,7 @@ class TransferOracleTest {
         }
 
         @Test
-        @DisplayName("reject a candidate that falsely claims a transfer (L4)")
+        @DisplayName("reject a vote request with the transfer flag from a server that was not the target (L4)")
         void falseClaim() {
             sendTimeoutNow(N2);
             cluster.step(N3).votes(2, N3).role(RaftRole.CANDIDATE).synced();

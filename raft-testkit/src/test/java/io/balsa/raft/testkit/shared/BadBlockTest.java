@@ -53,7 +53,7 @@ class BadBlockTest extends BothStores {
             stop(store, stop);
             disk.breakBlock(block.file, block.offset);
 
-            // The slots are not copies of each other, so the unreadable one may hold the newest vote.
+            // The two slots of the hard-state file differ, and the unreadable one may hold the newest vote.
             if (block.file.equals("hard-state")) {
                 assertThatThrownBy(() -> open(store)).hasMessageContaining("a term and vote slot cannot be read");
             } else {
@@ -204,7 +204,7 @@ class BadBlockTest extends BothStores {
                 .orElseThrow();
     }
 
-    /** All blocks but those of the identity, which has no second copy. */
+    /** All blocks except those of the identity file, whose loss cannot be repaired because it has no second copy. */
     private List<Block> blocks() throws IOException {
         List<Block> blocks = new ArrayList<>();
         for (String name : files()) {

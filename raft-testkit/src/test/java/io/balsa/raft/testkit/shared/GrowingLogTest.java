@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Tests segments that are large enough to grow while they are written. */
 class GrowingLogTest extends BothStores {
     private static final int SEGMENT_BYTES = 2 << 20;
-    private static final int LARGE = 1200; // entries, about 180 KiB
+    private static final int LARGE = 1200; // about 180 KiB
 
     private long synced;
     private int countdown = -1;

@@ -22,8 +22,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Tests crashes while a replica discards its log and snapshots in order to rebuild from a peer. Its snapshots name it
- * as the only voter, so only the log shows that such a peer exists.
+ * Tests crashes while a replica discards its log and snapshots in order to rebuild from a peer. The replica's snapshots
+ * list it as the only voter. Only the log, which is being discarded, shows that it has a peer.
  */
 class InterruptedDiscardTest {
     private static final Membership ALONE = Membership.ofVoters(List.of(Member.of(1, "a")));

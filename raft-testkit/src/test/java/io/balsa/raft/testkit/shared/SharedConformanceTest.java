@@ -26,7 +26,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The storage contract, checked on one group of a shared store while another group writes and the collector runs. */
+/**
+ * Checks the storage contract on one group of a shared store, while another group writes and the log's garbage
+ * collector runs.
+ */
 class SharedConformanceTest {
 
     private static final StorageUnderTest SIMULATED = new OnSimulatedDisk(BusyHost::new);

@@ -33,7 +33,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests that corruption of a shared store loses no vote, is never silent, and affects as few groups as possible. */
+/**
+ * Tests that corruption of a shared store loses no vote, is never silent, and affects as few groups as possible. The
+ * catalog, which is stored in two copies, holds each group's term and vote. A segment's summary lists its records.
+ */
 class SharedCorruptionTest {
 
     private static final String FIRST = "wal-00000000.seg";
@@ -67,6 +70,9 @@ class SharedCorruptionTest {
         }
     }
 
+    /**
+     * Reopens the store and returns each group's last index. Each must report {@code promised} as its former log end.
+     */
     private List<Long> lastIndexes(LogPosition promised) {
         try (TestHost host = new TestHost(disk)) {
             List<Long> indexes = new ArrayList<>();
@@ -199,7 +205,7 @@ class SharedCorruptionTest {
         }
     }
 
-    /** Overwrites the rest of a segment, beginning with these bytes. */
+    /** Zeroes a segment from the first occurrence of these bytes to its end. */
     private void zeroFrom(String name, byte[] first) throws IOException {
         try (DiskFile file = disk.open(name)) {
             byte[] content =

@@ -101,6 +101,9 @@ class SharedCrashTest {
             return CRASHES.get((seed + point + crashes) % CRASHES.size());
         }
 
+        /**
+         * Runs the action with a fault after this many operations, then crashes. Returns whether the action finished.
+         */
         boolean attempt(int operations, Consumer<TestHost> action) {
             countdown = operations;
             try {

@@ -58,7 +58,7 @@ final class TestHost implements AutoCloseable {
         return open(id, view -> {});
     }
 
-    /** Opens or reopens a group, whose store id is its id. */
+    /** Opens or reopens a group. The group id also serves as its store id. */
     StoredState open(int id, Consumer<Storage> beforeOpen) {
         Optional.ofNullable(views.get(id)).ifPresent(Storage::close);
         Storage view = storage.group(id);
@@ -90,6 +90,7 @@ final class TestHost implements AutoCloseable {
         group(id).compact(index);
     }
 
+    /** Runs the log's garbage collector until it has no more work. */
     void collect() {
         for (int step = 0; storage.collect(); step++) {
             assertThat(step).as("collection steps").isLessThan(1000);

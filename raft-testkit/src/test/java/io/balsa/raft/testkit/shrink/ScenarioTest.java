@@ -37,7 +37,7 @@ class ScenarioTest {
     }
 
     @Test
-    @DisplayName("replays its listed message fates under a different network profile")
+    @DisplayName("replays its listed message delays, losses and duplicates under a different network profile")
     void replaysWithoutRandomFaults() {
         // Snapshot chunks are redelivered only on a network that duplicates messages, so both profiles must duplicate.
         Plan plan = IntStream.iterate(4, seed -> seed + 1)

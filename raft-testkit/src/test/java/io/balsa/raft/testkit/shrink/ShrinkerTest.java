@@ -68,7 +68,7 @@ class ShrinkerTest {
     }
 
     @Test
-    @DisplayName("that reaches its limit returns a scenario that still fails")
+    @DisplayName("returns a scenario that still fails when it reaches its limit on runs")
     void isBounded() {
         Shrinker.Shrunk shrunk =
                 shrinker(5, new ArrayList<>()).shrink(failing()).orElseThrow();

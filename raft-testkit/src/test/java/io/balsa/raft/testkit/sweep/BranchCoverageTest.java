@@ -42,7 +42,7 @@ class BranchCoverageTest {
 
     private static final long SEEDS = Long.getLong("branches.seeds", 600);
 
-    /** The required share of branches. It is lower for a partial sweep, which reaches fewer. */
+    /** The required share of branches. It is lower for a sweep with fewer seeds, which reaches fewer branches. */
     private static final double FLOOR = SEEDS >= Counter.SEEDS ? 0.95 : 0.93;
 
     private static final long FROM = Long.getLong("branches.from", 1);
@@ -56,7 +56,7 @@ class BranchCoverageTest {
     private Path folder;
 
     @Test
-    @DisplayName("are almost all taken by a sweep, which lists the rest")
+    @DisplayName("are almost all taken by a sweep; the test prints those that are not")
     void areTaken() throws Exception {
         System.out.printf("-Dbranches.from=%d -Dbranches.seeds=%d%n", FROM, SEEDS);
         Map<String, byte[]> classes = classesOfTheCore();
@@ -170,7 +170,7 @@ class BranchCoverageTest {
             }
         }
 
-        /** A check that stops the server on a bug also counts as an assertion. */
+        /** Whether the line is an assertion, or the condition of a check that throws a {@code SafetyViolation}. */
         private static boolean isAssertion(List<String> source, int line) {
             return source.get(line - 1).strip().startsWith("assert ")
                     || source.get(line).strip().startsWith("throw new SafetyViolation(");

@@ -59,7 +59,7 @@ class RegressionsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"voter", "learner"})
-    @DisplayName("the scenarios of a failed snapshot sync still trigger it")
+    @DisplayName("the scenarios for a failed snapshot sync still make that sync fail")
     void snapshotSyncStillFails(String role) throws IOException {
         String text = Files.readString(resource("scenarios/" + role + "-fails-to-sync-snapshot.scenario"));
 

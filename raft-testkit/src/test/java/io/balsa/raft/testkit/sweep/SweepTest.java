@@ -123,7 +123,7 @@ class SweepTest {
     }
 
     @Test
-    @DisplayName("without violations does not pass if its coverage is too low")
+    @DisplayName("does not pass if its coverage is too low, even without violations")
     void reportsLowCoverage() {
         RunResult idle = new ClusterRun(1).run();
 

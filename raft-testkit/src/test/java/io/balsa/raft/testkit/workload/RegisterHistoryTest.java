@@ -55,7 +55,7 @@ class RegisterHistoryTest {
     }
 
     @Test
-    @DisplayName("is linearized by the log order at once, even with many equal pending commands")
+    @DisplayName("is linearized by the log order without a search, even with many equal pending commands")
     void manyAtOnce() {
         List<Long> puts = new ArrayList<>();
         for (int i = 0; i < MANY; i++) {
@@ -77,7 +77,7 @@ class RegisterHistoryTest {
         assertThatCode(() -> history.check(false)).doesNotThrowAnyException();
     }
 
-    /** A put comes after those with higher numbers, and after the deletions among them. */
+    /** The log index of a put. The puts are applied in descending order, with a deletion after every third one. */
     private static long indexOf(int put) {
         long deletions = 0;
         for (int i = put + 1; i < MANY; i++) {

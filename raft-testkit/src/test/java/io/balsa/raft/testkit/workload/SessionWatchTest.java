@@ -80,7 +80,7 @@ class SessionWatchTest {
     }
 
     @ParameterizedTest
-    @DisplayName("reject a late duplicate that is refused for a reason other than being late")
+    @DisplayName("accept the refusal of a late duplicate only if it was acknowledged or its session has expired")
     @EnumSource(SessionRefusal.class)
     void refusals(SessionRefusal reason) {
         SessionAnswer refused = new SessionAnswer.Refused(reason);
