@@ -89,9 +89,7 @@ final class ClientChannel implements SessionChannel {
         var unused = node.sessions().propose(request).whenComplete((byte[] bytes, @Nullable Throwable failure) -> {
             attempts.remove(attempt);
             if (failure == null) {
-                ledger.check(() -> remember(sent, bytes));
-            }
-            if (failure == null) {
+ ledger.check(() -> remember(sent, bytes));
                 attempt.answer.complete(bytes); // no effect if it was abandoned
             } else {
                 attempt.answer.completeExceptionally(failure);

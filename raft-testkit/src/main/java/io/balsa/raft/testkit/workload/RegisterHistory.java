@@ -173,15 +173,13 @@ final class RegisterHistory {
         if (!(verdict instanceof Verdict.Linearizable)) {
             throw new Violation("R1", verdict.explanation());
         }
-        if (sample && search() instanceof Verdict.NotLinearizable disagreement) {
+        if (sample && LinearizabilityChecker.search(history, new RegisterModel(), MAX_SAMPLE_STEPS) instanceof Verdict.NotLinearizable disagreement) {
             throw new Violation(
                     "R1", "the log order explains all results, but the checker reports: " + disagreement.explanation());
         }
     }
 
-    private Verdict search() {
-        return LinearizabilityChecker.search(history, new RegisterModel(), MAX_SAMPLE_STEPS);
-    }
+    
 
     /**
      * Assigns log indexes to equal commands in the order of their invocation. The commands that are left without an

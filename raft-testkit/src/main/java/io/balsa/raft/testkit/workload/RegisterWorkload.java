@@ -184,10 +184,8 @@ public final class RegisterWorkload implements Workload {
 
     /** Sends many writes at once without waiting for their results. */
     private void burst(Call call, Draws draws) {
-        write(
-                call,
-                draws,
-                (5 + draws.nextInt(20)) * (draws.chance(0.2) ? 4 : 1)); // sometimes exceeds the snapshot interval
+        // The larger bursts can exceed the snapshot interval.
+ write(call, draws, (5 + draws.nextInt(20)) * (draws.chance(0.2) ? 4 : 1));
     }
 
     @Override

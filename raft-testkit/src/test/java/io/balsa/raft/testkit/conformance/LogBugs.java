@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** Storage bugs in appending and truncating. Each names the check that must catch it. */
 final class LogBugs {
@@ -39,46 +40,17 @@ final class LogBugs {
                     super.append(EntryRun.of(run.firstIndex(), run.term(), run.kind(), List.of(cut)));
                 }
             }),
-            inMemory("last-position-is-told", (correct, bugState) -> new Wrapped(correct) {
-                @Override
-                public StoredState open(NodeIdentity identity, Membership initialMembership) {
-                    StoredState state = super.open(identity, initialMembership);
-                    long firstTerm = state.termStarts().isEmpty()
-                            ? 0
-                            : state.termStarts().get(0).term();
-                    return AlteredState.of(
-                            state, it -> it.last = new LogPosition(state.last().index(), firstTerm));
-                }
-            }),
-            inMemory("term-starts-are-told", (correct, bugState) -> new Wrapped(correct) {
-                @Override
-                public StoredState open(NodeIdentity identity, Membership initialMembership) {
-                    StoredState state = super.open(identity, initialMembership);
-                    int terms = state.termStarts().size();
-                    return AlteredState.of(
-                            state, it -> it.termStarts = state.termStarts().subList(0, Math.max(0, terms - 1)));
-                }
-            }),
-            inMemory("memberships-are-told", (correct, bugState) -> new Wrapped(correct) {
-                @Override
-                public StoredState open(NodeIdentity identity, Membership initialMembership) {
-                    StoredState state = super.open(identity, initialMembership);
-                    int count = state.memberships().size();
-                    return AlteredState.of(
-                            state, it -> it.memberships = state.memberships().subList(Math.max(0, count - 1), count));
-                }
-            }),
-            inMemory("nothing-is-promised-that-is-not-there", (correct, bugState) -> new Wrapped(correct) {
-                @Override
-                public StoredState open(NodeIdentity identity, Membership initialMembership) {
-                    StoredState state = super.open(identity, initialMembership);
-                    return AlteredState.of(
-                            state,
-                            it -> it.promised = Optional.of(new LogPosition(
-                                    state.last().index() + 1, state.last().term())));
-                }
-            }),
-            inMemory("gaps-are-refused", (correct, bugState) -> new Wrapped(correct) {
+            misreporting("last-position-is-told", it -> {
+long firstTerm = it.termStarts.isEmpty() ? 0 : it.termStarts.get(0).term();
+it.last = new LogPosition(it.last.index(), firstTerm);
+}),
+misreporting("term-starts-are-told", it -> it.termStarts = it.termStarts.subList(0, Math.max(0, it.termStarts.size() - 1))),
+misreporting("memberships-are-told", it -> {
+int count = it.memberships.size();
+it.memberships = it.memberships.subList(Math.max(0, count - 1), count);
+}),
+misreporting("nothing-is-promised-that-is-not-there", it -> it.promised = Optional.of(new LogPosition(it.last.index() + 1, it.last.term()))),
+inMemory("gaps-are-refused", (correct, bugState) -> new Wrapped(correct) {
                 @Override
                 public void append(EntryRun run) {
                     try {
@@ -154,6 +126,16 @@ final class LogBugs {
             inMemory("installing-replaces-memberships", LogBugs::allMemberships));
 
     private LogBugs() {}
+
+/** A bug that changes the state which {@code open} returns. */
+private static StorageBug misreporting(String promise, Consumer<AlteredState> change) {
+return inMemory(promise, (correct, bugState) -> new Wrapped(correct) {
+@Override
+public StoredState open(NodeIdentity identity, Membership initialMembership) {
+return AlteredState.of(super.open(identity, initialMembership), change);
+}
+});
+}
 
     /** A storage that reports every membership that was ever appended, even a truncated one. */
     private static Wrapped allMemberships(Storage correct, StorageBug.BugState bugState) {

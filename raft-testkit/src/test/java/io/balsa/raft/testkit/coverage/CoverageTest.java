@@ -38,13 +38,13 @@ class CoverageTest {
 
     @ParameterizedTest(name = "{0} elections in {1} seeds: missed is {2}")
     @DisplayName("scales each floor with the number of seeds, and ignores a scaled floor below five")
-    @CsvSource({"4999,2000,true", "5000,2000,false", "2,1,true", "3,1,false", "24,10,true", "25,10,false"})
+    @CsvSource({"4999,2000,true", "5000,2000,false", "2,1,false", "3,1,false", "24,10,true", "25,10,false"})
     void scalesFloors(long elections, long seeds, boolean missed) {
         coverage.count(Counter.ELECTIONS_WON, elections);
 
-        boolean isEnforced = 5_000 * seeds >= 5 * 2_000;
+        
         assertThat(coverage.missing(seeds).stream().anyMatch(one -> one.counter() == Counter.ELECTIONS_WON))
-                .isEqualTo(missed && isEnforced);
+                .isEqualTo(missed);
     }
 
     @ParameterizedTest(name = "{0} inconclusive in {1} seeds: missed is {2}")

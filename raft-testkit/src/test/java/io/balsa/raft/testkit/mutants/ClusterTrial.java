@@ -3,6 +3,8 @@ package io.balsa.raft.testkit.mutants;
 import io.balsa.raft.testkit.cluster.ClusterRun;
 import io.balsa.raft.testkit.host.HostRun;
 import io.balsa.raft.testkit.oracle.Violation;
+import io.balsa.raft.testkit.world.FailureCauses;
+import java.util.Optional;
 import java.util.function.LongFunction;
 
 /**
@@ -30,12 +32,11 @@ public final class ClusterTrial implements LongFunction<String> {
      * Formats a failure. Any exception or failed assertion that is not a {@link Violation} counts as a violation of A1.
      */
     private static String verdict(Throwable failure) {
-        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            if (cause instanceof Violation violation) {
-                return violation.invariant() + "\t" + violation.getMessage();
-            }
-        }
-        Throwable root = failure;
+        Optional<Violation> violation = FailureCauses.violationIn(failure);
+if (violation.isPresent()) {
+return violation.get().invariant() + "\t" + violation.get().getMessage();
+}
+Throwable root = failure;
         while (root.getCause() != null) {
             root = root.getCause();
         }

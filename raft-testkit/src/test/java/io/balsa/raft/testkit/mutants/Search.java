@@ -118,8 +118,7 @@ final class Search implements Closeable {
                 new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8))) {
             in.lines().forEach(replies::add);
         } catch (IOException | UncheckedIOException e) {
-            replies.add(END); // the worker was killed while writing
-            return;
+            // The worker was killed while writing, which also ends its replies.
         }
         replies.add(END);
     }

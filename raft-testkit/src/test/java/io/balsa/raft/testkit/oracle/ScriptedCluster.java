@@ -13,7 +13,7 @@ import io.balsa.raft.core.Input;
 import io.balsa.raft.core.Notice;
 import io.balsa.raft.core.Ready;
 import io.balsa.raft.core.SnapshotWork;
-import io.balsa.raft.message.AfterSync;
+
 import io.balsa.raft.message.Message;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
@@ -94,15 +94,7 @@ public final class ScriptedCluster {
     }
 
     private static Membership membership(int voters, int learners) {
-        SortedMap<NodeId, Member> members = new TreeMap<>();
-        LongStream.rangeClosed(1, voters + learners)
-                .forEach(id -> members.put(NodeId.of(id), Member.of(id, "stage:" + id)));
-        NodeId firstLearner = NodeId.of(voters + 1L);
-        return new Membership(
-                members,
-                new TreeSet<>(members.headMap(firstLearner).keySet()),
-                new TreeSet<>(),
-                new TreeSet<>(members.tailMap(firstLearner).keySet()));
+        return members(LongStream.rangeClosed(1, voters).toArray(), new long[0], LongStream.rangeClosed(voters + 1, voters + learners).toArray());
     }
 
     /** A membership of these voters and no learners. */
@@ -298,13 +290,12 @@ public final class ScriptedCluster {
 
         /** Shows the Ready to the oracle without syncing it. */
         void unsynced() {
-            List<AfterSync> none = List.of();
+            
             Ready ready = new Ready(
                     ++server.number,
                     messages,
                     new Ready.Metadata(hardState, false),
-                    entries,
-                    none,
+                    entries, List.of(),
                     List.of(),
                     snapshots,
                     List.of(),

@@ -139,8 +139,9 @@ class SweepTest {
         SweepResult result = new Sweep(new Sweep.Request(1, 1_000_000, 2, false, 1), NO_LISTENER).run();
 
         assertThat(result.seeds()).isLessThan(3);
-        assertThat(result.seeds() == 0 ? result.verdict() : Verdict.LOW_COVERAGE)
-                .isEqualTo(Verdict.LOW_COVERAGE);
+        if (result.seeds() == 0) {
+assertThat(result.verdict()).isEqualTo(Verdict.LOW_COVERAGE);
+}
     }
 
     @Test
