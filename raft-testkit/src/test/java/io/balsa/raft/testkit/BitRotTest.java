@@ -28,17 +28,17 @@ class BitRotTest {
         WITHOUT_LAST_BATCH
     }
 
-    private final Map<Outcome, Integer> outcomes = new EnumMap<>(Outcome.class);
-    private final Map<String, Integer> files = new TreeMap<>();
+    private final Map<Outcome, Integer> counts = new EnumMap<>(Outcome.class);
+    private final Map<String, Integer> countsByFile = new TreeMap<>();
 
     private void count(Outcome outcome, Rot rot) {
-        outcomes.merge(outcome, 1, Integer::sum);
+        counts.merge(outcome, 1, Integer::sum);
         String file = rot.file().startsWith("log-") ? "log" : rot.file();
-        files.merge(file + " " + outcome, 1, Integer::sum);
+        countsByFile.merge(file + " " + outcome, 1, Integer::sum);
     }
 
-    private int count(Outcome outcome, String label) {
-        int times = outcomes.getOrDefault(outcome, 0);
+    private int printCount(Outcome outcome, String label) {
+        int times = counts.getOrDefault(outcome, 0);
         System.out.printf("%s: %d %s%n", label, times, outcome);
         return times;
     }
@@ -56,16 +56,16 @@ class BitRotTest {
             scenario.close();
             disk.crash(Crash.LOSE_ALL, draws);
 
-            Rot rot = rot(disk, draws, onlyWritten);
+            Rot rot = flipBit(disk, draws, onlyWritten);
             Outcome outcome = outcomeOf(seed, scenario, disk, rot);
 
             assertThat(outcome).as("seed %d, %s", seed, rot).isNotEqualTo(Outcome.WITHOUT_LAST_BATCH);
             count(outcome, rot);
         }
         String label = "closed, rot " + (onlyWritten ? "in what was written" : "anywhere");
-        assertThat(count(Outcome.REFUSED, label)).isGreaterThan(SEEDS / 5);
-        assertThat(count(Outcome.INTACT, label)).isGreaterThan(SEEDS / 20);
-        System.out.println(label + ", by file: " + files);
+        assertThat(printCount(Outcome.REFUSED, label)).isGreaterThan(SEEDS / 5);
+        assertThat(printCount(Outcome.INTACT, label)).isGreaterThan(SEEDS / 20);
+        System.out.println(label + ", by file: " + countsByFile);
     }
 
     @ParameterizedTest(name = "only where something was written: {0}")
@@ -80,14 +80,14 @@ class BitRotTest {
             scenario.run(1 + draws.nextInt(40));
             disk.crash(modes[draws.nextInt(modes.length)], draws);
 
-            Rot rot = rot(disk, draws, onlyWritten);
+            Rot rot = flipBit(disk, draws, onlyWritten);
             count(outcomeOf(seed, scenario, disk, rot), rot);
         }
         String label = "crashed, rot " + (onlyWritten ? "in what was written" : "anywhere");
-        assertThat(count(Outcome.REFUSED, label)).isGreaterThan(SEEDS / 5);
-        assertThat(count(Outcome.INTACT, label)).isGreaterThan(SEEDS / 20);
-        assertThat(count(Outcome.WITHOUT_LAST_BATCH, label)).isGreaterThan(SEEDS / 50);
-        System.out.println(label + ", by file: " + files);
+        assertThat(printCount(Outcome.REFUSED, label)).isGreaterThan(SEEDS / 5);
+        assertThat(printCount(Outcome.INTACT, label)).isGreaterThan(SEEDS / 20);
+        assertThat(printCount(Outcome.WITHOUT_LAST_BATCH, label)).isGreaterThan(SEEDS / 50);
+        System.out.println(label + ", by file: " + countsByFile);
     }
 
     @Test
@@ -98,7 +98,7 @@ class BitRotTest {
             SimulatedDisk disk = new SimulatedDisk("disk", Faults.NONE);
             StorageScenario scenario = new StorageScenario(disk, draws);
             scenario.run(1 + draws.nextInt(40));
-            Rot rot = rot(disk, draws, true);
+            Rot rot = flipBit(disk, draws, true);
             try {
                 assertThat(scenario.readAll()).as("seed %d, %s", seed, rot).isEqualTo(scenario.log());
                 count(Outcome.INTACT, rot);
@@ -107,11 +107,11 @@ class BitRotTest {
                 count(Outcome.REFUSED, rot);
             }
         }
-        assertThat(count(Outcome.REFUSED, "read while open")).isGreaterThan(SEEDS / 5);
-        assertThat(count(Outcome.INTACT, "read while open")).isGreaterThan(SEEDS / 20);
+        assertThat(printCount(Outcome.REFUSED, "read while open")).isGreaterThan(SEEDS / 5);
+        assertThat(printCount(Outcome.INTACT, "read while open")).isGreaterThan(SEEDS / 20);
     }
 
-    private static Rot rot(SimulatedDisk disk, Draws draws, boolean onlyWritten) {
+    private static Rot flipBit(SimulatedDisk disk, Draws draws, boolean onlyWritten) {
         return (onlyWritten ? disk.rotWritten(draws) : disk.rot(draws)).orElseThrow();
     }
 

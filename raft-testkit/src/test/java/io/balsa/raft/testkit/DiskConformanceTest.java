@@ -73,7 +73,7 @@ class DiskConformanceTest {
         }
 
         @Test
-        void doesNotWrapLargeOffsets() throws IOException {
+        void doesNotTruncateOffsetsTo32Bits() throws IOException {
             try (DiskFile file = disk().create("a")) {
                 file.preallocate(8);
 
@@ -82,7 +82,7 @@ class DiskConformanceTest {
         }
 
         @Test
-        void movesAKeyWithItsFile() throws IOException {
+        void aFileKeepsItsKeyWhenRenamed() throws IOException {
             try (DiskFile replaced = disk().create("a");
                     DiskFile moved = disk().create("b")) {
                 Object before = disk().fileKey("a").orElseThrow();
@@ -204,7 +204,7 @@ class DiskConformanceTest {
         }
 
         private List<Object> perform(Call call, String name, int offset) throws IOException {
-            DiskFile file = recent(files);
+            DiskFile file = oneOfTheLastTwo(files);
             byte[] bytes = new byte[random.nextInt(16)];
             random.nextBytes(bytes);
             ByteBuffer buffer = ByteBuffer.wrap(bytes);
@@ -216,7 +216,7 @@ class DiskConformanceTest {
                 case DELETE -> disk.delete(name);
                 case LIST -> result = new TreeSet<>(disk.list());
                 case LOCK -> result = disk.lock(name).map(locks::add);
-                case UNLOCK -> recent(locks).close();
+                case UNLOCK -> oneOfTheLastTwo(locks).close();
                 case READ -> result = List.of(file.read(buffer, offset), file.size());
                 case WRITE -> result = file.write(buffer, offset);
                 case PREALLOCATE -> file.preallocate(offset);
@@ -227,7 +227,7 @@ class DiskConformanceTest {
             return List.of(result, buffer.position(), Arrays.toString(bytes));
         }
 
-        private <T> T recent(List<T> opened) {
+        private <T> T oneOfTheLastTwo(List<T> opened) {
             return opened.get(Math.max(0, opened.size() - 1 - random.nextInt(2)));
         }
 

@@ -54,7 +54,9 @@ class DiskFailureTest {
 
             long operations = faults.operations();
             assertThatThrownBy(scenario::syncAgain).isInstanceOf(RuntimeException.class);
-            assertThat(faults.operations()).as("the storage does not access the disk again").isEqualTo(operations);
+            assertThat(faults.operations())
+                    .as("the storage does not access the disk again")
+                    .isEqualTo(operations);
 
             disk.crash(Crash.PROCESS_ONLY, new Draws(operation));
             assertThat(scenario.permits(StorageScenario.recover(disk))).isTrue();
@@ -176,7 +178,7 @@ class DiskFailureTest {
 
     @Test
     @DisplayName("in a sync whose retry would falsely succeed: never retries it")
-    void failedForceIsNotTriedAgain() {
+    void failedSyncIsNotRetried() {
         int[] forces = {0};
         SimulatedDisk disk = new SimulatedDisk("disk", (operation, file) -> {
             if (operation == Operation.FORCE && file.endsWith(".seg") && forces[0]++ == 0) {

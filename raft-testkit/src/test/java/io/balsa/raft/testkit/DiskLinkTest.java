@@ -51,7 +51,7 @@ class DiskLinkTest {
     }
 
     @Test
-    void syncingADirectorySavesNeitherOtherDirectoriesNorContents() throws IOException {
+    void aDirectorySyncDoesNotCoverSubdirectoriesOrFileContents() throws IOException {
         Disk database = simulated.directory("db");
         database.createDirectory();
         database.create("a").writeAll(ByteBuffer.allocate(3), 0);

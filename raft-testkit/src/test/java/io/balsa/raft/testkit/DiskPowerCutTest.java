@@ -51,14 +51,14 @@ class DiskPowerCutTest {
         FailAt power = FailAt.powerCut(fraction).after(operation);
         SimulatedDisk disk = new SimulatedDisk("disk", power);
         StorageScenario scenario = new StorageScenario(disk, new Draws(seed));
-        boolean cut = isCut(() -> scenario.run(STEPS));
-        String label =
-                mode + ", seed " + seed + ", operation " + operation + " (" + power.hit() + "), completed fraction " + fraction;
+        boolean cut = losesPower(() -> scenario.run(STEPS));
+        String label = mode + ", seed " + seed + ", operation " + operation + " (" + power.hit()
+                + "), completed fraction " + fraction;
         Draws draws = new Draws(31L * operation + seed);
         disk.crash(mode, draws);
         Crash next = mode;
         power.after(draws.nextInt(40));
-        while (isCut(() -> StorageScenario.recover(disk))) {
+        while (losesPower(() -> StorageScenario.recover(disk))) {
             recoveries++;
             next = MODES.get(draws.nextInt(MODES.size()));
             disk.crash(next, draws);
@@ -77,7 +77,7 @@ class DiskPowerCutTest {
         return cut;
     }
 
-    static boolean isCut(Runnable scenario) {
+    static boolean losesPower(Runnable scenario) {
         try {
             scenario.run();
             return false;
@@ -88,7 +88,7 @@ class DiskPowerCutTest {
 
     @Test
     @DisplayName("exposes a disk that ignores syncs")
-    void noticesALyingDisk() {
+    void detectsADiskThatIgnoresSyncs() {
         SimulatedDisk disk = SimulatedDisk.lying("disk", SimulatedDisk.Faults.NONE);
         StorageScenario scenario = new StorageScenario(disk, new Draws(1));
         scenario.run(STEPS);

@@ -26,14 +26,14 @@ class FileSetCrashTest {
 
     private static final int SEEDS = Integer.getInteger("files.crashSeeds", 1);
 
-    private long countdown;
-    private long committed;
+    private long operationsUntilFault;
+    private long lastCommittedSnapshot;
 
     private FileSetStore newStore(SimulatedDisk.Faults fault) throws IOException {
-        countdown = Long.MAX_VALUE;
-        committed = 0;
+        operationsUntilFault = Long.MAX_VALUE;
+        lastCommittedSnapshot = 0;
         return new FileSetStore((operation, file) -> {
-            if (operation != SimulatedDisk.Operation.READ && countdown-- == 0) {
+            if (operation != SimulatedDisk.Operation.READ && operationsUntilFault-- == 0) {
                 fault.before(operation, file);
             }
         });
@@ -46,14 +46,14 @@ class FileSetCrashTest {
     }
 
     private boolean isInterrupted(int operation, SimulatedDisk.Step scenario) {
-        countdown = operation;
+        operationsUntilFault = operation;
         try {
             scenario.run();
         } catch (SimulatedDisk.PowerCut | IOException | StorageException e) {
-            assertThat(countdown).as("failed without a fault: %s", e).isNegative();
+            assertThat(operationsUntilFault).as("failed without a fault: %s", e).isNegative();
         }
-        boolean hit = countdown < 0;
-        countdown = Long.MAX_VALUE;
+        boolean hit = operationsUntilFault < 0;
+        operationsUntilFault = Long.MAX_VALUE;
         return hit;
     }
 
@@ -64,16 +64,17 @@ class FileSetCrashTest {
     private void takeAndReceive(FileSetStore store) throws IOException {
         SnapshotFile shared = store.linked("shared", 900);
         for (int index = 1; index <= 3; index++) {
-            committed = store.take(index, shared, copied("own", 600 + index)).index();
+            lastCommittedSnapshot =
+                    store.take(index, shared, copied("own", 600 + index)).index();
         }
         store.storage.compact(3);
         store.receive(9, expected(9), 400);
-        committed = 9;
+        lastCommittedSnapshot = 9;
     }
 
     private void assertRecovers(FileSetStore store) throws IOException {
         long newest = store.restart().snapshot().map(SnapshotInfo::index).orElse(0L);
-        assertThat(newest).isGreaterThanOrEqualTo(committed);
+        assertThat(newest).isGreaterThanOrEqualTo(lastCommittedSnapshot);
         assertThat(store.storage.recovery().orElseThrow().snapshots().damaged()).isEmpty();
         if (newest > 0) {
             assertThat(store.format()).isEqualTo(2);

@@ -65,7 +65,7 @@ class FileSetStorageTest {
     }
 
     @Test
-    void aLinkedSetReadsBackAsItsStream() throws IOException {
+    void aFileSetReadsBackAsOneStreamAndStoresEqualFilesOnce() throws IOException {
         SnapshotFile[] files = {copied("empty", 0), store.linked("a", LARGE), copied("twin", LARGE), copied("b", 3)};
         byte[] stream = stream(files);
 
@@ -76,7 +76,7 @@ class FileSetStorageTest {
     }
 
     @Test
-    void onlyAFileSetRaisesTheFormat() throws IOException {
+    void onlyAFileSetUpgradesTheStorageFormat() throws IOException {
         store.receive(1, content(100), 5);
         assertThat(store.format()).isEqualTo(1);
 
@@ -127,7 +127,7 @@ class FileSetStorageTest {
     }
 
     @Test
-    void anOpenSnapshotOutlivesItsFiles() throws IOException {
+    void anOpenSnapshotStaysReadableAfterItsFilesAreDeleted() throws IOException {
         store.take(1, copied("a", 10));
         SnapshotSource transfer = store.open(1);
 
@@ -174,7 +174,7 @@ class FileSetStorageTest {
     }
 
     @Test
-    void aCorruptHeldFileIsReceivedAgain() throws IOException {
+    void aFileIsReceivedAgainIfTheLocalCopyIsCorrupt() throws IOException {
         store.take(1, store.linked("a", LARGE));
         store.flip("db/a", LARGE - 1);
         byte[] stream = stream(copied("a", LARGE));
@@ -219,7 +219,7 @@ class FileSetStorageTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"stream", "files"})
-    void aResumingStartReadsOnlyAPrefixUntilCorruptionIsFound(String kind) throws IOException {
+    void deferredVerificationSkipsMostOfASnapshotUnlessItWasFoundCorrupt(String kind) throws IOException {
         boolean files = kind.equals("files");
         store.receive(2, files ? stream(copied("a", 2 * LARGE)) : content(2 * LARGE), LARGE);
         store.flip(store.files(files ? "file" : "snapshot").get(0), 2 * LARGE - 1);
@@ -238,7 +238,7 @@ class FileSetStorageTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 6})
-    void aStateOutsideTheLogDoesNotDeferVerification(long appliedIndex) throws IOException {
+    void verificationIsNotDeferredIfTheAppliedIndexIsOutsideTheLog(long appliedIndex) throws IOException {
         store.take(2, store.linked("a", LARGE));
         store.flip("db/a", LARGE - 1);
 
@@ -248,7 +248,7 @@ class FileSetStorageTest {
     }
 
     @Test
-    void aFullDiskFailsOnlyTheSnapshotAndGetsItsSpaceBack() throws IOException {
+    void aSnapshotThatFailsOnAFullDiskFreesItsSpace() throws IOException {
         store.take(1, copied("a", 10));
         long used = store.disk.usedBytes();
         store.disk.capacity(used + 5000);
@@ -283,7 +283,7 @@ class FileSetStorageTest {
     }
 
     @Test
-    void anotherStoresDiscardRequestIsIgnored() throws IOException {
+    void aDiscardRequestForAnotherStoreIdIsIgnored() throws IOException {
         store.take(1);
 
         assertThat(store.restart(storage -> storage.discardOnOpen(8)).snapshot())
@@ -292,7 +292,7 @@ class FileSetStorageTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"local", "received"})
-    void aSnapshotIsNotPublishedIfItsFileWasSetAsideMeanwhile(String kind) throws IOException {
+    void aSnapshotIsNotPublishedIfItsFileWasFoundCorruptMeanwhile(String kind) throws IOException {
         SnapshotFile file = store.linked("a", 100);
         byte[] stream = stream(file);
         SnapshotInfo next = info(2, stream);

@@ -43,14 +43,15 @@ class PowerCutTest {
     void losesNothing() {
         Run run = new Run(20261122, true);
 
-        run.cut(CUTS);
+        run.runWithPowerCuts(CUTS);
 
         assertThat(run.outages).isEqualTo(CUTS);
         assertThat(run.acknowledged.size())
                 .as("commands acknowledged between the cuts")
                 .isGreaterThan(10 * CUTS);
         System.out.printf(
-                "%d cuts, %d commands acknowledged, %d not acknowledged%n", run.outages, run.acknowledged.size(), run.proposed - run.acknowledged.size());
+                "%d cuts, %d commands acknowledged, %d not acknowledged%n",
+                run.outages, run.acknowledged.size(), run.proposed - run.acknowledged.size());
     }
 
     @Test
@@ -58,7 +59,7 @@ class PowerCutTest {
     void noticesAMissingSync() {
         Run run = new Run(20261122, false);
 
-        assertThatThrownBy(() -> run.cut(CUTS))
+        assertThatThrownBy(() -> run.runWithPowerCuts(CUTS))
                 .isInstanceOf(AssertionError.class)
                 .hasMessageContaining("acknowledged and lost");
     }
@@ -88,13 +89,13 @@ class PowerCutTest {
             }
         }
 
-        void cut(int cuts) {
+        void runWithPowerCuts(int cuts) {
             start();
             while (outages < cuts) {
                 converge();
                 power.cutAt(power.operations() + 1 + random.nextInt(200));
                 while (!power.isOff()) {
-                    proposeSome();
+                    maybePropose();
                     step();
                 }
                 outages++;
@@ -162,7 +163,7 @@ class PowerCutTest {
                     parts, new Seams(() -> nowNanos, random.split(), agents, Probe.NONE), SupportedLevels.DEFAULT);
         }
 
-        private void proposeSome() {
+        private void maybePropose() {
             if (random.nextInt(4) == 0) {
                 RaftNode node = nodes.get(random.nextInt(SERVERS));
                 if (node.status().isLeader()) {

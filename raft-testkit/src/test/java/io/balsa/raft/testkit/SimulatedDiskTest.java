@@ -45,7 +45,7 @@ class SimulatedDiskTest {
     private final MutableFaults faults = new MutableFaults();
     private final SimulatedDisk disk = new SimulatedDisk("disk", faults);
 
-    private DiskFile durable(String name, String text) throws IOException {
+    private DiskFile createDurable(String name, String text) throws IOException {
         DiskFile file = disk.create(name);
         write(file, text, 0);
         file.force();
@@ -75,7 +75,7 @@ class SimulatedDiskTest {
     @CsvSource({"0, 0123456789", "0.5, abcde56789", "0.99, abcdefghi9", "1, abcdefghij"})
     @DisplayName("can lose power during a write, which may then be partial")
     void powerCutInAWrite(double fraction, String expected) throws IOException {
-        DiskFile file = durable("file", "0123456789");
+        DiskFile file = createDurable("file", "0123456789");
         cutAt(Operation.WRITE, fraction);
 
         assertThatThrownBy(() -> write(file, "abcdefghij", 0)).isInstanceOf(PowerCut.class);
@@ -88,7 +88,7 @@ class SimulatedDiskTest {
     @CsvSource({"0, false", "0.4, false", "0.5, true", "1, true"})
     @DisplayName("can lose power during any other operation, which then happens completely or not at all")
     void powerCutInAnotherOperation(double fraction, boolean done) throws IOException {
-        DiskFile file = durable("file", "old");
+        DiskFile file = createDurable("file", "old");
         write(file, "new", 0);
         cutAt(Operation.FORCE, fraction);
         assertThatThrownBy(file::force).isInstanceOf(PowerCut.class);
@@ -104,7 +104,7 @@ class SimulatedDiskTest {
     @Test
     @DisplayName("fails every operation while the power is off, and open handles stay invalid afterwards")
     void failsWithoutPower() throws IOException {
-        DiskFile file = durable("file", "0123456789");
+        DiskFile file = createDurable("file", "0123456789");
         cutAt(Operation.WRITE, 0);
         assertThatThrownBy(() -> write(file, "a", 0)).isInstanceOf(PowerCut.class);
         faults.delegate = Faults.NONE;
@@ -127,7 +127,7 @@ class SimulatedDiskTest {
     @Test
     @DisplayName("may read and write fewer bytes than it is asked to")
     void shortReadsAndWrites() throws IOException {
-        DiskFile file = durable("file", "");
+        DiskFile file = createDurable("file", "");
         faults.maxBytes = 3;
 
         assertThat(file.write(ByteBuffer.wrap(new byte[10]), 0)).isEqualTo(3);
@@ -139,7 +139,7 @@ class SimulatedDiskTest {
     @Test
     @DisplayName("can be full, and then writes only what fits until space is freed")
     void canBeFull() throws IOException {
-        DiskFile file = durable("file", "0123456789");
+        DiskFile file = createDurable("file", "0123456789");
         disk.capacity(15);
 
         assertThatThrownBy(() -> write(file, "abcdefgh", 10)).hasMessage("No space left on device");
@@ -160,7 +160,7 @@ class SimulatedDiskTest {
     @Test
     @DisplayName("drops the data of a failed sync, even if later syncs succeed")
     void failedSync() throws IOException {
-        DiskFile file = durable("file", "0123456789");
+        DiskFile file = createDurable("file", "0123456789");
         write(file, "abc", 0);
         faults.delegate = (operation, name) -> {
             if (operation == Operation.FORCE) {
@@ -181,7 +181,7 @@ class SimulatedDiskTest {
     @Test
     @DisplayName("shows zeros instead of the old data where a truncated file has grown again")
     void truncatedAndGrown() throws IOException {
-        DiskFile file = durable("file", "0123456789");
+        DiskFile file = createDurable("file", "0123456789");
         file.truncate(4);
         file.preallocate(8);
         assertThat(read("file")).isEqualTo("0123\0\0\0\0");
@@ -239,7 +239,7 @@ class SimulatedDiskTest {
     @Test
     @DisplayName("flips a bit in synced data, or anywhere, and reports its location")
     void injectsBitRot() throws IOException {
-        DiskFile file = durable("file", "0123456789");
+        DiskFile file = createDurable("file", "0123456789");
         file.preallocate(1000);
         file.force();
         write(file, "not synced", 10);

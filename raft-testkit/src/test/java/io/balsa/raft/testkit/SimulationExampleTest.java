@@ -87,7 +87,7 @@ class SimulationExampleTest {
     @Test
     @DisplayName("matches docs/simulation.md, apart from display names and line breaks")
     void matchesTheDocumentation() throws IOException {
-        String compiled = words(Files.readString(
+        String compiled = normalized(Files.readString(
                 Path.of("src", "test", "java", "io", "balsa", "raft", "testkit", "SimulationExampleTest.java")));
         List<String> shown = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL)
                 .matcher(Files.readString(Path.of("..", "docs", "simulation.md")))
@@ -95,7 +95,7 @@ class SimulationExampleTest {
                 .map(block -> block.group(1))
                 .filter(block -> block.contains("Bank") || block.contains("SIMULATION"))
                 .flatMap(block -> Stream.of(block.split("\n\n(?=\\S)")))
-                .map(SimulationExampleTest::words)
+                .map(SimulationExampleTest::normalized)
                 .toList();
 
         assertThat(shown)
@@ -103,7 +103,7 @@ class SimulationExampleTest {
                 .allSatisfy(part -> assertThat(compiled).contains(part));
     }
 
-    private static String words(String code) {
+    private static String normalized(String code) {
         return code.replaceAll("@DisplayName\\(\".*?\"\\)", "")
                 .replaceAll("\\(name = \".*?\"\\)", "")
                 .replaceAll("\\s+", "");

@@ -22,7 +22,7 @@ class SimulationFindingsTest {
         String result(int instance, int command);
     }
 
-    private static Simulation<StateMachine> of(Behaviour behaviour) {
+    private static Simulation<StateMachine> simulationOf(Behaviour behaviour) {
         AtomicInteger instances = new AtomicInteger();
         return Simulation.<StateMachine>of(() -> {
                     int instance = instances.incrementAndGet();
@@ -65,7 +65,7 @@ class SimulationFindingsTest {
     void sharedCounter() {
         AtomicInteger shared = new AtomicInteger();
 
-        SimulationFailure failure = onlyFailure(of((instance, command) -> "" + shared.incrementAndGet()));
+        SimulationFailure failure = onlyFailure(simulationOf((instance, command) -> "" + shared.incrementAndGet()));
 
         assertThat(failure.kind()).isEqualTo(Kind.DIVERGENCE);
         assertThat(failure.index()).hasValue(indexOfCommand(1));
@@ -79,7 +79,7 @@ class SimulationFindingsTest {
     @Test
     @DisplayName("returns its own identity, at the first command")
     void identity() {
-        SimulationFailure failure = onlyFailure(of((instance, command) -> "I am " + instance));
+        SimulationFailure failure = onlyFailure(simulationOf((instance, command) -> "I am " + instance));
 
         assertThat(failure.kind()).isEqualTo(Kind.DIVERGENCE);
         assertThat(failure.index()).hasValue(indexOfCommand(1));
@@ -88,7 +88,8 @@ class SimulationFindingsTest {
     @Test
     @DisplayName("diverges later, at the first divergent command")
     void laterDifference() {
-        SimulationFailure failure = onlyFailure(of((instance, command) -> command < 5 ? "" : "I am " + instance));
+        SimulationFailure failure =
+                onlyFailure(simulationOf((instance, command) -> command < 5 ? "" : "I am " + instance));
 
         assertThat(failure.kind()).isEqualTo(Kind.DIVERGENCE);
         assertThat(failure.index()).hasValue(indexOfCommand(5));
@@ -109,7 +110,7 @@ class SimulationFindingsTest {
     @Test
     @DisplayName("throws on some replicas only, at that command")
     void throwsOnSome() {
-        SimulationFailure failure = onlyFailure(of((instance, command) -> {
+        SimulationFailure failure = onlyFailure(simulationOf((instance, command) -> {
             if (instance % 2 == 0 && command == 3) {
                 throw new IllegalStateException("replica-specific");
             }
@@ -125,7 +126,7 @@ class SimulationFindingsTest {
     @Test
     @DisplayName("throws on every replica, and reports that clearly")
     void throwsOnAll() {
-        SimulationReport report = of((instance, command) -> {
+        SimulationReport report = simulationOf((instance, command) -> {
                     if (command == 4) {
                         throw new IllegalStateException("overdrawn");
                     }
@@ -239,7 +240,8 @@ class SimulationFindingsTest {
     @Test
     @DisplayName("has states that cannot be compared")
     void incomparableState() {
-        SimulationFailure failure = onlyFailure(of((instance, command) -> "").state(machine -> new Object()));
+        SimulationFailure failure =
+                onlyFailure(simulationOf((instance, command) -> "").state(machine -> new Object()));
 
         assertThat(failure.kind()).isEqualTo(Kind.STATE);
         assertThat(failure.message()).contains("needs equals");
@@ -264,39 +266,39 @@ class SimulationFindingsTest {
     @Test
     @DisplayName("has a command or query generator that throws")
     void optionsThrow() {
-        Simulation<StateMachine> simulation = of((instance, command) -> "");
+        Simulation<StateMachine> simulation = simulationOf((instance, command) -> "");
 
-        assertFault(
+        assertOptionFailure(
                 simulation.commands(random -> {
                     throw new IllegalStateException("broken");
                 }),
                 ".commands(...) threw java.lang.IllegalStateException: broken");
-        assertFault(
+        assertOptionFailure(
                 simulation.commands(random -> new byte[2000]),
                 ".commands(...) returned a command of 2000 bytes, but at most 1024 are possible in a simulation");
-        assertFault(
+        assertOptionFailure(
                 simulation.queries(random -> {
                     throw new IllegalStateException("broken");
                 }),
                 ".queries(...) threw java.lang.IllegalStateException: broken");
-        assertFault(
+        assertOptionFailure(
                 simulation.queries(random -> machine -> {
                     throw new IllegalStateException("broken");
                 }),
                 "a query threw java.lang.IllegalStateException: broken");
-        assertFault(
+        assertOptionFailure(
                 simulation.queries(random -> machine -> {
                     throw new NoClassDefFoundError("Missing");
                 }),
                 "a query threw java.lang.NoClassDefFoundError: Missing");
-        assertFault(
+        assertOptionFailure(
                 simulation.state(machine -> {
                     throw new IllegalStateException("broken");
                 }),
                 ".state(...) threw java.lang.IllegalStateException: broken");
     }
 
-    private static void assertFault(Simulation<?> simulation, String message) {
+    private static void assertOptionFailure(Simulation<?> simulation, String message) {
         SimulationFailure failure = onlyFailure(simulation);
         assertThat(failure.kind()).isEqualTo(Kind.OPTION);
         assertThat(failure.message()).isEqualTo(message);
@@ -318,8 +320,8 @@ class SimulationFindingsTest {
 
     @Test
     @DisplayName("fails, and reports the seed, the failure, the options and how to repeat it")
-    void assertion() {
-        SimulationReport report = of((instance, command) -> "I am " + instance)
+    void reportsFailedSeeds() {
+        SimulationReport report = simulationOf((instance, command) -> "I am " + instance)
                 .describe(command -> "a command of " + command.length)
                 .seeds(1, 5)
                 .run();

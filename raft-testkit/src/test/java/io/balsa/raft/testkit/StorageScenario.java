@@ -27,13 +27,14 @@ final class StorageScenario {
     /** The complete contents of a store. */
     record Recovered(StoredState state, List<LogEntry> entries) {}
 
-    private record SyncPoint(int log, int hardState) {}
+    /** The versions that a sync made durable, as positions in {@code logs} and {@code hardStates}. */
+    private record SyncPoint(int logVersion, int hardStateVersion) {}
 
     private final SimulatedDisk disk;
     private final Draws draws;
     private final List<List<LogEntry>> logs = new ArrayList<>(List.of(List.of()));
     private final List<HardState> hardStates = new ArrayList<>(List.of(HardState.INITIAL));
-    private final List<Integer> hardStateAtLog = new ArrayList<>(List.of(0));
+    private final List<Integer> hardStateVersionByLog = new ArrayList<>(List.of(0));
     private SyncPoint lastSync = new SyncPoint(0, 0);
     private SyncPoint previousSync = lastSync;
     private FileStorage storage;
@@ -111,7 +112,7 @@ final class StorageScenario {
         List<LogEntry> log = new ArrayList<>(logs.get(logs.size() - 1).subList(0, (int) run.firstIndex() - 1));
         log.addAll(run.entries());
         logs.add(log);
-        hardStateAtLog.add(hardStates.size() - 1);
+        hardStateVersionByLog.add(hardStates.size() - 1);
         storage.append(run);
     }
 
@@ -167,11 +168,12 @@ final class StorageScenario {
     }
 
     private boolean permits(Recovered recovered, SyncPoint syncPoint) {
-        for (int i = syncPoint.log(); i < logs.size(); i++) {
-            int atLeast = Math.max(syncPoint.hardState(), i == syncPoint.log() ? 0 : hardStateAtLog.get(i));
+        for (int i = syncPoint.logVersion(); i < logs.size(); i++) {
+            int minHardStateVersion = Math.max(
+                    syncPoint.hardStateVersion(), i == syncPoint.logVersion() ? 0 : hardStateVersionByLog.get(i));
             if (logs.get(i).equals(recovered.entries())
                     && hardStates
-                            .subList(atLeast, hardStates.size())
+                            .subList(minHardStateVersion, hardStates.size())
                             .contains(recovered.state().hardState())) {
                 return true;
             }

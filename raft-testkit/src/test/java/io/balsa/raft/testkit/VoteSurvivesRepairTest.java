@@ -60,7 +60,7 @@ class VoteSurvivesRepairTest {
         disk.crash(Crash.PROCESS_ONLY, draws);
 
         faults.cutPowerAfter(operation, draws.nextDouble());
-        boolean cut = DiskPowerCutTest.isCut(() -> FileStorage.on(disk).open(SELF, ALONE));
+        boolean cut = DiskPowerCutTest.losesPower(() -> FileStorage.on(disk).open(SELF, ALONE));
         faults.cancelPowerCut();
         disk.crash(mode, draws);
 
@@ -96,7 +96,7 @@ class VoteSurvivesRepairTest {
         FileStorage second = FileStorage.on(disk);
         assertThat(second.open(SELF, ALONE).hardState()).isEqualTo(vote(5));
         faults.cutPowerAfter(operation, draws.nextDouble());
-        boolean cut = DiskPowerCutTest.isCut(() -> second.writeHardState(vote(6)));
+        boolean cut = DiskPowerCutTest.losesPower(() -> second.writeHardState(vote(6)));
         faults.cancelPowerCut();
         disk.crash(mode, draws);
 

@@ -171,7 +171,7 @@ final class SimulatedServer extends SimulatedProcess {
      * be the leader.
      */
     private Membership joinSeedsAmong(Membership cluster) {
-        Membership all = Plan.joinSeeds(cluster, id);
+        Membership all = Plan.joinSeedMembers(cluster, id);
         Draws ownDraws = Draws.stream(setup.plan.seed(), "seeds " + disks + " of " + id);
         List<Member> voters = List.copyOf(all.members().values());
         return ownDraws.nextBoolean() ? all : Membership.ofVoters(List.of(voters.get(ownDraws.nextInt(voters.size()))));

@@ -83,21 +83,21 @@ public record Plan(
                 ? plan.withLeaderChurn()
                 : profile.chance(0.06)
                         ? plan.withMildFaults()
-                        : plan.withTraits(traits).forDatabases();
+                        : plan.withTraits(traits).withDatabaseStress();
     }
 
     /**
      * Makes sessions and log repairs more likely in a run with a database, because these two complicate the database's
      * recovery the most.
      */
-    private Plan forDatabases() {
+    private Plan withDatabaseStress() {
         if (!has(Trait.DURABLE)) {
             return this;
         }
         Draws draws = Draws.stream(seed, "databases");
-        Set<Fault> more = new TreeSet<>(faults);
-        more.add(draws.nextBoolean() ? Fault.BIT_ROT : Fault.CRASH);
-        return with(more).with(draws.nextBoolean() ? timing.withSessions(50) : timing);
+        Set<Fault> withExtraFault = new TreeSet<>(faults);
+        withExtraFault.add(draws.nextBoolean() ? Fault.BIT_ROT : Fault.CRASH);
+        return with(withExtraFault).with(draws.nextBoolean() ? timing.withSessions(50) : timing);
     }
 
     private static Set<Trait> traits(long seed) {
@@ -119,11 +119,14 @@ public record Plan(
                 20_000, 5_000_000, networkProfile.inOrder(), Math.min(networkProfile.loss(), 0.05), 0, 0, 0);
         RunTiming longer =
                 new RunTiming(100 * SECOND, 2 * SECOND, 4, SECOND / 5, timing.sessionPercent(), false, false);
-        Set<Fault> few = EnumSet.copyOf(MILD_FAULTS);
+        Set<Fault> mildFaults = EnumSet.copyOf(MILD_FAULTS);
         if (!faults.contains(Fault.FALSE_DEATH)) {
-            few.remove(Fault.FALSE_DEATH);
+            mildFaults.remove(Fault.FALSE_DEATH);
         }
-        return with(members(3 + 2 * (int) (seed & 1), 0)).with(few).with(mild).with(longer);
+        return with(members(3 + 2 * (int) (seed & 1), 0))
+                .with(mildFaults)
+                .with(mild)
+                .with(longer);
     }
 
     /** Whether at most a minority is down and at most one message in twenty is lost, so that progress must continue. */
@@ -336,7 +339,7 @@ public record Plan(
     }
 
     /** The seed members given to a joining node: the other voters, with only their ids and addresses. */
-    public static Membership joinSeeds(Membership membership, NodeId joining) {
+    public static Membership joinSeedMembers(Membership membership, NodeId joining) {
         List<Member> seedMembers = membership.voters().stream()
                 .filter(id -> !id.equals(joining))
                 .map(id -> new Member(id, membership.member(id).orElseThrow().address()))
@@ -353,25 +356,25 @@ public record Plan(
     }
 
     private static RaftConfig.Builder config(Draws options) {
-        boolean tiny = options.chance(0.3);
-        return config(tiny)
+        boolean tinyLimits = options.chance(0.3);
+        return config(tinyLimits)
                 .preVote(!options.chance(0.2)) // PreVote hides some election bugs
                 .checkQuorum(!options.chance(0.15))
-                .pipelining(window(tiny && options.nextBoolean() ? 1 + options.nextInt(3) : 256));
+                .pipelining(window(tinyLimits && options.nextBoolean() ? 1 + options.nextInt(3) : 256));
     }
 
     private static PipelineConfig window(int messages) {
         return new PipelineConfig(messages, PipelineConfig.defaults().maxEntries());
     }
 
-    private static RaftConfig.Builder config(boolean tiny) {
+    private static RaftConfig.Builder config(boolean tinyLimits) {
         return RaftConfig.builder()
-                .maxBatchBytes(tiny ? 1 << 10 : 1 << 20)
-                .maxInflightBytes(tiny ? 1 << 15 : 16 << 20)
-                .logCacheBytes(tiny ? 1 << 11 : 16 << 20)
+                .maxBatchBytes(tinyLimits ? 1 << 10 : 1 << 20)
+                .maxInflightBytes(tinyLimits ? 1 << 15 : 16 << 20)
+                .logCacheBytes(tinyLimits ? 1 << 11 : 16 << 20)
                 .maxCommandBytes(1 << 10)
-                .maxPendingReads(tiny ? 16 : 1 << 16)
-                .maxPendingBytes(tiny ? 1 << 12 : 64 << 20)
+                .maxPendingReads(tinyLimits ? 16 : 1 << 16)
+                .maxPendingBytes(tinyLimits ? 1 << 12 : 64 << 20)
                 .maxInboxBytes(64 << 20)
                 .memoryBudget(MEMORY_BUDGET); // fixed, so that a run does not depend on the heap size
     }

@@ -9,8 +9,8 @@ import java.util.List;
 public final class SeededDecisions implements Decisions {
 
     private static final long SECOND = 1_000_000_000L;
-    private static final long FATES = 1;
-    private static final long STEPS = 2;
+    private static final long FATE_STREAM = 1;
+    private static final long STEP_STREAM = 2;
 
     private final Plan plan;
 
@@ -108,12 +108,12 @@ public final class SeededDecisions implements Decisions {
 
     @Override
     public Fate fate(int link, int kind, long number) {
-        return plan.networkProfile().fate(Draws.of(plan.seed(), FATES, ((long) link << 8) + kind, number));
+        return plan.networkProfile().fate(Draws.of(plan.seed(), FATE_STREAM, ((long) link << 8) + kind, number));
     }
 
     @Override
     public ClientStep step(int client, long number) {
-        Draws draws = Draws.of(plan.seed(), STEPS, client, number);
+        Draws draws = Draws.of(plan.seed(), STEP_STREAM, client, number);
         long pause = draws.between(1, 2 * plan.timing().clientPauseNanos());
         int serverCount = draws.chance(0.8)
                 ? plan.initialMembership().members().size()

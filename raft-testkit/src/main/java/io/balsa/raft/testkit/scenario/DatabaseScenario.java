@@ -50,29 +50,29 @@ public final class DatabaseScenario {
     }
 
     public void run() {
-        refuseMismatches();
+        checkMismatchesAreRefused();
         cluster.killAll();
-        diverge();
+        quarantineAndRebuild();
     }
 
-    private void refuseMismatches() {
+    private void checkMismatchesAreRefused() {
         Replica original = newReplica(cluster.newStore(1, 1));
-        runAlone(original, 1);
+        writeAsSingleNode(original, 1);
         Replica unrelated = newReplica(cluster.newStore(1, 1));
-        runAlone(unrelated, 1);
+        writeAsSingleNode(unrelated, 1);
         requireRefusal(new Replica(unrelated.store, original.database), "another store");
 
         Replica backup = newReplica(copyOf(original.store));
         int writes = 2 + draws.nextInt(4);
-        runAlone(original, writes);
+        writeAsSingleNode(original, writes);
         requireRefusal(new Replica(backup.store, original.database), "ahead of the log");
 
-        runAlone(backup, 1);
-        runAlone(backup, writes); // the same indexes in a later term
+        writeAsSingleNode(backup, 1);
+        writeAsSingleNode(backup, writes); // the same indexes in a later term
         requireRefusal(new Replica(backup.store, original.database), "contradicts the log");
     }
 
-    private void runAlone(Replica replica, int writes) {
+    private void writeAsSingleNode(Replica replica, int writes) {
         start(replica);
         for (int i = 0; i < writes; i++) {
             cluster.write("write " + draws.nextLong(), 1);
@@ -111,7 +111,7 @@ public final class DatabaseScenario {
         throw new Violation("P3", "a node started instead of refusing its database: " + reason);
     }
 
-    private void diverge() {
+    private void quarantineAndRebuild() {
         List<Replica> replicas = Stream.of(1, 2, 3)
                 .map(id -> newReplica(cluster.newStore(id, 1, 2, 3)))
                 .toList();

@@ -25,7 +25,7 @@ public final class HistoryScenario {
     }
 
     public void run(Coverage coverage) {
-        List<LifecycleCluster.Store> foreign = draws.chance(0.25) ? splitByForcedMembership() : bootstrappedTwice();
+        List<LifecycleCluster.Store> foreign = draws.chance(0.25) ? splitByForcedMembership() : bootstrapTwice();
         cluster.start(foreign.get(0), SupportedLevels.DEFAULT);
         for (int round = 0; round < 2; round++) {
             cluster.write("own " + round, 1, 2);
@@ -42,9 +42,9 @@ public final class HistoryScenario {
         cluster.write(
                 "foreign again",
                 foreign.stream().mapToInt(LifecycleCluster.Store::id).toArray());
-        List<String> kept = cluster.get(3).journal();
-        if (!kept.contains("foreign") || kept.contains("own")) {
-            throw new Violation("H1", "the refused node's data changed to " + kept);
+        List<String> journal = cluster.get(3).journal();
+        if (!journal.contains("foreign") || journal.contains("own")) {
+            throw new Violation("H1", "the refused node's data changed to " + journal);
         }
         coverage.count(Counter.FOREIGN_HISTORIES_REFUSED);
     }
@@ -53,7 +53,7 @@ public final class HistoryScenario {
      * Bootstraps two clusters in turn, and leaves the second running. Returns the stores of the first cluster, starting
      * with that of node 3.
      */
-    private List<LifecycleCluster.Store> bootstrappedTwice() {
+    private List<LifecycleCluster.Store> bootstrapTwice() {
         List<LifecycleCluster.Store> foreign = draws.nextBoolean()
                 ? List.of(cluster.newStore(3, 3))
                 : List.of(cluster.newStore(3, 1, 2, 3), cluster.newStore(2, 1, 2, 3));

@@ -189,20 +189,20 @@ public final class LifecycleCluster {
         return List.copyOf(running.values());
     }
 
-    Instance awaitLeader(int... among) {
-        Supplier<Optional<Instance>> leader = () -> Arrays.stream(among)
+    Instance awaitLeader(int... nodeIds) {
+        Supplier<Optional<Instance>> leader = () -> Arrays.stream(nodeIds)
                 .mapToObj(this::get)
                 .filter(instance ->
                         !instance.terminated.isDone() && instance.node.status().isLeader())
                 .findFirst();
-        await("a leader among " + Arrays.toString(among), () -> leader.get().isPresent());
+        await("a leader among " + Arrays.toString(nodeIds), () -> leader.get().isPresent());
         return leader.get().orElseThrow();
     }
 
     /** Repeats a request to the leader among these nodes until it succeeds. */
-    <T> T retryUntilDone(Function<RaftNode, CompletableFuture<T>> request, int... among) {
+    <T> T retryUntilDone(Function<RaftNode, CompletableFuture<T>> request, int... nodeIds) {
         for (long deadline = world.nowNanos() + MAX_WAIT_NANOS; ; advance(200 * MILLISECOND)) {
-            CompletableFuture<T> result = awaitDone(request.apply(awaitLeader(among).node));
+            CompletableFuture<T> result = awaitDone(request.apply(awaitLeader(nodeIds).node));
             if (!result.isCompletedExceptionally()) {
                 return result.join();
             }
@@ -218,11 +218,11 @@ public final class LifecycleCluster {
     }
 
     /** Commits a command, and waits until all these nodes have applied and stored it. */
-    void write(String command, int... among) {
-        retryUntilDone(node -> node.propose(command.getBytes(StandardCharsets.UTF_8)), among);
+    void write(String command, int... nodeIds) {
+        retryUntilDone(node -> node.propose(command.getBytes(StandardCharsets.UTF_8)), nodeIds);
         await(
-                command + " on " + Arrays.toString(among),
-                () -> Arrays.stream(among).allMatch(id -> get(id).journal.contains(command)));
+                command + " on " + Arrays.toString(nodeIds),
+                () -> Arrays.stream(nodeIds).allMatch(id -> get(id).journal.contains(command)));
         advance(5 * MILLISECOND);
     }
 

@@ -24,7 +24,7 @@ public final class UpgradeScenario {
 
     private static final Levels TARGET = new Levels(Levels.LATEST_LIBRARY, 2);
     private static final SupportedLevels UPGRADED = new SupportedLevels(Levels.LATEST_LIBRARY, 1, 2);
-    private static final String CHANGE = "level 1 to 2";
+    private static final String LEVEL_CHANGE_LINE = "level 1 to 2";
 
     private final LifecycleCluster cluster;
     private final Draws draws;
@@ -54,12 +54,12 @@ public final class UpgradeScenario {
             restartWith(id, UPGRADED);
         }
         cluster.retryUntilDone(node -> node.features().activate(TARGET), 1, 2, 3);
-        cluster.retryUntilDone(UpgradeScenario::addLearner, 1, 2, 3);
+        cluster.retryUntilDone(UpgradeScenario::addLearnerOrPropose, 1, 2, 3);
         cluster.advance(draws.between(0, 200 * LifecycleCluster.MILLISECOND));
         cluster.restart(4);
         cluster.write("after", 1, 2, 3, 4);
         check();
-        if (Collections.frequency(longestJournal, CHANGE) != 1) {
+        if (Collections.frequency(longestJournal, LEVEL_CHANGE_LINE) != 1) {
             throw new Violation("F2", "the level must change exactly once: " + longestJournal);
         }
         coverage.count(Counter.LEVELS_ACTIVATED);
@@ -70,12 +70,12 @@ public final class UpgradeScenario {
             var unusedActivation = instance.node().features().activate(TARGET);
             var unusedCommand = instance.node().propose(("step " + step).getBytes(StandardCharsets.UTF_8));
             if (draws.chance(0.1)) {
-                var unusedChange = addLearner(instance.node());
+                var unusedChange = addLearnerOrPropose(instance.node());
             }
         }
     }
 
-    private static CompletableFuture<Void> addLearner(RaftNode node) {
+    private static CompletableFuture<Void> addLearnerOrPropose(RaftNode node) {
         return node.status().membership().contains(NodeId.of(4))
                 ? node.propose(new byte[] {'.'}).thenAccept(committed -> {})
                 : node.membership()
@@ -93,13 +93,13 @@ public final class UpgradeScenario {
     private void check() {
         for (LifecycleCluster.Instance instance : cluster.all()) {
             List<String> journal = List.copyOf(instance.journal());
-            int shared = Math.min(journal.size(), longestJournal.size());
+            int commonLength = Math.min(journal.size(), longestJournal.size());
             boolean supports = instance.levels().includes(TARGET);
-            if (journal.contains(CHANGE) && !everUpgraded.containsAll(List.of(1, 2, 3))) {
+            if (journal.contains(LEVEL_CHANGE_LINE) && !everUpgraded.containsAll(List.of(1, 2, 3))) {
                 throw new Violation("F1", "activated although only nodes " + everUpgraded + " were ever upgraded");
             }
-            if (!journal.subList(0, shared).equals(longestJournal.subList(0, shared))
-                    || (!supports && journal.contains(CHANGE))) {
+            if (!journal.subList(0, commonLength).equals(longestJournal.subList(0, commonLength))
+                    || (!supports && journal.contains(LEVEL_CHANGE_LINE))) {
                 throw new Violation(
                         "F2",
                         "a node with " + instance.levels() + " applied " + journal + ", but another applied "

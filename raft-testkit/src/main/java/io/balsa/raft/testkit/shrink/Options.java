@@ -162,12 +162,12 @@ final class Options {
         }
         Options other = new Options(values);
         other.values.put(key, value);
-        other.check(key);
+        other.validate(key);
         return other;
     }
 
     /** Validates an option as it is read, so that an error can name its line. */
-    private void check(String key) {
+    private void validate(String key) {
         String value = get(key);
         boolean isFlag = List.of("true", "false").contains(faultFree(0).get(key));
         if (key.equals("faults")) {
@@ -199,15 +199,15 @@ final class Options {
 
     Plan plan() {
         return new Plan(
-                number("seed"),
-                Plan.members(integer("voters"), integer("learners")),
+                longValue("seed"),
+                Plan.members(intValue("voters"), intValue("learners")),
                 config(),
                 faults(),
                 networkProfile(),
                 timing(),
-                integer("clocks.driftPpm"),
-                new Plan.Sizes(integer("segmentBytes"), integer("padding")),
-                new OperatorProfile(integer("spares"), actionKinds(), nanos("errandEach")),
+                intValue("clocks.driftPpm"),
+                new Plan.Sizes(intValue("segmentBytes"), intValue("padding")),
+                new OperatorProfile(intValue("spares"), actionKinds(), nanos("errandEach")),
                 enumSet("traits", Trait.class));
     }
 
@@ -217,18 +217,18 @@ final class Options {
                 .heartbeatInterval(Duration.ofNanos(nanos("heartbeatInterval")))
                 .preVote(flag("preVote"))
                 .checkQuorum(flag("checkQuorum"))
-                .maxCommandBytes(integer("maxCommandBytes"))
-                .maxBatchBytes(integer("maxBatchBytes"))
+                .maxCommandBytes(intValue("maxCommandBytes"))
+                .maxBatchBytes(intValue("maxBatchBytes"))
                 .batching(new BatchConfig(
-                        integer("batching.maxCommands"),
-                        integer("batching.maxBytes"),
+                        intValue("batching.maxCommands"),
+                        intValue("batching.maxBytes"),
                         Duration.ofNanos(nanos("batching.maxDelay"))))
-                .pipelining(new PipelineConfig(integer("pipelining.maxMessages"), integer("pipelining.maxEntries")))
-                .maxInflightBytes(number("maxInflightBytes"))
-                .maxPendingBytes(number("maxPendingBytes"))
-                .maxPendingReads(integer("maxPendingReads"))
-                .maxInboxBytes(number("maxInboxBytes"))
-                .logCacheBytes(number("logCacheBytes"))
+                .pipelining(new PipelineConfig(intValue("pipelining.maxMessages"), intValue("pipelining.maxEntries")))
+                .maxInflightBytes(longValue("maxInflightBytes"))
+                .maxPendingBytes(longValue("maxPendingBytes"))
+                .maxPendingReads(intValue("maxPendingReads"))
+                .maxInboxBytes(longValue("maxInboxBytes"))
+                .logCacheBytes(longValue("logCacheBytes"))
                 .memoryBudget(Plan.MEMORY_BUDGET)
                 .leaseReads(flag("leaseReads"))
                 .maxClockDrift(Double.parseDouble(get("maxClockDrift")))
@@ -236,18 +236,18 @@ final class Options {
                 .silenceThreshold(Duration.ofNanos(nanos("silenceThreshold")))
                 .catchUpTimeout(Duration.ofNanos(nanos("catchUpTimeout")))
                 .forwardProposals(flag("forwardProposals"))
-                .divergenceInterval(integer("divergenceInterval"))
+                .divergenceInterval(intValue("divergenceInterval"))
                 .snapshots(snapshots())
                 .build();
     }
 
     private SnapshotConfig snapshots() {
         return SnapshotConfig.builder()
-                .everyEntries(number("snapshots.everyEntries"))
-                .everyBytes(number("snapshots.everyBytes"))
-                .trailingEntries(number("snapshots.trailingEntries"))
-                .chunkBytes(integer("snapshots.pieceBytes"))
-                .bytesPerSecond(number("snapshots.bytesPerSecond"))
+                .everyEntries(longValue("snapshots.everyEntries"))
+                .everyBytes(longValue("snapshots.everyBytes"))
+                .trailingEntries(longValue("snapshots.trailingEntries"))
+                .chunkBytes(intValue("snapshots.pieceBytes"))
+                .bytesPerSecond(longValue("snapshots.bytesPerSecond"))
                 .compress(flag("snapshots.compress"))
                 .build();
     }
@@ -285,18 +285,18 @@ final class Options {
         return new RunTiming(
                 nanos("chaos"),
                 nanos("strikeEach"),
-                integer("clients"),
+                intValue("clients"),
                 nanos("clientPause"),
-                integer("sessionPercent"),
+                intValue("sessionPercent"),
                 flag("quietTail"),
                 flag("stability"));
     }
 
-    private long number(String key) {
+    private long longValue(String key) {
         return Long.parseLong(get(key));
     }
 
-    private int integer(String key) {
+    private int intValue(String key) {
         return Integer.parseInt(get(key));
     }
 

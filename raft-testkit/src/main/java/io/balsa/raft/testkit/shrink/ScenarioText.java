@@ -32,7 +32,7 @@ import java.util.TreeMap;
  */
 public final class ScenarioText {
 
-    private static final List<String> KINDS = List.of(
+    private static final List<String> MESSAGE_KINDS = List.of(
             "0",
             "PreVote",
             "PreVoteReply",
@@ -78,8 +78,8 @@ public final class ScenarioText {
                 .forEach(scheduled -> text.append(line(scheduled)).append('\n'));
         scenario.adminActions()
                 .forEach(adminAction -> text.append(line(adminAction)).append('\n'));
-        scenario.steps().forEach((name, step) -> text.append(line(name, step)).append('\n'));
-        scenario.fates().forEach((name, fate) -> text.append(line(name, fate)).append('\n'));
+        scenario.steps().forEach((key, step) -> text.append(line(key, step)).append('\n'));
+        scenario.fates().forEach((key, fate) -> text.append(line(key, fate)).append('\n'));
         return text.toString();
     }
 
@@ -106,23 +106,23 @@ public final class ScenarioText {
         return target.equals("leader") ? ScheduledFault.LEADER : Integer.parseInt(target);
     }
 
-    private static String line(StepKey name, ClientStep step) {
-        return "step " + name.client() + "." + name.number() + " after " + Seconds.text(step.pauseNanos()) + " at "
+    private static String line(StepKey key, ClientStep step) {
+        return "step " + key.client() + "." + key.number() + " after " + Seconds.text(step.pauseNanos()) + " at "
                 + step.server() + " chance " + step.seed();
     }
 
-    private static String line(MessageKey name, Fate fate) {
-        String which = "fate " + name.link() / LINK_RADIX + "->" + name.link() % LINK_RADIX + " " + kind(name.kind())
-                + " " + name.number();
+    private static String line(MessageKey key, Fate fate) {
+        String prefix = "fate " + key.link() / LINK_RADIX + "->" + key.link() % LINK_RADIX + " " + kind(key.kind())
+                + " " + key.number();
         if (fate.lost()) {
-            return which + " lost";
+            return prefix + " lost";
         }
-        String arrives = which + " after " + Seconds.text(fate.delayNanos());
+        String arrives = prefix + " after " + Seconds.text(fate.delayNanos());
         return fate.isDuplicated() ? arrives + " again " + Seconds.text(fate.duplicateDelayNanos()) : arrives;
     }
 
     private static String kind(int code) {
-        return code < KINDS.size() ? KINDS.get(code) : Integer.toString(code);
+        return code < MESSAGE_KINDS.size() ? MESSAGE_KINDS.get(code) : Integer.toString(code);
     }
 
     // --- reading ---
@@ -186,50 +186,50 @@ public final class ScenarioText {
     private void readFault(List<String> words) {
         scheduledFaults.add(new ScheduledFault(
                 Integer.parseInt(words.get(1)),
-                Seconds.nanos(after("at", words)),
+                Seconds.nanos(wordAfter("at", words)),
                 Fault.valueOf(words.get(words.indexOf("of") - 1)),
-                parseTarget(after("of", words)),
-                Seconds.nanos(after("for", words)),
-                Long.parseLong(after("chance", words))));
+                parseTarget(wordAfter("of", words)),
+                Seconds.nanos(wordAfter("for", words)),
+                Long.parseLong(wordAfter("chance", words))));
     }
 
     private void readAction(List<String> words) {
         adminActions.add(new AdminAction(
                 Integer.parseInt(words.get(1)),
-                Seconds.nanos(after("at", words)),
+                Seconds.nanos(wordAfter("at", words)),
                 ActionKind.valueOf(words.get(words.indexOf("of") - 1)),
-                parseTarget(after("of", words)),
-                Trigger.valueOf(after("when", words)),
-                Seconds.nanos(after("within", words)),
-                Long.parseLong(after("chance", words))));
+                parseTarget(wordAfter("of", words)),
+                Trigger.valueOf(wordAfter("when", words)),
+                Seconds.nanos(wordAfter("within", words)),
+                Long.parseLong(wordAfter("chance", words))));
     }
 
     private void readStep(List<String> words) {
-        String[] name = words.get(1).split("\\.", -1);
+        String[] key = words.get(1).split("\\.", -1);
         steps.put(
-                new StepKey(Integer.parseInt(name[0]), Long.parseLong(name[1])),
+                new StepKey(Integer.parseInt(key[0]), Long.parseLong(key[1])),
                 new ClientStep(
-                        Seconds.nanos(after("after", words)),
-                        Integer.parseInt(after("at", words)),
-                        Long.parseLong(after("chance", words))));
+                        Seconds.nanos(wordAfter("after", words)),
+                        Integer.parseInt(wordAfter("at", words)),
+                        Long.parseLong(wordAfter("chance", words))));
     }
 
     private void readFate(List<String> words) {
         String[] link = words.get(1).split("->", -1);
-        int named = KINDS.indexOf(words.get(2));
-        MessageKey name = new MessageKey(
+        int knownKind = MESSAGE_KINDS.indexOf(words.get(2));
+        MessageKey key = new MessageKey(
                 Integer.parseInt(link[0]) * LINK_RADIX + Integer.parseInt(link[1]),
-                named >= 0 ? named : Integer.parseInt(words.get(2)),
+                knownKind >= 0 ? knownKind : Integer.parseInt(words.get(2)),
                 Long.parseLong(words.get(3)));
         if (words.contains("lost")) {
-            fates.put(name, Fate.LOST);
+            fates.put(key, Fate.LOST);
         } else {
-            long again = words.contains("again") ? Seconds.nanos(after("again", words)) : -1;
-            fates.put(name, new Fate(false, Seconds.nanos(after("after", words)), again));
+            long again = words.contains("again") ? Seconds.nanos(wordAfter("again", words)) : -1;
+            fates.put(key, new Fate(false, Seconds.nanos(wordAfter("after", words)), again));
         }
     }
 
-    private static String after(String word, List<String> words) {
+    private static String wordAfter(String word, List<String> words) {
         int place = words.indexOf(word);
         if (place < 0) {
             throw new IllegalArgumentException("'" + word + "' is missing");

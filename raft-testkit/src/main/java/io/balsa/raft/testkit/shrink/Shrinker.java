@@ -178,9 +178,9 @@ public final class Shrinker {
 
         private static Scenario withoutUnused(Scenario scenario, RecordedDecisions recorder, long endNanos) {
             SortedMap<StepKey, ClientStep> steps = new TreeMap<>(scenario.steps());
-            steps.keySet().removeIf(name -> !recorder.wasRequested(name));
+            steps.keySet().removeIf(key -> !recorder.wasRequested(key));
             SortedMap<MessageKey, Fate> fates = new TreeMap<>(scenario.fates());
-            fates.keySet().removeIf(name -> !recorder.wasRequested(name));
+            fates.keySet().removeIf(key -> !recorder.wasRequested(key));
             List<ScheduledFault> scheduledFaults = new ArrayList<>(scenario.scheduledFaults());
             scheduledFaults.removeIf(scheduled -> scheduled.atNanos() > endNanos);
             List<AdminAction> adminActions = new ArrayList<>(scenario.adminActions());
@@ -207,12 +207,12 @@ public final class Shrinker {
                     0,
                     0);
             Plan delaysOnly = Options.of(best.plan()).with(delayProfile).plan();
-            boolean done = attempt(best.with(reliable).withFates(new TreeMap<>()))
+            boolean reduced = attempt(best.with(reliable).withFates(new TreeMap<>()))
                     || attempt(best.with(delaysOnly).withFates(new TreeMap<>()))
                     || attempt(withFates(faultyMessages(), List.of()).with(reliable))
                     || attempt(withFates(faultyMessages(), List.of()).with(delaysOnly))
                     || attempt(best.with(delaysOnly));
-            reportProgress(done ? "fewer network faults" : "network faults kept");
+            reportProgress(reduced ? "fewer network faults" : "network faults kept");
         }
 
         private List<MessageKey> faultyMessages() {
@@ -225,9 +225,9 @@ public final class Shrinker {
 
         private List<MessageKey> messagesWhere(Predicate<Fate> which) {
             List<MessageKey> keys = new ArrayList<>();
-            best.fates().forEach((name, fate) -> {
+            best.fates().forEach((key, fate) -> {
                 if (which.test(fate)) {
-                    keys.add(name);
+                    keys.add(key);
                 }
             });
             return keys;
@@ -256,18 +256,18 @@ public final class Shrinker {
          * find a shorter chaos phase that still fails.
          */
         private void shortenChaos() {
-            long shortest = 0;
+            long longestPassing = 0;
             long chaos = best.plan().timing().chaosNanos();
             if (result.simulatedNanos() < chaos) {
                 attempt(withChaos(result.simulatedNanos() + CHAOS_STEP_NANOS));
                 return;
             }
-            while (chaos - shortest > CHAOS_STEP_NANOS && !isLimitReached()) {
-                long middle = shortest + (chaos - shortest) / 2;
+            while (chaos - longestPassing > CHAOS_STEP_NANOS && !isLimitReached()) {
+                long middle = longestPassing + (chaos - longestPassing) / 2;
                 if (attempt(withChaos(middle))) {
                     chaos = middle;
                 } else {
-                    shortest = middle;
+                    longestPassing = middle;
                 }
             }
             reportProgress("shorter chaos");

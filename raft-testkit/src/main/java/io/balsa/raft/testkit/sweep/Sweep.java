@@ -75,7 +75,7 @@ public final class Sweep {
     private final SweepTotals totals;
     private final AtomicLong nextPosition = new AtomicLong();
     private final AtomicReference<Throwable> abortCause = new AtomicReference<>();
-    private final ThreadMXBean threads = ManagementFactory.getThreadMXBean();
+    private final ThreadMXBean threadBean = ManagementFactory.getThreadMXBean();
     private volatile long startNanos;
 
     /** Creates a sweep with the built-in register workload. */
@@ -117,7 +117,7 @@ public final class Sweep {
 
     private void work(CountDownLatch done) {
         try {
-            long before = threads.getCurrentThreadCpuTime();
+            long before = threadBean.getCurrentThreadCpuTime();
             while (!shouldStop()) {
                 // A worker that takes a position must report its outcome, because all later outcomes wait for it.
                 long next = nextPosition.getAndIncrement();
@@ -125,7 +125,7 @@ public final class Sweep {
                     return;
                 }
                 totals.add(next, outcome(request.from() + next));
-                long now = threads.getCurrentThreadCpuTime();
+                long now = threadBean.getCurrentThreadCpuTime();
                 totals.addCpu(now - before);
                 before = now;
             }
@@ -147,7 +147,7 @@ public final class Sweep {
         try {
             result = engine.run(seed);
         } catch (RuntimeException | AssertionError | StackOverflowError e) {
-            return SweepTotals.Outcome.escaped(
+            return SweepTotals.Outcome.thrown(
                     new Failure(Plan.of(seed), 0, 0, new Violation("A1", "uncaught exception in the run: " + e, e)));
         }
         Optional<Failure> failure = result.violation().map(found -> failure(result, found));

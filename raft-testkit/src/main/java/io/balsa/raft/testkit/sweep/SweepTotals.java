@@ -19,7 +19,7 @@ final class SweepTotals {
      */
     record Outcome(Optional<RunResult> result, Optional<Failure> failure) {
 
-        static Outcome escaped(Failure failure) {
+        static Outcome thrown(Failure failure) {
             return new Outcome(Optional.empty(), Optional.of(failure));
         }
     }

@@ -34,7 +34,7 @@ final class CheckedMachine<M extends StateMachine> implements BatchStateMachine 
         void onChangedResult(CheckedMachine<M> machine);
 
         /** Called if a state machine threw while its state was captured, written or restored. */
-        void onFailure(CheckedMachine<M> machine, String when, Throwable failure);
+        void onFailure(CheckedMachine<M> machine, String operation, Throwable failure);
 
         /** Called after a restore, when the state must be that after the snapshot's last command. */
         void onRestored(CheckedMachine<M> machine);

@@ -34,15 +34,15 @@ final class ClientChannel implements SessionChannel {
 
     private static final class Attempt {
         private final CompletableFuture<byte[]> answer = new CompletableFuture<>();
-        private final long nanos;
+        private final long sentNanos;
 
-        Attempt(long nanos) {
-            this.nanos = nanos;
+        Attempt(long sentNanos) {
+            this.sentNanos = sentNanos;
         }
     }
 
     private static final long TIMEOUT_NANOS = 1_000_000_000L;
-    private static final int MAX_EXECUTED = 16;
+    private static final int MAX_REMEMBERED_COMMANDS = 16;
 
     private final Ledger ledger;
     private final LongSupplier clock;
@@ -59,7 +59,7 @@ final class ClientChannel implements SessionChannel {
     }
 
     /** Switches to the node of this call. */
-    void moveTo(Call call) {
+    void connectTo(Call call) {
         node = call.node();
     }
 
@@ -89,7 +89,7 @@ final class ClientChannel implements SessionChannel {
         var unused = node.sessions().propose(request).whenComplete((byte[] bytes, @Nullable Throwable failure) -> {
             attempts.remove(attempt);
             if (failure == null) {
- ledger.check(() -> remember(sent, bytes));
+                ledger.check(() -> recordIfExecuted(sent, bytes));
                 attempt.answer.complete(bytes); // no effect if it was abandoned
             } else {
                 attempt.answer.completeExceptionally(failure);
@@ -98,11 +98,11 @@ final class ClientChannel implements SessionChannel {
         return attempt.answer;
     }
 
-    private void remember(byte[] request, byte[] bytes) {
+    private void recordIfExecuted(byte[] request, byte[] bytes) {
         if (SessionAnswer.decode(bytes) instanceof SessionAnswer.Executed answer
                 && SessionRequest.decode(ByteBuffer.wrap(request)) instanceof SessionRequest.Command command) {
             executed.add(new ExecutedCommand(request, command.sequence(), answer));
-            if (executed.size() > MAX_EXECUTED) {
+            if (executed.size() > MAX_REMEMBERED_COMMANDS) {
                 executed.remove(0);
             }
         }
@@ -112,7 +112,7 @@ final class ClientChannel implements SessionChannel {
     void abandonSlowRequests(Call call) {
         Draws draws = call.draws();
         for (Attempt attempt : List.copyOf(attempts)) {
-            if (clock.getAsLong() - attempt.nanos > TIMEOUT_NANOS || draws.chance(0.3)) {
+            if (clock.getAsLong() - attempt.sentNanos > TIMEOUT_NANOS || draws.chance(0.3)) {
                 abandon(attempt);
             }
         }

@@ -29,9 +29,9 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
 
     private record QueryResult(Object value, int hash, long index) {}
 
-    private record Read<M>(String actor, Function<M, Object> query, QueryResult result) {}
+    private record Read<M>(String machineName, Function<M, Object> query, QueryResult result) {}
 
-    private record MachineState(String actor, long index, Object state, boolean restored) {}
+    private record MachineState(String machineName, long index, Object state, boolean restored) {}
 
     private static final int MAX_DRAWS = 1_000;
 
@@ -86,13 +86,14 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
 
         @Override
         public byte[] onReply(CheckedMachine<M> machine, Command command, Reply reply) {
-            String actor = machine.toString();
+            String machineName = machine.toString();
             trace.ifPresent(sink -> sink.accept(
-                    actor, "applies " + command.index() + ", " + application.format(command.data()) + ": " + reply));
+                    machineName,
+                    "applies " + command.index() + ", " + application.format(command.data()) + ": " + reply));
             Optional<History.Entry> known = history.at(command.index());
             if (known.isPresent()) {
                 if (!known.get().reply().equals(reply)) {
-                    fail(() -> diagnoser.onDifferentReplies(known.get(), actor, machine.isRestored(), reply));
+                    fail(() -> diagnoser.onDifferentReplies(known.get(), machineName, machine.isRestored(), reply));
                 }
                 return known.get()
                         .reply()
@@ -155,7 +156,7 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
             throw diagnoser.onDifferentStates(
                     other.index,
                     one.restored || other.restored,
-                    one.actor + " holds " + MachineFactory.format(one.state) + " and " + other.actor + " "
+                    one.machineName + " holds " + MachineFactory.format(one.state) + " and " + other.machineName + " "
                             + MachineFactory.format(other.state));
         }
     }
@@ -192,7 +193,7 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
         }
     }
 
-    private byte[] draw(Draws draws) {
+    private byte[] drawCommand(Draws draws) {
         byte[] command;
         try {
             command = application.commands().apply(draws);
@@ -211,9 +212,9 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
         return command.clone();
     }
 
-    private byte[] drawValid(Call call) {
+    private byte[] drawValidCommand(Call call) {
         for (int i = 0; i < MAX_DRAWS; i++) {
-            byte[] command = draw(call.draws());
+            byte[] command = drawCommand(call.draws());
             if (checked(call.machine()).accepts(command)) {
                 return command;
             }
@@ -225,15 +226,15 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
     }
 
     private void propose(Call call) {
-        byte[] command = drawValid(call);
+        byte[] command = drawValidCommand(call);
         long minIndex = ledger.propose(command);
         var unused = call.node()
                 .propose(command.clone())
-                .handle(ledger.checking((Applied done, @Nullable Throwable failure) -> {
+                .handle(ledger.checking((Applied applied, @Nullable Throwable failure) -> {
                     if (failure != null) {
                         ledger.onFailed(command, failure);
                     } else {
-                        ledger.onAcknowledged(minIndex, command, done);
+                        ledger.onAcknowledged(minIndex, command, applied);
                     }
                     call.done().run();
                 }));
@@ -250,7 +251,7 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
                 .handle(ledger.checking((QueryResult result, @Nullable Throwable failure) -> {
                     if (failure == null) {
                         reads.add(new Read<>(machine.toString(), query, result));
-                        count(isLocal, isLeader);
+                        countRead(isLocal, isLeader);
                         if (!isLocal) {
                             ledger.onRead(minIndex, result.index);
                         }
@@ -276,7 +277,7 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
         return Arrays.deepHashCode(new Object[] {value});
     }
 
-    private void count(boolean isLocal, boolean isLeader) {
+    private void countRead(boolean isLocal, boolean isLeader) {
         if (isLocal) {
             ledger.outcomes().count(OutcomeCounts.Kind.READ_LOCALLY);
         } else if (!isLeader) {
@@ -363,7 +364,7 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
             if (!Objects.deepEquals(expected, read.result.value)) {
                 throw diagnoser.onDifferentRead(
                         read.result.index,
-                        "a query returned " + MachineFactory.format(read.result.value) + " on " + read.actor
+                        "a query returned " + MachineFactory.format(read.result.value) + " on " + read.machineName
                                 + ", which had applied commands up to index " + read.result.index
                                 + ", and returns " + MachineFactory.format(expected)
                                 + " on a new state machine to which the same commands were applied");

@@ -23,8 +23,8 @@ final class Diagnoser<M extends StateMachine> {
         replay = new Replay<>(machines);
     }
 
-    private UserFault at(Kind kind, History.Entry entry, String what) {
-        return UserFault.at(kind, entry.index(), application.format(entry.data()), what);
+    private UserFault at(Kind kind, History.Entry entry, String description) {
+        return UserFault.at(kind, entry.index(), application.format(entry.data()), description);
     }
 
     private String locationOf(History.Entry entry) {
@@ -32,8 +32,8 @@ final class Diagnoser<M extends StateMachine> {
     }
 
     /** Diagnoses a command that returned different results on two state machines. */
-    UserFault onDifferentReplies(History.Entry known, String actor, boolean restored, Reply reply) {
-        String difference = known.actor() + " " + known.reply() + ", " + actor + " " + reply;
+    UserFault onDifferentReplies(History.Entry known, String machineName, boolean restored, Reply reply) {
+        String difference = known.machineName() + " " + known.reply() + ", " + machineName + " " + reply;
         Optional<Difference> earlier = replay.firstDifference(history.upTo(known.index() - 1));
         Kind kind = known.restored() || restored ? Kind.SNAPSHOT : Kind.DIVERGENCE;
         return earlier.map(found ->
@@ -47,7 +47,7 @@ final class Diagnoser<M extends StateMachine> {
         History.Entry entry = found.entry().orElseThrow();
         Kind resultKind = entry.restored() ? Kind.SNAPSHOT : Kind.DIVERGENCE;
         return at(
-                found.isInStates() ? Kind.STATE : resultKind,
+                found.onlyStatesDiffer() ? Kind.STATE : resultKind,
                 entry,
                 "state machines diverge at " + locationOf(entry) + ": " + found.description() + suffix);
     }
@@ -61,7 +61,8 @@ final class Diagnoser<M extends StateMachine> {
                 .orElseGet(() -> at(
                         Kind.EXCEPTION,
                         entry,
-                        "the state machine " + entry.reply() + " at " + locationOf(entry) + ", on " + entry.actor()
+                        "the state machine " + entry.reply() + " at " + locationOf(entry) + ", on "
+                                + entry.machineName()
                                 + " and on new ones to which the same commands were applied. Every server would stop"
                                 + " there, again after each restart: a command that cannot be carried out must get a"
                                 + " result that says so"))
@@ -77,7 +78,7 @@ final class Diagnoser<M extends StateMachine> {
                     "the states of two state machines to which nothing was applied are not equal: "
                             + initial.get().description()
                             + ". The value that .state(...) returns needs equals, and must not contain anything"
- + " that is specific to one instance");
+                            + " that is specific to one instance");
         }
         return replay.firstDifference(history.upTo(index))
                 .map(found -> divergence(found, "; in the run it showed after index " + index + ": " + difference))
@@ -108,10 +109,10 @@ final class Diagnoser<M extends StateMachine> {
     }
 
     /** Reports a state that could not be captured, written or restored. */
-    UserFault onFailure(CheckedMachine<M> machine, String when, Throwable failure) {
+    UserFault onFailure(CheckedMachine<M> machine, String operation, Throwable failure) {
         return UserFault.of(
                         Kind.SNAPSHOT,
-                        "the state machine of " + machine + " threw " + failure + " in " + when + ", after index "
+                        "the state machine of " + machine + " threw " + failure + " in " + operation + ", after index "
                                 + machine.lastIndex())
                 .withCause(failure);
     }

@@ -17,10 +17,10 @@ final class History {
      *
      * @param run the command, stored as a batch of log entries with only one entry
      * @param reply the reply of the first state machine that applied it
-     * @param actor the name of that state machine
+     * @param machineName the name of that state machine
      * @param restored whether that state machine was restored from a snapshot
      */
-    record Entry(EntryRun run, Reply reply, String actor, boolean restored) {
+    record Entry(EntryRun run, Reply reply, String machineName, boolean restored) {
 
         long index() {
             return run.firstIndex();

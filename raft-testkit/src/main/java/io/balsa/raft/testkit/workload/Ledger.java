@@ -41,7 +41,7 @@ public final class Ledger {
     private final OutcomeCounts outcomes = new OutcomeCounts();
     private Consumer<Supplier<String>> trace = line -> {};
     private Optional<Violation> violation = Optional.empty();
-    private long highestSeen; // the highest index that a completed client operation has observed
+    private long highestSeenIndex; // the highest index that a completed client operation has observed
 
     /**
      * Creates an empty ledger.
@@ -145,7 +145,7 @@ public final class Ledger {
 
     /** The lowest index that an operation may observe if it starts now. */
     public long minVisibleIndex() {
-        return highestSeen;
+        return highestSeenIndex;
     }
 
     /** Records a proposal, and returns {@link #minVisibleIndex}. The array must not be modified afterwards. */
@@ -159,30 +159,30 @@ public final class Ledger {
      * Checks an acknowledged command. It must have been applied after {@code minIndex}, which {@link #propose}
      * returned.
      */
-    public void onAcknowledged(long minIndex, byte[] command, Applied done) {
+    public void onAcknowledged(long minIndex, byte[] command, Applied applied) {
         outcomes.count(OutcomeCounts.Kind.ACKNOWLEDGED);
-        trace.accept(() -> format.apply(command) + " is acknowledged at " + done.index() + ", with the result "
-                + ByteFormat.of(done.result()));
+        trace.accept(() -> format.apply(command) + " is acknowledged at " + applied.index() + ", with the result "
+                + ByteFormat.of(applied.result()));
         Tally tally = tally(command);
         tally.unresolved--;
         tally.acknowledged++;
-        Entry entry = entry(done.index());
+        Entry entry = entry(applied.index());
         if (entry == null || !entry.command.equals(ByteBuffer.wrap(command))) {
             throw new Violation(
                     "R6",
-                    format.apply(command) + " was acknowledged at " + done.index() + ", where "
+                    format.apply(command) + " was acknowledged at " + applied.index() + ", where "
                             + (entry == null ? "nothing" : format.apply(bytes(entry.command))) + " was applied");
         }
-        if (!entry.result.equals(ByteBuffer.wrap(done.result()))) {
+        if (!entry.result.equals(ByteBuffer.wrap(applied.result()))) {
             throw new Violation("R6", format.apply(command) + " got the result of another command");
         }
-        if (done.index() <= minIndex) {
+        if (applied.index() <= minIndex) {
             throw new Violation(
                     "R1",
-                    format.apply(command) + " took effect at " + done.index() + " after " + minIndex
+                    format.apply(command) + " took effect at " + applied.index() + " after " + minIndex
                             + " had been seen");
         }
-        highestSeen = Math.max(highestSeen, done.index());
+        highestSeenIndex = Math.max(highestSeenIndex, applied.index());
     }
 
     /** Checks a linearizable read that saw the state at this index. */
@@ -192,7 +192,7 @@ public final class Ledger {
         if (index < minIndex) {
             throw new Violation("R1", "a read saw the state at " + index + " after " + minIndex + " had been seen");
         }
-        highestSeen = Math.max(highestSeen, index);
+        highestSeenIndex = Math.max(highestSeenIndex, index);
     }
 
     /** Records a command that was refused, or whose outcome is unknown. */

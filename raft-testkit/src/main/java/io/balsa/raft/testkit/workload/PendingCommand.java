@@ -8,7 +8,7 @@ package io.balsa.raft.testkit.workload;
  * @param value the register's value if the command succeeds
  * @param command the encoded command
  * @param minIndex the lowest index that the operation may observe
- * @param historyId the operation's id in the {@link RegisterHistory}
+ * @param operationId the operation's id in the {@link RegisterHistory}
  */
 record PendingCommand(
         int client,
@@ -16,7 +16,7 @@ record PendingCommand(
         String value,
         @SuppressWarnings("ArrayRecordComponent") byte[] command, // never compared
         long minIndex,
-        long historyId) {
+        long operationId) {
 
     /** Whether it is a compare-and-set. */
     boolean isCas() {

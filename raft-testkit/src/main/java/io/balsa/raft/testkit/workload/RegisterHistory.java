@@ -36,7 +36,7 @@ final class RegisterHistory {
 
     private static final long MAX_STEPS = 5_000_000;
     // The search without a hint gets fewer steps, because a valid order is already known to exist.
-    private static final long MAX_SAMPLE_STEPS = 200_000;
+    private static final long MAX_STEPS_WITHOUT_HINT = 200_000;
 
     /**
      * Commands with equal bytes: their ids in proposal order, and the log indexes that no acknowledgement accounts for.
@@ -44,8 +44,8 @@ final class RegisterHistory {
     private record EqualCommands(List<Long> ids, SortedSet<Long> indexes) {}
 
     private final History<RegisterModel.Input, RegisterModel.Output> history = new History<>();
-    private final Set<Long> reads = new TreeSet<>();
-    private final Set<Long> commands = new TreeSet<>(); // not yet completed or failed in the history
+    private final Set<Long> pendingReads = new TreeSet<>();
+    private final Set<Long> pendingCommands = new TreeSet<>(); // not yet completed or failed in the history
     private final Map<ByteBuffer, EqualCommands> byBytes = new LinkedHashMap<>();
     private final Map<Long, EqualCommands> byId = new HashMap<>(); // by command id; never iterated
     // results of applied commands; never iterated
@@ -58,14 +58,14 @@ final class RegisterHistory {
     private long invoke(int client, RegisterModel.Input input, long nowNanos) {
         long id = history.invoke("client " + client + ", operation " + ++operations, input, nowNanos);
         if (input instanceof RegisterModel.Get) {
-            reads.add(id);
+            pendingReads.add(id);
         }
         return id;
     }
 
     /** Associates an operation with its command. */
     void setCommand(long id, byte[] command) {
-        commands.add(id);
+        pendingCommands.add(id);
         EqualCommands equal = byBytes.computeIfAbsent(
                 ByteBuffer.wrap(command), absent -> new EqualCommands(new ArrayList<>(1), new TreeSet<>()));
         equal.ids.add(id);
@@ -85,7 +85,7 @@ final class RegisterHistory {
         long id = equal.ids.get(0);
         applied.put(id, output);
         history.guess(id, commandOrderAt(command.index()));
-        endIfUnknown(id, nowNanos);
+        completeIfAppliedAndUnknown(id, nowNanos);
     }
 
     private static long commandOrderAt(long index) {
@@ -96,9 +96,9 @@ final class RegisterHistory {
         return 2 * index + 1;
     }
 
-    private void endIfUnknown(long id, long nowNanos) {
+    private void completeIfAppliedAndUnknown(long id, long nowNanos) {
         RegisterModel.Output output = applied.get(id);
-        if (output != null && unknown.contains(id) && commands.contains(id)) {
+        if (output != null && unknown.contains(id) && pendingCommands.contains(id)) {
             complete(id, output, nowNanos);
         }
     }
@@ -129,7 +129,7 @@ final class RegisterHistory {
         RegisterModel.Output output =
                 swapped.isPresent() ? new RegisterModel.Swapped(swapped.get()) : new RegisterModel.Done();
         EqualCommands equal = byId.get(id);
-        if (equal != null && commands.contains(id)) {
+        if (equal != null && pendingCommands.contains(id)) {
             equal.indexes.remove(index);
             history.guess(id, commandOrderAt(index));
             complete(id, output, nowNanos);
@@ -143,56 +143,56 @@ final class RegisterHistory {
     }
 
     private void complete(long id, RegisterModel.Output output, long nowNanos) {
-        reads.remove(id);
-        commands.remove(id);
+        pendingReads.remove(id);
+        pendingCommands.remove(id);
         history.complete(id, output, nowNanos);
     }
 
     /** Records that an operation was refused, or that its outcome is unknown. */
     void fail(long id, Outcome outcome, long nowNanos) {
-        boolean read = reads.remove(id);
+        boolean read = pendingReads.remove(id);
         boolean certain = outcome == Outcome.NOT_APPLIED;
-        if (read || (certain && commands.remove(id))) {
+        if (read || (certain && pendingCommands.remove(id))) {
             history.failed(id);
         } else if (!certain) {
             unknown.add(id);
-            endIfUnknown(id, nowNanos);
+            completeIfAppliedAndUnknown(id, nowNanos);
         }
     }
 
     /**
      * Checks that the history is linearizable (R1). The log order is tried first.
      *
-     * @param sample whether to search even if the log order is valid
+     * @param searchWithoutHint whether to search even if the log order is valid
      * @throws Violation if the history is not linearizable, or the search reached its step limit
      */
-    void check(boolean sample) {
-        reads.forEach(history::failed); // a read without a reply constrains nothing
+    void check(boolean searchWithoutHint) {
+        pendingReads.forEach(history::failed); // a read without a reply constrains nothing
         byBytes.values().forEach(this::assignIndexes);
         Verdict verdict = LinearizabilityChecker.check(history, new RegisterModel(), MAX_STEPS);
         if (!(verdict instanceof Verdict.Linearizable)) {
             throw new Violation("R1", verdict.explanation());
         }
-        if (sample && LinearizabilityChecker.search(history, new RegisterModel(), MAX_SAMPLE_STEPS) instanceof Verdict.NotLinearizable disagreement) {
+        if (searchWithoutHint
+                && LinearizabilityChecker.search(history, new RegisterModel(), MAX_STEPS_WITHOUT_HINT)
+                        instanceof Verdict.NotLinearizable disagreement) {
             throw new Violation(
                     "R1", "the log order explains all results, but the checker reports: " + disagreement.explanation());
         }
     }
-
-    
 
     /**
      * Assigns log indexes to equal commands in the order of their invocation. The commands that are left without an
      * index were not applied.
      */
     private void assignIndexes(EqualCommands equal) {
-        Iterator<Long> free = equal.indexes.iterator();
+        Iterator<Long> unassigned = equal.indexes.iterator();
         for (long id : equal.ids) {
-            if (!commands.contains(id) || applied.containsKey(id)) {
+            if (!pendingCommands.contains(id) || applied.containsKey(id)) {
                 continue;
             }
-            if (free.hasNext()) {
-                history.guess(id, commandOrderAt(free.next()));
+            if (unassigned.hasNext()) {
+                history.guess(id, commandOrderAt(unassigned.next()));
             } else {
                 history.failed(id);
             }

@@ -30,7 +30,7 @@ public final class RegisterWorkload implements Workload {
     private static final double THROWING_QUERY_SHARE = 0.25;
     private static final int LARGE_VALUE_BYTES = 900;
 
-    private static final int SEARCHED_SEEDS = 8; // one history in this many is searched without a hint
+    private static final int SEARCH_ONE_IN = 8; // one history in this many is searched without a hint
 
     private record Written(long index, String value) {}
 
@@ -57,7 +57,7 @@ public final class RegisterWorkload implements Workload {
     private final Map<String, List<Written>> written = new TreeMap<>();
     private final RegisterHistory history = new RegisterHistory();
     private final boolean searchesWithoutHint;
-    private final double largeShare;
+    private final double largeValueShare;
     private final boolean leases;
     private final int paddingBytes;
     private LongSupplier clock = () -> 0; // the same for all calls
@@ -71,11 +71,11 @@ public final class RegisterWorkload implements Workload {
 
     /** Creates the workload for this plan, with all registers empty. */
     public RegisterWorkload(Plan plan) {
-        searchesWithoutHint = Draws.stream(plan.seed(), "history").nextInt(SEARCHED_SEEDS) == 0;
+        searchesWithoutHint = Draws.stream(plan.seed(), "history").nextInt(SEARCH_ONE_IN) == 0;
         leases = plan.config().leaseReads();
         paddingBytes = plan.sizes().paddingBytes();
         sessionPercent = plan.timing().sessionPercent();
-        largeShare = plan.config().maxBatchBytes() < 4 * LARGE_VALUE_BYTES ? 0.5 : 0.05;
+        largeValueShare = plan.config().maxBatchBytes() < 4 * LARGE_VALUE_BYTES ? 0.5 : 0.05;
     }
 
     @Override
@@ -162,7 +162,7 @@ public final class RegisterWorkload implements Workload {
             }
             case 11 -> readLocally(call, key, 0);
             case 12 -> readLocally(call, key, lastWritten.getOrDefault(call.client(), 0L));
-            case 13 -> await(call, draws);
+            case 13 -> awaitApplied(call, draws);
             default -> read(call, key);
         }
     }
@@ -179,21 +179,23 @@ public final class RegisterWorkload implements Workload {
 
     /** Returns padding for a value. It is usually empty, but sometimes long enough to fill a small AppendEntries. */
     private String padding(Draws draws) {
-        return draws.chance(largeShare) ? "-".repeat(LARGE_VALUE_BYTES / 2 + draws.nextInt(LARGE_VALUE_BYTES / 2)) : "";
+        return draws.chance(largeValueShare)
+                ? "-".repeat(LARGE_VALUE_BYTES / 2 + draws.nextInt(LARGE_VALUE_BYTES / 2))
+                : "";
     }
 
     /** Sends many writes at once without waiting for their results. */
     private void burst(Call call, Draws draws) {
         // The larger bursts can exceed the snapshot interval.
- write(call, draws, (5 + draws.nextInt(20)) * (draws.chance(0.2) ? 4 : 1));
+        putMany(call, draws, (5 + draws.nextInt(20)) * (draws.chance(0.2) ? 4 : 1));
     }
 
     @Override
     public void flood(Call call) {
-        write(call, call.draws(), 40 + call.draws().nextInt(120));
+        putMany(call, call.draws(), 40 + call.draws().nextInt(120));
     }
 
-    private void write(Call call, Draws draws, int size) {
+    private void putMany(Call call, Draws draws, int size) {
         for (int i = 0; i < size; i++) {
             String key = "k" + draws.nextInt(KEYS);
             String value = "c" + call.client() + "." + call.number() + "." + i + padding(draws);
@@ -203,22 +205,22 @@ public final class RegisterWorkload implements Workload {
 
     private void put(Call call, String key, String value) {
         long id = history.beginPut(call.client(), key, value, call.nowNanos());
-        command(call, key, value, Registers.put(key, value), id);
+        propose(call, key, value, Registers.put(key, value), id);
     }
 
     private void delete(Call call, String key) {
         long id = history.beginDelete(call.client(), key, call.nowNanos());
         boolean unique = sessionPercent > 0; // a duplicate application is only detectable if the command is unique
         String operand = unique ? key + " c" + call.client() + "." + call.number() : key;
-        command(call, key, Registers.ABSENT, Registers.delete(operand), id);
+        propose(call, key, Registers.ABSENT, Registers.delete(operand), id);
     }
 
     private void cas(Call call, String key, String expected, String value) {
         long id = history.beginCas(call, key, expected, value);
-        command(call, key, value, Registers.cas(key, expected, value), id);
+        propose(call, key, value, Registers.cas(key, expected, value), id);
     }
 
-    private void command(Call call, String key, String value, byte[] command, long id) {
+    private void propose(Call call, String key, String value, byte[] command, long id) {
         history.setCommand(id, command);
         PendingCommand pending = new PendingCommand(call.client(), key, value, command, ledger.propose(command), id);
         if (sessionPercent > 0
@@ -230,11 +232,11 @@ public final class RegisterWorkload implements Workload {
         SessionClient.Listener listener = listener(call.clock());
         var unused = call.node()
                 .propose(command.clone())
-                .handle(ledger.checking((Applied done, @Nullable Throwable failure) -> {
+                .handle(ledger.checking((Applied applied, @Nullable Throwable failure) -> {
                     if (failure != null) {
                         listener.onFailed(pending, failure);
                     } else {
-                        listener.onDone(pending, done);
+                        listener.onAcknowledged(pending, applied);
                     }
                     call.done().run();
                 }));
@@ -243,14 +245,14 @@ public final class RegisterWorkload implements Workload {
     private SessionClient.Listener listener(LongSupplier clock) {
         return new SessionClient.Listener() {
             @Override
-            public void onDone(PendingCommand pending, Applied done) {
-                RegisterWorkload.this.onDone(pending, done, clock.getAsLong());
+            public void onAcknowledged(PendingCommand pending, Applied applied) {
+                RegisterWorkload.this.onAcknowledged(pending, applied, clock.getAsLong());
             }
 
             @Override
             public void onFailed(PendingCommand pending, Throwable failure) {
                 ledger.onFailed(pending.command(), failure);
-                history.fail(pending.historyId(), Ledger.outcomeOf(failure), clock.getAsLong());
+                history.fail(pending.operationId(), Ledger.outcomeOf(failure), clock.getAsLong());
             }
 
             @Override
@@ -260,16 +262,16 @@ public final class RegisterWorkload implements Workload {
         };
     }
 
-    private void onDone(PendingCommand pending, Applied done, long nowNanos) {
-        ledger.onAcknowledged(pending.minIndex(), pending.command(), done);
+    private void onAcknowledged(PendingCommand pending, Applied applied, long nowNanos) {
+        ledger.onAcknowledged(pending.minIndex(), pending.command(), applied);
         boolean cas = pending.isCas();
-        boolean swapped = Registers.isDone(done.result());
+        boolean swapped = Registers.isSwapped(applied.result());
         history.completeWrite(
-                pending.historyId(), done.index(), cas ? Optional.of(swapped) : Optional.empty(), nowNanos);
+                pending.operationId(), applied.index(), cas ? Optional.of(swapped) : Optional.empty(), nowNanos);
         if (cas) {
             ledger.outcomes().count(swapped ? Kind.SWAPPED : Kind.NOT_SWAPPED);
         }
-        lastWritten.merge(pending.client(), done.index(), Math::max);
+        lastWritten.merge(pending.client(), applied.index(), Math::max);
         if (!cas || swapped) {
             lastSeen.put(pending.client() + pending.key(), pending.value());
         }
@@ -343,13 +345,13 @@ public final class RegisterWorkload implements Workload {
     }
 
     /** Waits until a server has applied the client's own writes, or everything that any client has seen. */
-    private void await(Call call, Draws draws) {
+    private void awaitApplied(Call call, Draws draws) {
         WatchedMachine<Registers> machine = registersOf(call.machine());
         boolean own = draws.nextBoolean();
         long minIndex = own ? lastWritten.getOrDefault(call.client(), 0L) : ledger.minVisibleIndex();
         CompletableFuture<?> waiting =
                 own ? call.node().awaitApplied(minIndex) : call.node().barrier();
-        var unused = waiting.handle(ledger.checking((Object done, @Nullable Throwable failure) -> {
+        var unused = waiting.handle(ledger.checking((Object ignored, @Nullable Throwable failure) -> {
             if (failure != null) {
                 Ledger.requireRaftException(failure);
                 ledger.outcomes().count(Kind.READ_REFUSED);

@@ -22,8 +22,8 @@ import java.util.TreeMap;
 final class Registers implements StateMachine {
 
     static final String ABSENT = "-";
-    private static final byte[] DONE = bytes("done");
-    private static final byte[] NOT_DONE = bytes("not done");
+    private static final byte[] SWAPPED = bytes("done");
+    private static final byte[] NOT_SWAPPED = bytes("not done");
 
     private final byte[] padding;
     private final Map<String, String> values = new TreeMap<>();
@@ -47,8 +47,8 @@ final class Registers implements StateMachine {
     }
 
     /** Whether this result is that of a successful compare-and-set. */
-    static boolean isDone(byte[] result) {
-        return result.length == DONE.length;
+    static boolean isSwapped(byte[] result) {
+        return result.length == SWAPPED.length;
     }
 
     @Override
@@ -95,10 +95,10 @@ final class Registers implements StateMachine {
 
     private byte[] cas(String[] words) {
         if (!get(words[1]).equals(words[2])) {
-            return NOT_DONE;
+            return NOT_SWAPPED;
         }
         values.put(words[1], words[3]);
-        return DONE;
+        return SWAPPED;
     }
 
     /** A value, or {@link #ABSENT}. */

@@ -13,9 +13,9 @@ final class Replay<M extends StateMachine> {
      * The first disagreement.
      *
      * @param entry the command; empty if the state machines already differ before the first command
-     * @param isInStates whether only their states differ, not their results
+     * @param onlyStatesDiffer whether only their states differ, not their results
      */
-    record Difference(Optional<History.Entry> entry, boolean isInStates, String description) {}
+    record Difference(Optional<History.Entry> entry, boolean onlyStatesDiffer, String description) {}
 
     private static final int MACHINES = 3;
 
@@ -65,7 +65,7 @@ final class Replay<M extends StateMachine> {
                 found = Optional.of(new Difference(
                         Optional.of(entry),
                         false,
-                        entry.actor() + " " + entry.reply()
+                        entry.machineName() + " " + entry.reply()
                                 + ", a new state machine to which the same commands were applied " + reply));
             }
         }

@@ -30,7 +30,7 @@ final class SessionClient {
     interface Listener {
 
         /** The command was applied. */
-        void onDone(PendingCommand pending, Applied done);
+        void onAcknowledged(PendingCommand pending, Applied applied);
 
         /** The command was not applied, or its outcome will never be known. */
         void onFailed(PendingCommand pending, Throwable failure);
@@ -74,7 +74,7 @@ final class SessionClient {
     boolean maintain(Call call) {
         Draws draws = call.draws();
         opening.ifPresent(channel -> channel.abandonSlowRequests(call));
-        openSession.ifPresent(current -> current.channel.moveTo(call));
+        openSession.ifPresent(current -> current.channel.connectTo(call));
         openSession.ifPresent(current -> current.channel.abandonSlowRequests(call));
         if (openSession.isEmpty()) {
             return opening.isEmpty() && open(call);
@@ -90,7 +90,7 @@ final class SessionClient {
             crashAndResume(current, call);
             return false;
         }
-        return maintainSession(current, call);
+        return retryKeepAliveOrEnd(current, call);
     }
 
     /** Abandons all pending requests. */
@@ -100,19 +100,19 @@ final class SessionClient {
         formerChannels.forEach(ClientChannel::abandonPending);
     }
 
-    private void leave(OpenSession current) {
+    private void forgetSession(OpenSession current) {
         openSession = Optional.empty();
         formerChannels.add(current.channel);
     }
 
-    private boolean maintainSession(OpenSession current, Call call) {
+    private boolean retryKeepAliveOrEnd(OpenSession current, Call call) {
         Draws draws = call.draws();
         if (!current.unresolved.isEmpty() && draws.chance(0.7)) {
             List<Long> numbers = List.copyOf(current.unresolved.keySet());
             long sequence = numbers.get(draws.nextInt(numbers.size()));
             PendingCommand pending = current.pending(sequence);
             ledger.log(() -> "client " + call.client() + " asks again for " + ByteFormat.of(pending.command()));
-            await(current, sequence, current.session.resolve(sequence), call);
+            awaitOutcome(current, sequence, current.session.resolve(sequence), call);
             return true;
         }
         if (draws.chance(0.03)) {
@@ -120,7 +120,7 @@ final class SessionClient {
             return true;
         }
         if (draws.chance(0.01)) {
-            leave(current);
+            forgetSession(current);
             awaitMaintenance(current, current.session.end(), call);
             return true;
         }
@@ -132,14 +132,14 @@ final class SessionClient {
         ClientChannel channel = new ClientChannel(ledger, call);
         opening = Optional.of(channel);
         // Some sessions are short enough to expire while their client is waiting.
-        long entries = draws.chance(0.4) ? draws.logUniform(5, 100) : draws.logUniform(500, 100_000);
+        long lifetimeEntries = draws.chance(0.4) ? draws.logUniform(5, 100) : draws.logUniform(500, 100_000);
         int attempts = draws.nextBoolean() ? 1 : 2 + draws.nextInt(3);
-        var unused = RaftSession.open(channel, entries, immediateRetries(attempts))
+        var unused = RaftSession.open(channel, lifetimeEntries, immediateRetries(attempts))
                 .whenComplete((RaftSession session, @Nullable Throwable failure) -> ledger.check(() -> {
                     opening = Optional.empty();
                     if (failure == null) {
-                        ledger.log(() -> "client " + call.client() + " has session " + session.id() + " for " + entries
-                                + " entries");
+                        ledger.log(() -> "client " + call.client() + " has session " + session.id() + " for "
+                                + lifetimeEntries + " entries");
                         watch.onOpened(session.id());
                         openSession = Optional.of(new OpenSession(session, channel, new TreeMap<>()));
                     } else {
@@ -165,7 +165,7 @@ final class SessionClient {
         boolean waits = !call.draws().chance(0.1);
         long sequence = current.session.nextSequence();
         current.unresolved.put(sequence, pending);
-        await(
+        awaitOutcome(
                 current,
                 sequence,
                 current.session.propose(pending.command().clone()),
@@ -175,24 +175,24 @@ final class SessionClient {
         }
     }
 
-    private void await(OpenSession current, long sequence, CompletableFuture<Applied> answer, Call call) {
-        var unused = answer.whenComplete((Applied done, @Nullable Throwable failure) -> ledger.check(() -> {
+    private void awaitOutcome(OpenSession current, long sequence, CompletableFuture<Applied> answer, Call call) {
+        var unused = answer.whenComplete((Applied applied, @Nullable Throwable failure) -> ledger.check(() -> {
             if (!current.channel.hasEnded() && current.unresolved.containsKey(sequence)) {
-                onOutcome(current, sequence, done, failure);
+                onOutcome(current, sequence, applied, failure);
             }
             call.done().run();
         }));
     }
 
-    private void onOutcome(OpenSession current, long sequence, @Nullable Applied done, @Nullable Throwable failure) {
+    private void onOutcome(OpenSession current, long sequence, @Nullable Applied applied, @Nullable Throwable failure) {
         PendingCommand pending = current.pending(sequence);
         if (failure instanceof UnresolvedCommandException) {
             listener.onUnresolved(pending, failure);
             return;
         }
         current.unresolved.remove(sequence);
-        if (done != null) {
-            listener.onDone(pending, done);
+        if (applied != null) {
+            listener.onAcknowledged(pending, applied);
         } else if (failure != null) {
             dropIfExpired(current, failure);
             listener.onFailed(pending, failure);
@@ -203,12 +203,12 @@ final class SessionClient {
     private void dropIfExpired(OpenSession current, Throwable failure) {
         if (failure instanceof SessionExpiredException && openSession.equals(Optional.of(current))) {
             ledger.log(() -> "session " + current.session.id() + " has expired");
-            leave(current);
+            forgetSession(current);
         }
     }
 
     private void awaitMaintenance(OpenSession current, CompletableFuture<Void> answer, Call call) {
-        var unused = answer.whenComplete((Void done, @Nullable Throwable failure) -> ledger.check(() -> {
+        var unused = answer.whenComplete((Void ignored, @Nullable Throwable failure) -> ledger.check(() -> {
             if (failure != null) {
                 requireExpectedFailure(failure);
                 dropIfExpired(current, failure);

@@ -17,13 +17,13 @@ final class SessionWatch {
     private static final ByteBuffer FORBIDDEN = ByteBuffer.wrap(Registers.put("k0", "never"));
 
     // These sets are never iterated, so their hash order cannot affect a run.
-    private final Set<Long> ids = new HashSet<>();
+    private final Set<Long> sessionIds = new HashSet<>();
     private final Set<ByteBuffer> proposed = new HashSet<>();
     private final Set<ByteBuffer> applied = new HashSet<>();
 
     /** Checks that a new session's id is unique. */
     void onOpened(long id) {
-        if (!ids.add(id)) {
+        if (!sessionIds.add(id)) {
             throw new Violation("R4", "session " + id + " was given to two clients");
         }
     }

@@ -44,7 +44,7 @@ public record MachineAdapter(
         return checkpoints.isPresent() ? new BatchedWithFiles(this) : new Batched(this);
     }
 
-    private StateMachine forWriting() {
+    private StateMachine beginWrite() {
         database.ifPresent(SimulatedDatabase.Connection::beforeWrite);
         return machine;
     }
@@ -69,12 +69,12 @@ public record MachineAdapter(
 
         @Override
         default byte[] apply(Command command) {
-            return adapter().forWriting().apply(command);
+            return adapter().beginWrite().apply(command);
         }
 
         @Override
         default void levelChanged(int from, int to) {
-            adapter().forWriting().levelChanged(from, to);
+            adapter().beginWrite().levelChanged(from, to);
         }
 
         @Override
@@ -93,7 +93,7 @@ public record MachineAdapter(
         @Override
         default List<byte[]> applyAll(List<Command> commands) {
             adapter().coverage.count(Counter.BATCHES_APPLIED, commands.size() > 1 ? 1 : 0);
-            return adapter().forWriting() instanceof BatchStateMachine batching
+            return adapter().beginWrite() instanceof BatchStateMachine batching
                     ? batching.applyAll(commands)
                     : BatchStateMachine.super.applyAll(commands);
         }

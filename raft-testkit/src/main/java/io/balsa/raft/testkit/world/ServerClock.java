@@ -10,23 +10,23 @@ public final class ServerClock implements Clock {
 
     private final World world;
     private final long originNanos;
-    private final int ppm;
+    private final int driftPpm;
 
     /** Draws an origin of at least {@code minOriginNanos}, and a drift of up to {@code maxPpm} parts per million. */
     public ServerClock(World world, Draws draws, long minOriginNanos, int maxPpm) {
         this.world = world;
         originNanos = draws.between(minOriginNanos, 1L << 40);
-        ppm = (int) draws.between(-maxPpm, maxPpm);
+        driftPpm = (int) draws.between(-maxPpm, maxPpm);
     }
 
     @Override
     public long nanoTime() {
         long now = world.nowNanos();
-        return originNanos + now + now / MILLION * ppm + now % MILLION * ppm / MILLION;
+        return originNanos + now + now / MILLION * driftPpm + now % MILLION * driftPpm / MILLION;
     }
 
     /** The virtual time that must pass for this clock to advance by {@code nanos}. */
     public long worldNanos(long nanos) {
-        return nanos >= Long.MAX_VALUE / 2 ? nanos : nanos - nanos / (MILLION + ppm) * ppm + 1;
+        return nanos >= Long.MAX_VALUE / 2 ? nanos : nanos - nanos / (MILLION + driftPpm) * driftPpm + 1;
     }
 }

@@ -14,23 +14,23 @@ import org.jspecify.annotations.Nullable;
 public final class ServerDisk implements SimulatedDisk.Faults {
 
     private final Draws draws;
-    private boolean syncFails;
+    private boolean syncFailureArmed;
     private int operationsUntilError; // 0 if no error is armed
     private int operationsUntilPowerCut; // 0 if no power cut is armed
-    private boolean cutsInHardState;
-    private boolean cutsInLog;
-    private boolean cutsAfterHardState;
+    private boolean cutInHardStateArmed;
+    private boolean cutInLogArmed;
+    private boolean cutAfterHardStateArmed;
     private boolean wroteHardState;
-    private boolean betweenWrites;
+    private boolean lostPowerBetweenWrites;
     private boolean lostPower;
     private boolean injectedError;
-    private boolean suspended;
+    private boolean faultsSuspended;
     private int publicationsUntilPowerCut; // 0 if no power cut is armed
-    private boolean renamedSnapshot;
+    private boolean justRenamedSnapshot;
     private SimulatedDatabase.@Nullable Step powerCutStep;
     private boolean syncHasFailed;
-    private boolean receiptFails;
-    private boolean renamedReceived;
+    private boolean receiptFailureArmed;
+    private boolean justRenamedReceivedSnapshot;
     private boolean receiptHasFailed;
 
     public ServerDisk(Draws draws) {
@@ -39,7 +39,7 @@ public final class ServerDisk implements SimulatedDisk.Faults {
 
     /** Arms a failure of the next sync. */
     public void failSync() {
-        syncFails = true;
+        syncFailureArmed = true;
     }
 
     /**
@@ -47,7 +47,7 @@ public final class ServerDisk implements SimulatedDisk.Faults {
      * disarm it.
      */
     public void failSnapshotReceipt(boolean fails) {
-        receiptFails = fails;
+        receiptFailureArmed = fails;
     }
 
     public boolean hasFailedSnapshotReceipt() {
@@ -71,17 +71,17 @@ public final class ServerDisk implements SimulatedDisk.Faults {
 
     /** Arms a power cut between the write of the term and vote and the write of the entries of the same batch. */
     public void cutPowerAfterHardState() {
-        cutsAfterHardState = true;
+        cutAfterHardStateArmed = true;
     }
 
     /** Arms a power cut during a write of the term and vote. */
     public void cutPowerInHardState() {
-        cutsInHardState = true;
+        cutInHardStateArmed = true;
     }
 
     /** Arms a power cut during a write of entries. */
     public void cutPowerInLog() {
-        cutsInLog = true;
+        cutInLogArmed = true;
     }
 
     /**
@@ -111,12 +111,12 @@ public final class ServerDisk implements SimulatedDisk.Faults {
     public void endFaults() {
         publicationsUntilPowerCut = 0;
         powerCutStep = null;
-        syncFails = false;
+        syncFailureArmed = false;
         operationsUntilError = 0;
         operationsUntilPowerCut = 0;
-        cutsInHardState = false;
-        cutsInLog = false;
-        cutsAfterHardState = false;
+        cutInHardStateArmed = false;
+        cutInLogArmed = false;
+        cutAfterHardStateArmed = false;
     }
 
     /** Resets the state that belongs to one process. */
@@ -125,7 +125,7 @@ public final class ServerDisk implements SimulatedDisk.Faults {
         syncHasFailed = false;
         receiptHasFailed = false;
         lostPower = false;
-        betweenWrites = false;
+        lostPowerBetweenWrites = false;
         wroteHardState = false;
     }
 
@@ -141,7 +141,7 @@ public final class ServerDisk implements SimulatedDisk.Faults {
 
     /** Whether the power was cut after the term and vote were written and before the entries of the same batch. */
     public boolean lostPowerBetweenWrites() {
-        return betweenWrites;
+        return lostPowerBetweenWrites;
     }
 
     /** Whether a sync of this process has failed. */
@@ -151,30 +151,30 @@ public final class ServerDisk implements SimulatedDisk.Faults {
 
     /** Runs a disk access of the simulator itself, which must not trigger an armed fault. */
     public <T> T withoutFaults(Supplier<T> access) {
-        boolean wasSuspended = suspended;
-        suspended = true;
+        boolean wasSuspended = faultsSuspended;
+        faultsSuspended = true;
         try {
             return access.get();
         } finally {
-            suspended = wasSuspended;
+            faultsSuspended = wasSuspended;
         }
     }
 
     @Override
     public void before(Operation operation, String file) throws IOException {
-        if (suspended) {
+        if (faultsSuspended) {
             return;
         }
         if ((operationsUntilPowerCut > 0 && --operationsUntilPowerCut == 0)
                 || cutsAtWrite(operation, file)
                 || cutsPublication(operation, file)) {
             lostPower = true;
-            betweenWrites = wroteHardState && isLogFile(file);
+            lostPowerBetweenWrites = wroteHardState && isLogFile(file);
             throw new SimulatedDisk.PowerCut(draws.nextDouble());
         }
         boolean sync = operation == Operation.FORCE || operation == Operation.SYNC_DIRECTORY;
-        if (failsSnapshotReceipt(operation, file) || (sync && syncFails)) {
-            syncFails = false;
+        if (failsSnapshotReceipt(operation, file) || (sync && syncFailureArmed)) {
+            syncFailureArmed = false;
             syncHasFailed = true;
             fail("Input/output error while syncing " + file);
         }
@@ -184,27 +184,27 @@ public final class ServerDisk implements SimulatedDisk.Faults {
     }
 
     private boolean failsSnapshotReceipt(Operation operation, String file) {
-        boolean fails = receiptFails && renamedReceived && operation == Operation.SYNC_DIRECTORY;
-        renamedReceived = operation == Operation.RENAME && file.endsWith(".snap.part");
-        receiptFails &= !fails;
+        boolean fails = receiptFailureArmed && justRenamedReceivedSnapshot && operation == Operation.SYNC_DIRECTORY;
+        justRenamedReceivedSnapshot = operation == Operation.RENAME && file.endsWith(".snap.part");
+        receiptFailureArmed &= !fails;
         receiptHasFailed |= fails;
         return fails;
     }
 
     private boolean cutsPublication(Operation operation, String file) {
-        boolean publishes = renamedSnapshot && operation == Operation.SYNC_DIRECTORY;
-        renamedSnapshot = operation == Operation.RENAME && file.startsWith("snapshot");
+        boolean publishes = justRenamedSnapshot && operation == Operation.SYNC_DIRECTORY;
+        justRenamedSnapshot = operation == Operation.RENAME && file.startsWith("snapshot");
         return publishes && publicationsUntilPowerCut > 0 && --publicationsUntilPowerCut == 0;
     }
 
     private boolean cutsAtWrite(Operation operation, String file) {
-        boolean cutsNow = operation == Operation.WRITE && (isLogFile(file) ? cutsInLog : cutsInHardState);
-        cutsInHardState &= !cutsNow;
-        cutsInLog &= !cutsNow;
+        boolean cutsNow = operation == Operation.WRITE && (isLogFile(file) ? cutInLogArmed : cutInHardStateArmed);
+        cutInHardStateArmed &= !cutsNow;
+        cutInLogArmed &= !cutsNow;
         boolean cutsBetweenWrites =
-                cutsAfterHardState && wroteHardState && isLogFile(file) && operation == Operation.WRITE;
+                cutAfterHardStateArmed && wroteHardState && isLogFile(file) && operation == Operation.WRITE;
         wroteHardState = (operation == Operation.WRITE && !cutsBetweenWrites) ? !isLogFile(file) : wroteHardState;
-        cutsAfterHardState &= !cutsBetweenWrites;
+        cutAfterHardStateArmed &= !cutsBetweenWrites;
         return cutsNow || cutsBetweenWrites;
     }
 

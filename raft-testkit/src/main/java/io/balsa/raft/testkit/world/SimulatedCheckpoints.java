@@ -35,9 +35,9 @@ import java.util.function.BooleanSupplier;
 public final class SimulatedCheckpoints {
 
     private static final String DIRECTORY = "checkpoint";
-    private static final String STAGED = "staged";
+    private static final String LINK_NAME = "staged";
     private static final int FILE_BYTES = 1500;
-    private static final int IDENTITY_FORMAT_OFFSET = 8;
+    private static final int FORMAT_OFFSET_IN_IDENTITY_FILE = 8;
 
     private final String path;
     private final Disk directory;
@@ -67,7 +67,7 @@ public final class SimulatedCheckpoints {
                 return false;
             }
             try (DiskFile identity = store.open("identity")) {
-                return identity.readAll(ByteBuffer.allocate(Integer.BYTES), IDENTITY_FORMAT_OFFSET)
+                return identity.readAll(ByteBuffer.allocate(Integer.BYTES), FORMAT_OFFSET_IN_IDENTITY_FILE)
                                 .getInt()
                         == 1;
             }
@@ -86,7 +86,7 @@ public final class SimulatedCheckpoints {
             files.add(SnapshotFile.copied("head", () -> new ByteArrayInputStream(bytes, 0, headBytes)));
             files.add(SnapshotFile.copied("empty", InputStream::nullInputStream));
             for (int offset = headBytes; offset < bytes.length; offset += FILE_BYTES) {
-                files.add(immutable(
+                files.add(writeImmutable(
                         (bytes.length - offset) / FILE_BYTES + ".sst",
                         Arrays.copyOfRange(bytes, offset, offset + FILE_BYTES)));
             }
@@ -96,7 +96,7 @@ public final class SimulatedCheckpoints {
     }
 
     /** Writes the file without syncing it, which the contract of a capture allows. */
-    private SnapshotFile immutable(String name, byte[] content) throws IOException {
+    private SnapshotFile writeImmutable(String name, byte[] content) throws IOException {
         if (!Arrays.equals(written.remove(name), content)) {
             deleteIfPresent(name);
             try (DiskFile file = directory.create(name)) {
@@ -114,7 +114,7 @@ public final class SimulatedCheckpoints {
             for (String name : files.names()) {
                 // Do not link on a full disk: the link would fail, and a failed restore stops the node.
                 boolean linked = name.endsWith(".sst") && !diskFull.getAsBoolean() && link(files, name);
-                out.write(linked ? readStaged() : files.open(name).readAllBytes());
+                out.write(linked ? readLinked() : files.open(name).readAllBytes());
             }
         } catch (IOException e) {
             throw new StorageException("cannot restore the checkpoint", e);
@@ -124,13 +124,13 @@ public final class SimulatedCheckpoints {
     }
 
     private boolean link(SnapshotFiles files, String name) throws IOException {
-        deleteIfPresent(STAGED);
-        return files.link(name, Path.of(path, STAGED));
+        deleteIfPresent(LINK_NAME);
+        return files.link(name, Path.of(path, LINK_NAME));
     }
 
-    private byte[] readStaged() throws IOException {
+    private byte[] readLinked() throws IOException {
         coverage.count(Counter.FILES_LINKED);
-        try (DiskFile file = directory.open(STAGED)) {
+        try (DiskFile file = directory.open(LINK_NAME)) {
             return file.readAll(ByteBuffer.allocate((int) file.size()), 0).array();
         }
     }

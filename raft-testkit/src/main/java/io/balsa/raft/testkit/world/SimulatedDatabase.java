@@ -153,13 +153,13 @@ public final class SimulatedDatabase {
 
         private final StateMachine machine;
         private final Consumer<Step> onStep;
-        private final SnapshotWriter initialData;
+        private final SnapshotWriter emptyData;
         private State state = State.CLOSED;
 
         private Connection(StateMachine machine, Consumer<Step> onStep) {
             this.machine = machine;
             this.onStep = onStep;
-            initialData = machine.snapshot().orElseThrow();
+            emptyData = machine.snapshot().orElseThrow();
         }
 
         void open(RecordSink sink) {
@@ -198,7 +198,7 @@ public final class SimulatedDatabase {
 
         void clear() {
             try {
-                replace(() -> machine.restore(read(initialData)));
+                replace(() -> machine.restore(read(emptyData)));
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }

@@ -69,11 +69,11 @@ public final class SimulatedNetwork {
     private final Fates fates;
     private final Watcher watcher;
     private final @Nullable SimulatedTransport[] transports;
-    private final long[] @Nullable [] sent; // by link and kind
-    private final long[] lastArrival; // by link
+    private final long[] @Nullable [] sentCounts; // by link and kind
+    private final long[] lastArrivalNanos; // by link
     private final long[] lastSequence; // by link
     private final long[] lastSentUnderFaults; // by link: the last sequence number before the faults ended
-    private final long[] cloggedUntil; // by link
+    private final long[] cloggedUntilNanos; // by link
     private final @Nullable String[] listenAddresses; // by server; null while it listens on all its addresses
     private final @Nullable ByteBuffer[] lastFrames; // by link
     private final List<Cut> cuts = new ArrayList<>();
@@ -87,13 +87,13 @@ public final class SimulatedNetwork {
         this.watcher = watcher;
         int links = (servers + 1) * MAX_SERVERS;
         transports = new SimulatedTransport[servers + 1];
-        sent = new long[links][];
+        sentCounts = new long[links][];
         listenAddresses = new String[servers + 1];
-        lastArrival = new long[links];
+        lastArrivalNanos = new long[links];
         lastFrames = new ByteBuffer[links];
         lastSequence = new long[links];
         lastSentUnderFaults = new long[links];
-        cloggedUntil = new long[links];
+        cloggedUntilNanos = new long[links];
         inOrder = networkProfile.inOrder();
     }
 
@@ -158,7 +158,7 @@ public final class SimulatedNetwork {
 
     /** Delays all messages on this link for the given time. */
     public void clog(int link, long nanos) {
-        cloggedUntil[link] = Math.max(cloggedUntil[link], world.nowNanos() + nanos);
+        cloggedUntilNanos[link] = Math.max(cloggedUntilNanos[link], world.nowNanos() + nanos);
     }
 
     /**
@@ -171,7 +171,7 @@ public final class SimulatedNetwork {
         }
         faultFree = true;
         cuts.clear();
-        Arrays.fill(cloggedUntil, 0);
+        Arrays.fill(cloggedUntilNanos, 0);
     }
 
     /**
@@ -237,10 +237,10 @@ public final class SimulatedNetwork {
         if (faultFree) {
             return Fate.arrives(NetworkProfile.RELIABLE.maxDelayNanos());
         }
-        long[] byKind = sent[link];
+        long[] byKind = sentCounts[link];
         if (byKind == null) {
             byKind = new long[KINDS];
-            sent[link] = byKind;
+            sentCounts[link] = byKind;
         }
         return fates.fate(
                 link,
@@ -251,7 +251,7 @@ public final class SimulatedNetwork {
     /** Sends a frame that is subject to the same faults as a message, but is not shown to the watcher. */
     private void sendOpaque(int from, int to, @Nullable String advertised, Frame frame) {
         int link = link(from, to);
-        Fate fate = fate(link, OTHER_GROUP);
+        Fate fate = fate(link, OPAQUE_FRAME);
         if (fate.lost()) {
             return;
         }
@@ -261,7 +261,7 @@ public final class SimulatedNetwork {
                 transport.receive(new NodeId(from), advertised, frame.group(), frame.joined());
             }
         };
-        world.in(delay(link, fate.delayNanos()), arrival);
+        world.in(effectiveDelay(link, fate.delayNanos()), arrival);
         if (fate.isDuplicated()) {
             world.in(fate.duplicateDelayNanos(), arrival);
         }
@@ -281,8 +281,8 @@ public final class SimulatedNetwork {
             watcher.onLost(message);
             return;
         }
-        long number = ++lastSequence[link];
-        world.in(delay(link, fate.delayNanos()), () -> deliver(link, advertised, payload, message, number));
+        long sequence = ++lastSequence[link];
+        world.in(effectiveDelay(link, fate.delayNanos()), () -> deliver(link, advertised, payload, message, sequence));
         if (fate.isDuplicated()) {
             ByteBuffer copy = ByteBuffer.allocate(payload.remaining()).put(payload.duplicate());
             copy.flip();
@@ -290,18 +290,18 @@ public final class SimulatedNetwork {
                 if (transports[to] != null && isOpen(link)) {
                     watcher.onDuplicated(message);
                 }
-                deliver(link, advertised, copy, message, number);
+                deliver(link, advertised, copy, message, sequence);
             });
         }
     }
 
     /** Returns the delay after clogs and in-order delivery are taken into account. A very late message is overtaken. */
-    private long delay(int link, long drawnNanos) {
+    private long effectiveDelay(int link, long drawnNanos) {
         long now = world.nowNanos();
-        long arrival = Math.max(now + drawnNanos, cloggedUntil[link]);
+        long arrival = Math.max(now + drawnNanos, cloggedUntilNanos[link]);
         if (inOrder || faultFree) {
-            arrival = Math.max(arrival, lastArrival[link]);
-            lastArrival[link] = drawnNanos > NetworkProfile.LATE_NANOS ? lastArrival[link] : arrival;
+            arrival = Math.max(arrival, lastArrivalNanos[link]);
+            lastArrivalNanos[link] = drawnNanos > NetworkProfile.LATE_NANOS ? lastArrivalNanos[link] : arrival;
         }
         return arrival - now;
     }
@@ -315,8 +315,8 @@ public final class SimulatedNetwork {
         return true;
     }
 
-    private void deliver(int link, @Nullable String advertised, ByteBuffer payload, Message message, long number) {
-        if (message instanceof TimeoutNow && number <= lastSentUnderFaults[link]) {
+    private void deliver(int link, @Nullable String advertised, ByteBuffer payload, Message message, long sequence) {
+        if (message instanceof TimeoutNow && sequence <= lastSentUnderFaults[link]) {
             watcher.onLost(message);
             return;
         }
@@ -332,11 +332,11 @@ public final class SimulatedNetwork {
         }
         SimulatedTransport transport = transports[link % MAX_SERVERS];
         if (transport != null) {
-            if (number <= lastSentUnderFaults[link]
+            if (sequence <= lastSentUnderFaults[link]
                     && !(message instanceof PreVote || message instanceof RequestVote)) {
                 highestDelayedTerm = Math.max(highestDelayedTerm, message.term());
             }
-            watcher.onDelivered(message, link, number);
+            watcher.onDelivered(message, link, sequence);
             transport.receive(message.from(), advertised, 0, payload);
         }
     }

@@ -59,7 +59,7 @@ public final class World {
     // holds hundreds of timeouts is slower.
     private final PriorityQueue<Event> soon = new PriorityQueue<>();
     private final PriorityQueue<Event> later = new PriorityQueue<>();
-    private final Draws ties;
+    private final Draws tieBreaks;
     private final Optional<Trace> trace;
     private long nowNanos;
     private long scheduledCount;
@@ -72,8 +72,8 @@ public final class World {
      * @param tieBreaks orders the events that are due at the same time
      * @param trace receives the trace, if one is wanted
      */
-    public World(Draws ties, Optional<Trace> trace) {
-        this.ties = ties;
+    public World(Draws tieBreaks, Optional<Trace> trace) {
+        this.tieBreaks = tieBreaks;
         this.trace = trace;
     }
 
@@ -89,7 +89,7 @@ public final class World {
 
     /** Schedules an action after a delay. */
     public Event in(long delayNanos, Runnable action) {
-        Event event = new Event(nowNanos + Math.max(0, delayNanos), ties.nextLong(), ++scheduledCount, action);
+        Event event = new Event(nowNanos + Math.max(0, delayNanos), tieBreaks.nextLong(), ++scheduledCount, action);
         (delayNanos < SOON_NANOS ? soon : later).add(event);
         return event;
     }

@@ -37,7 +37,7 @@ public final class WorldScheduler implements AgentScheduler {
     private final World world;
     private final Timing timing;
     private final List<AgentRunner> agents = new ArrayList<>();
-    private boolean dead;
+    private boolean killed;
 
     public WorldScheduler(World world, Timing timing) {
         this.world = world;
@@ -46,7 +46,7 @@ public final class WorldScheduler implements AgentScheduler {
 
     /** Stops all agents, because the process has ended. */
     public void kill() {
-        dead = true;
+        killed = true;
         agents.forEach(AgentRunner::cancelPending);
     }
 
@@ -68,7 +68,7 @@ public final class WorldScheduler implements AgentScheduler {
         private final FailureHandler onFailure;
         private World.@Nullable Event cycle; // scheduled when there is work
         private World.@Nullable Event alarm; // scheduled for the agent's deadline, which may since have changed
-        private boolean late;
+        private boolean waitsForPauseEnd;
         private boolean stopped;
         private boolean inCycle;
         private int idleCycles; // consecutive cycles that did no work and left the deadline overdue
@@ -80,13 +80,13 @@ public final class WorldScheduler implements AgentScheduler {
 
         @Override
         public void wake() {
-            if (!inCycle && cycle == null && !stopped && !dead) {
+            if (!inCycle && cycle == null && !stopped && !killed) {
                 cycle = world.in(timing.cycleNanos(agent), this::run);
             }
         }
 
         private void resume() {
-            if (late && cycle != null) {
+            if (waitsForPauseEnd && cycle != null) {
                 cycle.cancel();
                 cycle = world.in(0, this::run);
             }
@@ -142,10 +142,10 @@ public final class WorldScheduler implements AgentScheduler {
                     cycle.cancel();
                 }
                 cycle = world.in(blockedNanos, this::run);
-                late = true;
+                waitsForPauseEnd = true;
                 return;
             }
-            late = false;
+            waitsForPauseEnd = false;
             if (cycle != null) {
                 cycle.cancel();
                 cycle = null;
@@ -162,7 +162,7 @@ public final class WorldScheduler implements AgentScheduler {
             if (agent.hasWork()) {
                 wake();
             }
-            if (!stopped && !dead) {
+            if (!stopped && !killed) {
                 setAlarm();
             }
         }
@@ -176,7 +176,7 @@ public final class WorldScheduler implements AgentScheduler {
         }
 
         private void fail(Throwable failure) {
-            if (!dead) {
+            if (!killed) {
                 stopped = true;
                 cancelPending();
                 onFailure.onFailure(agent, failure);
@@ -186,7 +186,7 @@ public final class WorldScheduler implements AgentScheduler {
 
         @Override
         public void stop() {
-            if (stopped || dead) {
+            if (stopped || killed) {
                 return;
             }
             stopped = true;

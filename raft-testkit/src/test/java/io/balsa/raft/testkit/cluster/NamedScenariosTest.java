@@ -147,16 +147,16 @@ class NamedScenariosTest {
         });
         at(
                 12,
-                () -> assertThat(silenceOf(leaderAndFollower.get(1), leaderAndFollower.get(0)))
+                () -> assertThat(nanosSinceContact(leaderAndFollower.get(1), leaderAndFollower.get(0)))
                         .isBetween(SECOND, 3 * SECOND));
         at(16, () -> {
-            assertThat(silenceOf(leaderAndFollower.get(1), leaderAndFollower.get(0)))
+            assertThat(nanosSinceContact(leaderAndFollower.get(1), leaderAndFollower.get(0)))
                     .isGreaterThan(5 * SECOND);
             assertThat(leaderAndFollower.get(0).leads()).isTrue();
             run.network().heal(cut[0]);
         });
         at(20, () -> {
-            assertThat(silenceOf(leaderAndFollower.get(1), leaderAndFollower.get(0)))
+            assertThat(nanosSinceContact(leaderAndFollower.get(1), leaderAndFollower.get(0)))
                     .isLessThan(SECOND);
             assertThat(leaderAndFollower.get(0).leads()).isTrue();
         });
@@ -181,7 +181,7 @@ class NamedScenariosTest {
     }
 
     /** The time since the leader last heard from a server. */
-    private static long silenceOf(SimulatedServer server, SimulatedServer leader) {
+    private static long nanosSinceContact(SimulatedServer server, SimulatedServer leader) {
         return node(leader).members().stream()
                 .filter(member -> member.id().equals(server.id()))
                 .findFirst()

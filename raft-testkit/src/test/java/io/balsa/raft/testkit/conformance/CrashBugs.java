@@ -37,18 +37,18 @@ final class CrashBugs {
                 }
             }),
             inMemory("synced-term-and-vote-survive", (correct, bugState) -> new Wrapped(correct) {
-                private @Nullable HardState held;
+                private @Nullable HardState delayedHardState;
 
                 @Override
                 public void writeHardState(HardState hardState) {
-                    held = hardState;
+                    delayedHardState = hardState;
                 }
 
                 @Override
                 public void sync() {
                     super.sync();
-                    if (held != null) {
-                        super.writeHardState(held);
+                    if (delayedHardState != null) {
+                        super.writeHardState(delayedHardState);
                     }
                 }
             }),
@@ -61,11 +61,11 @@ final class CrashBugs {
                 }
             }),
             inMemory("term-is-not-behind-its-entries", (correct, bugState) -> new Wrapped(correct) {
-                private @Nullable HardState held;
+                private @Nullable HardState delayedHardState;
 
                 @Override
                 public void writeHardState(HardState hardState) {
-                    held = hardState;
+                    delayedHardState = hardState;
                 }
 
                 @Override
@@ -76,8 +76,8 @@ final class CrashBugs {
 
                 @Override
                 public void sync() {
-                    if (held != null) {
-                        super.writeHardState(held);
+                    if (delayedHardState != null) {
+                        super.writeHardState(delayedHardState);
                     }
                     super.sync();
                 }
@@ -216,7 +216,7 @@ final class CrashBugs {
                 public List<EntryRun> read(long from, long to, int maxBytes) {
                     try {
                         // FileStorage retries a failed file read, so the injected error must hit another operation.
- disk.list();
+                        disk.list();
                         return super.read(from, to, maxBytes);
                     } catch (IOException | StorageException e) {
                         return List.of();
@@ -229,7 +229,7 @@ final class CrashBugs {
                     try {
                         return super.open(identity, initialMembership);
                     } catch (StorageException e) {
-                        change(disk, CrashBugs::deleteAllFiles);
+                        runUnchecked(disk, CrashBugs::deleteAllFiles);
                         throw e;
                     }
                 }
@@ -237,13 +237,13 @@ final class CrashBugs {
 
     private CrashBugs() {}
 
-    private interface Change {
+    private interface DiskAction {
         void on(Disk disk) throws IOException;
     }
 
-    private static void change(Disk disk, Change change) {
+    private static void runUnchecked(Disk disk, DiskAction runUnchecked) {
         try {
-            change.on(disk);
+            runUnchecked.on(disk);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -284,7 +284,7 @@ final class CrashBugs {
             @Override
             public StoredState open(NodeIdentity identity, Membership initialMembership) {
                 if (hasStore(disk)) {
-                    change(disk, CrashBugs::rewriteHardState);
+                    runUnchecked(disk, CrashBugs::rewriteHardState);
                 }
                 return super.open(identity, initialMembership);
             }

@@ -63,7 +63,7 @@ final class DatabaseConformanceTest {
     @TempDir
     private Path directory;
 
-    private final Map<Path, TextDatabase> users = new TreeMap<>();
+    private final Map<Path, TextDatabase> openDatabases = new TreeMap<>();
 
     @Test
     void acceptsACorrectAdapter() {
@@ -128,7 +128,7 @@ final class DatabaseConformanceTest {
 
         @Override
         public void open(RecordSink stored) {
-            if (users.putIfAbsent(file, this) != null && bug != Bug.TAKES_NO_LOCK) {
+            if (openDatabases.putIfAbsent(file, this) != null && bug != Bug.TAKES_NO_LOCK) {
                 throw new IllegalStateException("in use");
             }
             try {
@@ -215,7 +215,7 @@ final class DatabaseConformanceTest {
         @Override
         public void close() {
             saveIf(Bug.COMMITS_ON_CLOSE);
-            users.remove(file, this);
+            openDatabases.remove(file, this);
         }
 
         private void saveIf(Bug cause) {

@@ -17,11 +17,11 @@ import java.util.List;
 final class InstallBugs {
 
     static final List<StorageBug> ALL = List.of(
-            inMemory("installing-keeps-what-follows", (correct, bugState) -> new Emptied(correct) {
+            inMemory("installing-keeps-what-follows", (correct, bugState) -> new HidingEntries(correct) {
                 @Override
                 public void installSnapshot(SnapshotInfo snapshot) {
                     super.installSnapshot(snapshot);
-                    isEmpty = true;
+                    hidesEntries = true;
                 }
             }),
             inMemory("installing-replaces-a-shorter-log", (correct, bugState) -> new Wrapped(correct) {
@@ -59,18 +59,18 @@ final class InstallBugs {
                     try {
                         super.append(run);
                     } catch (IllegalArgumentException e) {
-                        boolean isBelow = String.valueOf(e.getMessage()).contains("cannot be appended");
-                        if (!isBelow) {
+                        boolean isBelowBase = String.valueOf(e.getMessage()).contains("cannot be appended");
+                        if (!isBelowBase) {
                             throw e;
                         }
                     }
                 }
             }),
-            inMemory("older-snapshots-change-nothing", (correct, bugState) -> new Emptied(correct) {
+            inMemory("older-snapshots-change-nothing", (correct, bugState) -> new HidingEntries(correct) {
                 @Override
                 public void installSnapshot(SnapshotInfo snapshot) {
                     super.installSnapshot(snapshot);
-                    isEmpty = snapshot.index() < bugState.installed;
+                    hidesEntries = snapshot.index() < bugState.installed;
                     bugState.installed = snapshot.index();
                 }
             }),
@@ -172,18 +172,18 @@ final class InstallBugs {
 
     private InstallBugs() {}
 
-    /** A storage whose reads return no entries while {@link #isEmpty} is set. */
-    private static class Emptied extends Wrapped {
+    /** A storage whose reads return no entries while {@link #hidesEntries} is set. */
+    private static class HidingEntries extends Wrapped {
 
-        boolean isEmpty;
+        boolean hidesEntries;
 
-        Emptied(Storage correct) {
+        HidingEntries(Storage correct) {
             super(correct);
         }
 
         @Override
         public List<EntryRun> read(long from, long to, int maxBytes) {
-            return isEmpty ? List.of() : super.read(from, to, maxBytes);
+            return hidesEntries ? List.of() : super.read(from, to, maxBytes);
         }
     }
 }

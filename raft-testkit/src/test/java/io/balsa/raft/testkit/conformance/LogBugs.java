@@ -36,21 +36,26 @@ final class LogBugs {
                         super.append(run);
                         return;
                     }
-                    byte[] cut = Arrays.copyOf(run.copyOfPayload(run.firstIndex()), MAX_PAYLOAD_BYTES);
-                    super.append(EntryRun.of(run.firstIndex(), run.term(), run.kind(), List.of(cut)));
+                    byte[] truncated = Arrays.copyOf(run.copyOfPayload(run.firstIndex()), MAX_PAYLOAD_BYTES);
+                    super.append(EntryRun.of(run.firstIndex(), run.term(), run.kind(), List.of(truncated)));
                 }
             }),
             misreporting("last-position-is-told", it -> {
-long firstTerm = it.termStarts.isEmpty() ? 0 : it.termStarts.get(0).term();
-it.last = new LogPosition(it.last.index(), firstTerm);
-}),
-misreporting("term-starts-are-told", it -> it.termStarts = it.termStarts.subList(0, Math.max(0, it.termStarts.size() - 1))),
-misreporting("memberships-are-told", it -> {
-int count = it.memberships.size();
-it.memberships = it.memberships.subList(Math.max(0, count - 1), count);
-}),
-misreporting("nothing-is-promised-that-is-not-there", it -> it.promised = Optional.of(new LogPosition(it.last.index() + 1, it.last.term()))),
-inMemory("gaps-are-refused", (correct, bugState) -> new Wrapped(correct) {
+                long firstTerm =
+                        it.termStarts.isEmpty() ? 0 : it.termStarts.get(0).term();
+                it.last = new LogPosition(it.last.index(), firstTerm);
+            }),
+            misreporting(
+                    "term-starts-are-told",
+                    it -> it.termStarts = it.termStarts.subList(0, Math.max(0, it.termStarts.size() - 1))),
+            misreporting("memberships-are-told", it -> {
+                int count = it.memberships.size();
+                it.memberships = it.memberships.subList(Math.max(0, count - 1), count);
+            }),
+            misreporting(
+                    "nothing-is-promised-that-is-not-there",
+                    it -> it.promised = Optional.of(new LogPosition(it.last.index() + 1, it.last.term()))),
+            inMemory("gaps-are-refused", (correct, bugState) -> new Wrapped(correct) {
                 @Override
                 public void append(EntryRun run) {
                     try {
@@ -122,23 +127,23 @@ inMemory("gaps-are-refused", (correct, bugState) -> new Wrapped(correct) {
                     super.append(run);
                 }
             }),
-            inMemory("dropped-memberships-are-not-told", LogBugs::allMemberships),
-            inMemory("installing-replaces-memberships", LogBugs::allMemberships));
+            inMemory("dropped-memberships-are-not-told", LogBugs::reportingAllMemberships),
+            inMemory("installing-replaces-memberships", LogBugs::reportingAllMemberships));
 
     private LogBugs() {}
 
-/** A bug that changes the state which {@code open} returns. */
-private static StorageBug misreporting(String promise, Consumer<AlteredState> change) {
-return inMemory(promise, (correct, bugState) -> new Wrapped(correct) {
-@Override
-public StoredState open(NodeIdentity identity, Membership initialMembership) {
-return AlteredState.of(super.open(identity, initialMembership), change);
-}
-});
-}
+    /** A bug that changes the state which {@code open} returns. */
+    private static StorageBug misreporting(String promise, Consumer<AlteredState> change) {
+        return inMemory(promise, (correct, bugState) -> new Wrapped(correct) {
+            @Override
+            public StoredState open(NodeIdentity identity, Membership initialMembership) {
+                return AlteredState.of(super.open(identity, initialMembership), change);
+            }
+        });
+    }
 
     /** A storage that reports every membership that was ever appended, even a truncated one. */
-    private static Wrapped allMemberships(Storage correct, StorageBug.BugState bugState) {
+    private static Wrapped reportingAllMemberships(Storage correct, StorageBug.BugState bugState) {
         return new Wrapped(correct) {
             @Override
             public StoredState open(NodeIdentity identity, Membership initialMembership) {

@@ -105,15 +105,15 @@ final class SnapshotBugs {
                         }
                     })),
             inMemory("one-sink-at-a-time", (correct, bugState) -> new Wrapped(correct) {
-                private @Nullable SnapshotSink open;
+                private @Nullable SnapshotSink openSink;
 
                 @Override
                 public SnapshotSink beginSnapshot(LogPosition last, long membershipIndex, Membership membership) {
-                    if (open != null) {
-                        open.close();
+                    if (openSink != null) {
+                        openSink.close();
                     }
-                    open = super.beginSnapshot(last, membershipIndex, membership);
-                    return open;
+                    openSink = super.beginSnapshot(last, membershipIndex, membership);
+                    return openSink;
                 }
             }),
             inMemory(

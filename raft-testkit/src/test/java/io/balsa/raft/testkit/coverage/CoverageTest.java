@@ -27,7 +27,7 @@ class CoverageTest {
 
     @Test
     @DisplayName("reports every floor and every mark as missed for a run that did nothing")
-    void missesAll() {
+    void anEmptyRunMissesEverything() {
         assertThat(coverage.missing(2_000))
                 .extracting(Coverage.Shortfall::counter)
                 .contains(Counter.ELECTIONS_WON, Counter.FIGURE_8, Counter.LIVENESS_RUN)
@@ -42,7 +42,6 @@ class CoverageTest {
     void scalesFloors(long elections, long seeds, boolean missed) {
         coverage.count(Counter.ELECTIONS_WON, elections);
 
-        
         assertThat(coverage.missing(seeds).stream().anyMatch(one -> one.counter() == Counter.ELECTIONS_WON))
                 .isEqualTo(missed);
     }
@@ -50,7 +49,7 @@ class CoverageTest {
     @ParameterizedTest(name = "{0} inconclusive in {1} seeds: missed is {2}")
     @DisplayName("allows under 1% of the seeds to be inconclusive, or up to four in a short sweep")
     @CsvSource({"19,2000,false", "20,2000,true", "4,50,false", "5,50,true"})
-    void hasACeiling(long inconclusive, long seeds, boolean missed) {
+    void limitsInconclusiveRuns(long inconclusive, long seeds, boolean missed) {
         coverage.count(Counter.LIVENESS_INCONCLUSIVE, inconclusive);
 
         assertThat(coverage.missing(seeds).stream().anyMatch(one -> one.counter() == Counter.LIVENESS_INCONCLUSIVE))

@@ -26,8 +26,8 @@ import org.junit.jupiter.api.Test;
 @DisplayName("For memberships and transfers, a coverage watch counts")
 class MembershipCountsTest {
 
-    private static final long[] NONE = {};
-    private static final long[] ALL = {1, 2, 3, 4, 5};
+    private static final long[] NO_SERVERS = {};
+    private static final long[] ALL_FIVE = {1, 2, 3, 4, 5};
 
     private final WatchedCluster cluster = new WatchedCluster();
 
@@ -41,19 +41,21 @@ class MembershipCountsTest {
 
     @Test
     @DisplayName("single-voter changes, promotions and demotions, but not the recording of a store id")
-    void simple() {
+    void singleVoterChanges() {
         cluster.ready(1, LEADER, 1).roleChanged().unsynced();
-        Membership learner = members(ALL, NONE, new long[] {6});
-        commits(1, 1, membershipEntry(1, 1, learner));
-        commits(1, 1, membershipEntry(2, 1, members(new long[] {1, 2, 3, 4, 5, 6}, NONE, NONE)));
-        commits(1, 1, membershipEntry(3, 1, learner));
+        Membership withLearner = members(ALL_FIVE, NO_SERVERS, new long[] {6});
+        commits(1, 1, membershipEntry(1, 1, withLearner));
+        commits(1, 1, membershipEntry(2, 1, members(new long[] {1, 2, 3, 4, 5, 6}, NO_SERVERS, NO_SERVERS)));
+        commits(1, 1, membershipEntry(3, 1, withLearner));
         SortedMap<NodeId, Member> withStoreIds = new TreeMap<>();
-        learner.members().forEach((id, member) -> withStoreIds.put(id, member.withStore(id.value())));
+        withLearner.members().forEach((id, member) -> withStoreIds.put(id, member.withStore(id.value())));
         commits(
                 1,
                 1,
                 membershipEntry(
-                        4, 1, new Membership(withStoreIds, learner.voters(), new TreeSet<>(), learner.learners())));
+                        4,
+                        1,
+                        new Membership(withStoreIds, withLearner.voters(), new TreeSet<>(), withLearner.learners())));
 
         assertThat(count(Counter.SIMPLE_CHANGES)).isEqualTo(3);
         assertThat(count(Counter.LEARNERS_PROMOTED)).isEqualTo(1);
@@ -64,11 +66,11 @@ class MembershipCountsTest {
     @DisplayName("joint phases, and those that outlived their leader")
     void joint() {
         cluster.ready(1, LEADER, 1).roleChanged().unsynced();
-        commits(1, 1, membershipEntry(1, 1, members(new long[] {1, 2, 3}, ALL, new long[] {4, 5})));
-        commits(1, 1, membershipEntry(2, 1, members(new long[] {1, 2, 3}, NONE, new long[] {4, 5})));
+        commits(1, 1, membershipEntry(1, 1, members(new long[] {1, 2, 3}, ALL_FIVE, new long[] {4, 5})));
+        commits(1, 1, membershipEntry(2, 1, members(new long[] {1, 2, 3}, NO_SERVERS, new long[] {4, 5})));
         assertThat(count(Counter.JOINT_SURVIVED)).isZero();
 
-        EntryRun joint = membershipEntry(3, 1, members(ALL, new long[] {1, 2, 3}, NONE));
+        EntryRun joint = membershipEntry(3, 1, members(ALL_FIVE, new long[] {1, 2, 3}, NO_SERVERS));
         commits(1, 1, joint);
         cluster.ready(2, LEADER, 2)
                 .roleChanged()
@@ -76,7 +78,7 @@ class MembershipCountsTest {
                 .append(joint)
                 .commit(3)
                 .unsynced();
-        commits(2, 2, membershipEntry(4, 2, members(ALL, NONE, NONE)));
+        commits(2, 2, membershipEntry(4, 2, members(ALL_FIVE, NO_SERVERS, NO_SERVERS)));
 
         assertThat(count(Counter.JOINT_ENTERED)).isEqualTo(2);
         assertThat(count(Counter.JOINT_LEFT)).isEqualTo(2);
@@ -90,7 +92,7 @@ class MembershipCountsTest {
     @DisplayName("leaders that removed themselves, and removed servers that keep campaigning")
     void removed() {
         cluster.ready(1, LEADER, 1).roleChanged().unsynced();
-        EntryRun removal = membershipEntry(1, 1, members(new long[] {2, 3, 4, 5}, NONE, NONE));
+        EntryRun removal = membershipEntry(1, 1, members(new long[] {2, 3, 4, 5}, NO_SERVERS, NO_SERVERS));
         cluster.ready(1, LEADER, 1).append(removal).unsynced();
         PreVote preVote = new PreVote(1, NodeId.of(1), NodeId.of(2), new LogPosition(1, 1));
         cluster.ready(1, LEADER, 1).send(preVote).unsynced(); // not committed yet
@@ -110,7 +112,7 @@ class MembershipCountsTest {
     void truncated() {
         cluster.ready(1, FOLLOWER, 1)
                 .append(entries(1, 1, 1))
-                .append(membershipEntry(2, 1, members(ALL, NONE, new long[] {6})))
+                .append(membershipEntry(2, 1, members(ALL_FIVE, NO_SERVERS, new long[] {6})))
                 .append(entries(3, 4, 1))
                 .unsynced();
         cluster.ready(1, FOLLOWER, 2).append(entries(4, 4, 2)).unsynced();

@@ -38,12 +38,12 @@ class SnapshotCountsTest {
         return new SnapshotInfo(new LogPosition(index, term), 0, cluster.membership, 20, 1);
     }
 
-    private InstallSnapshot chunk(long term, NodeId from, SnapshotInfo of, int offset, int length) {
-        return new InstallSnapshot(term, from, N3, of, offset, SnapshotBytes.of(ByteBuffer.allocate(length)));
+    private InstallSnapshot chunk(long term, NodeId from, SnapshotInfo snapshot, int offset, int length) {
+        return new InstallSnapshot(term, from, N3, snapshot, offset, SnapshotBytes.of(ByteBuffer.allocate(length)));
     }
 
     /** Server 1 leads term 1 and has committed up to this index. */
-    private void committed(long index) {
+    private void leaderCommits(long index) {
         cluster.ready(1, LEADER, 1)
                 .roleChanged()
                 .append(entries(1, index, 1))
@@ -54,7 +54,7 @@ class SnapshotCountsTest {
     @Test
     @DisplayName("snapshots that were taken, and snapshots that were installed")
     void takenAndInstalled() {
-        committed(9);
+        leaderCommits(9);
         RaftCore core = cluster.core(3, 1, 0);
         cluster.watch.onStep(N1, core, new Input.SnapshotTaken(snapshot(5, 1), 0, 0));
         cluster.watch.onStep(N3, core, new Input.SnapshotReceived(snapshot(5, 1)));
@@ -109,7 +109,7 @@ class SnapshotCountsTest {
 
     @Test
     @DisplayName("chunks of the current leader whose snapshot ends before the follower's acknowledged entries")
-    void behindTheTail() {
+    void beforeAcknowledgedEntries() {
         RaftCore core = cluster.core(3, 2, 8);
         cluster.watch.onSent(new AppendEntriesAccepted(2, N3, N1, 8));
 
@@ -123,7 +123,7 @@ class SnapshotCountsTest {
 
     @Test
     @DisplayName("chunks whose snapshot ends within the follower's acknowledged but uncommitted entries")
-    void insideTheTail() {
+    void withinUncommittedEntries() {
         RaftCore core = cluster.core(3, 2, 8);
         cluster.watch.onSent(new AppendEntriesAccepted(2, N3, N1, 8));
         Input chunk = new Input.Received(chunk(2, N1, snapshot(5, core.termAt(5)), 0, 5));
@@ -139,7 +139,7 @@ class SnapshotCountsTest {
     @Test
     @DisplayName("snapshots whose receiver has a longer log, or a log that conflicts with the committed one")
     void classifiesTheReceiversLog() {
-        committed(9);
+        leaderCommits(9);
         cluster.watch.onStep(N3, cluster.core(3, 1, 3), new Input.SnapshotReceived(snapshot(5, 1)));
         assertThat(count(Counter.SNAPSHOTS_ON_LONGER_LOG)).isZero();
         assertThat(count(Counter.SNAPSHOTS_ON_CONFLICTING_LOG)).isZero();
@@ -157,12 +157,12 @@ class SnapshotCountsTest {
     @Test
     @DisplayName("crashes after a snapshot is durable and before the log is compacted")
     void beforeTruncation() {
-        long kept = RaftConfig.defaults().snapshots().trailingEntries();
-        committed(kept + 9);
-        SnapshotInfo snapshot = snapshot(kept + 9, 1);
+        long trailingEntries = RaftConfig.defaults().snapshots().trailingEntries();
+        leaderCommits(trailingEntries + 9);
+        SnapshotInfo snapshot = snapshot(trailingEntries + 9, 1);
         cluster.watch.onSnapshotPublished(N1, snapshot);
-        cluster.watch.onStep(N1, cluster.core(1, 1, 0), new Input.SnapshotTaken(snapshot, kept, 0));
-        cluster.ready(1, LEADER, 1).compactTo(9).commit(kept + 9).unsynced();
+        cluster.watch.onStep(N1, cluster.core(1, 1, 0), new Input.SnapshotTaken(snapshot, trailingEntries, 0));
+        cluster.ready(1, LEADER, 1).compactTo(9).commit(trailingEntries + 9).unsynced();
         assertThat(cluster.watch.isLogTruncationPending(N1)).isTrue();
         cluster.watch.onLogPrefixDropped(N1);
         cluster.watch.onCrash(N1);
@@ -178,7 +178,7 @@ class SnapshotCountsTest {
     @Test
     @DisplayName("no lost suffix when a restart begins after a snapshot")
     void restarts() {
-        committed(9);
+        leaderCommits(9);
         cluster.startsAfter(3, snapshot(5, 1), new HardState(1, Optional.empty()), entries(6, 9, 1));
 
         assertThat(count(Counter.RESTARTS_LOST_SUFFIX)).isZero();

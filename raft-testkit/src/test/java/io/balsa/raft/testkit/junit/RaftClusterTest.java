@@ -69,21 +69,22 @@ final class RaftClusterTest {
     @Test
     @Tag("long")
     void aPartitionedLeaderIsReplacedAndCatchesUpAfterHealing() throws Exception {
-        long old = cluster.leader();
+        long formerLeader = cluster.leader();
 
-        cluster.partition(old);
+        cluster.partition(formerLeader);
         var read = client.read("1");
 
-        assertThat(cluster.followers()).hasSize(2).contains(old);
+        assertThat(cluster.followers()).hasSize(2).contains(formerLeader);
         assertThat(read.get()).isZero();
         client.propose(5L).get();
         cluster.heal();
-        assertThat(cluster.<Long>inspect(old, counter -> counter.total.get())).isEqualTo(5);
+        assertThat(cluster.<Long>inspect(formerLeader, counter -> counter.total.get()))
+                .isEqualTo(5);
     }
 
     @Test
     @Tag("long")
-    void waitsAndRequestsEndWithoutAQuorum() {
+    void waitsAndRequestsTimeOutWithoutAQuorum() {
         cluster.kill(1);
         cluster.kill(2);
         cluster.timeout(Duration.ofMillis(50));

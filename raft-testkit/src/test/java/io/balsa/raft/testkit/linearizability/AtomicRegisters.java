@@ -24,7 +24,7 @@ final class AtomicRegisters {
     private final List<Input> delayedRequests = new ArrayList<>();
     private final List<Operation<Input, Output>> history = new ArrayList<>();
     private long now;
-    private long written;
+    private long valueCount;
 
     /**
      * The parameters of a history.
@@ -105,6 +105,6 @@ final class AtomicRegisters {
     }
 
     private String value() {
-        return "v" + (shape.values == 0 ? ++written : draws.nextInt(shape.values));
+        return "v" + (shape.values == 0 ? ++valueCount : draws.nextInt(shape.values));
     }
 }

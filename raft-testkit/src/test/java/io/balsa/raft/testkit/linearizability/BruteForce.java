@@ -17,26 +17,27 @@ final class BruteForce {
         List<Operation<Input, Output>> chosen = new ArrayList<>();
         List<Operation<Input, Output>> unknown = new ArrayList<>();
         operations.forEach(operation -> (operation.output().isPresent() ? chosen : unknown).add(operation));
-        return someSubset(chosen, unknown, 0);
+        return anySubsetIsLinearizable(chosen, unknown, 0);
     }
 
-    private static boolean someSubset(
+    private static boolean anySubsetIsLinearizable(
             List<Operation<Input, Output>> chosen, List<Operation<Input, Output>> unknown, int next) {
         if (next == unknown.size()) {
-            return somePermutation(new ArrayList<>(chosen), 0);
+            return anyPermutationIsValid(new ArrayList<>(chosen), 0);
         }
-        List<Operation<Input, Output>> withIt = new ArrayList<>(chosen);
-        withIt.add(unknown.get(next));
-        return someSubset(chosen, unknown, next + 1) || someSubset(withIt, unknown, next + 1);
+        List<Operation<Input, Output>> withNext = new ArrayList<>(chosen);
+        withNext.add(unknown.get(next));
+        return anySubsetIsLinearizable(chosen, unknown, next + 1)
+                || anySubsetIsLinearizable(withNext, unknown, next + 1);
     }
 
-    private static boolean somePermutation(List<Operation<Input, Output>> order, int fixed) {
+    private static boolean anyPermutationIsValid(List<Operation<Input, Output>> order, int fixed) {
         if (fixed == order.size()) {
             return isWitness(order);
         }
         for (int i = fixed; i < order.size(); i++) {
             Collections.swap(order, fixed, i);
-            if (somePermutation(order, fixed + 1)) {
+            if (anyPermutationIsValid(order, fixed + 1)) {
                 return true;
             }
             Collections.swap(order, fixed, i);

@@ -16,18 +16,18 @@ class GuessTest {
      * All writes are concurrent, and return in the reverse order of their invocation. A reader sees them in invocation
      * order.
      */
-    private static History<RegisterModel.Input, RegisterModel.Output> history(boolean guessed) {
+    private static History<RegisterModel.Input, RegisterModel.Output> history(boolean withHints) {
         History<RegisterModel.Input, RegisterModel.Output> history = new History<>();
         long[] puts = new long[WRITES];
         for (int i = 0; i < WRITES; i++) {
             puts[i] = history.invoke("writer " + i, new RegisterModel.Put("k", "v" + i), 0);
         }
         for (int i = 0; i < WRITES; i++) {
-            if (guessed) {
+            if (withHints) {
                 history.guess(puts[i], 2L * i);
             }
             long get = history.invoke("reader", new RegisterModel.Get("k"), 0);
-            if (guessed) {
+            if (withHints) {
                 history.guess(get, 2L * i + 1);
             }
             history.complete(get, new RegisterModel.Value(Optional.of("v" + i)), 0);
@@ -38,8 +38,8 @@ class GuessTest {
         return history;
     }
 
-    private static Verdict check(boolean guessed) {
-        return LinearizabilityChecker.check(history(guessed), new RegisterModel(), LIMIT);
+    private static Verdict check(boolean withHints) {
+        return LinearizabilityChecker.check(history(withHints), new RegisterModel(), LIMIT);
     }
 
     @Test
@@ -63,12 +63,12 @@ class GuessTest {
     @DisplayName("may place some unknown operations and omit the others")
     void unknownOutcomes() {
         History<RegisterModel.Input, RegisterModel.Output> history = new History<>();
-        long lost = history.invoke("a", new RegisterModel.Put("k", "1"), 0);
-        history.unknown(lost);
+        long unknownPut = history.invoke("a", new RegisterModel.Put("k", "1"), 0);
+        history.unknown(unknownPut);
         history.unknown(history.invoke("b", new RegisterModel.Put("k", "2"), 0));
         long get = history.invoke("c", new RegisterModel.Get("k"), 0);
         history.complete(get, new RegisterModel.Value(Optional.of("1")), 0);
-        history.guess(lost, 1);
+        history.guess(unknownPut, 1);
         history.guess(get, 2);
 
         assertThat(LinearizabilityChecker.check(history, new RegisterModel(), LIMIT))
@@ -93,14 +93,14 @@ class GuessTest {
     @Test
     @DisplayName("does not change the verdict if it is wrong")
     void isHarmless() {
-        assertThat(LinearizabilityChecker.check(guessedWrongly("1"), new RegisterModel(), LIMIT))
+        assertThat(LinearizabilityChecker.check(wronglyHintedHistory("1"), new RegisterModel(), LIMIT))
                 .isInstanceOf(Verdict.Linearizable.class);
-        assertThat(LinearizabilityChecker.check(guessedWrongly("3"), new RegisterModel(), LIMIT))
+        assertThat(LinearizabilityChecker.check(wronglyHintedHistory("3"), new RegisterModel(), LIMIT))
                 .isInstanceOf(Verdict.NotLinearizable.class);
     }
 
     /** Two writes, one of which is hinted to be the last, and a final read of this value. */
-    private static History<RegisterModel.Input, RegisterModel.Output> guessedWrongly(String read) {
+    private static History<RegisterModel.Input, RegisterModel.Output> wronglyHintedHistory(String readValue) {
         History<RegisterModel.Input, RegisterModel.Output> history = new History<>();
         long first = history.invoke("a", new RegisterModel.Put("k", "1"), 0);
         long second = history.invoke("b", new RegisterModel.Put("k", "2"), 0);
@@ -110,7 +110,7 @@ class GuessTest {
         history.complete(second, new RegisterModel.Done(), 0);
         long get = history.invoke("c", new RegisterModel.Get("k"), 0);
         history.guess(get, 3);
-        history.complete(get, new RegisterModel.Value(Optional.of(read)), 0);
+        history.complete(get, new RegisterModel.Value(Optional.of(readValue)), 0);
         return history;
     }
 }

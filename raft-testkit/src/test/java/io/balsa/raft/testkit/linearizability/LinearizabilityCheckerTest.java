@@ -248,7 +248,7 @@ class LinearizabilityCheckerTest {
     @ValueSource(ints = {0, 1, 20, 39, 40})
     @DisplayName("lets any number of equal unknown operations take effect")
     void appliesEqualUnknownOperations(int sum) {
-        assertThat(LinearizabilityChecker.check(afterFortyUnknown(sum), new Counter(), LIMIT))
+        assertThat(LinearizabilityChecker.check(readAfterFortyUnknownIncrements(sum), new Counter(), LIMIT))
                 .isInstanceOf(Verdict.Linearizable.class);
     }
 
@@ -256,11 +256,11 @@ class LinearizabilityCheckerTest {
     @ValueSource(ints = {-1, 41})
     @DisplayName("applies each unknown operation at most once")
     void appliesEachUnknownOperationAtMostOnce(int sum) {
-        assertThat(LinearizabilityChecker.check(afterFortyUnknown(sum), new Counter(), LIMIT))
+        assertThat(LinearizabilityChecker.check(readAfterFortyUnknownIncrements(sum), new Counter(), LIMIT))
                 .isInstanceOf(Verdict.NotLinearizable.class);
     }
 
-    private static History<Integer, Integer> afterFortyUnknown(int sum) {
+    private static History<Integer, Integer> readAfterFortyUnknownIncrements(int sum) {
         History<Integer, Integer> history = new History<>();
         for (int i = 0; i < 40; i++) {
             history.unknown(history.invoke("c", 1, i));

@@ -151,8 +151,8 @@ class RandomHistoriesTest {
             Draws draws = new Draws(seed);
             Shape shape = new Shape(2 + draws.nextInt(2), keys, 2, 0.3 * draws.nextInt(3) / 2);
             List<Operation<Input, Output>> operations = new AtomicRegisters(draws, shape).run(1 + draws.nextInt(6));
-            int wrong = draws.nextInt(6);
-            for (int i = 0; i < wrong; i++) {
+            int randomizedResponses = draws.nextInt(6);
+            for (int i = 0; i < randomizedResponses; i++) {
                 randomizeOneResponse(operations, draws);
             }
             operations.sort(Comparator.comparing(Operation::begin));

@@ -39,12 +39,12 @@ final class RegisterMap {
             registers.remove(delete.key());
         }
         if (input instanceof Cas cas) {
-            boolean holds = read(cas.key()).equals(cas.expected());
-            if (holds) {
+            boolean matches = read(cas.key()).equals(cas.expected());
+            if (matches) {
                 registers.remove(cas.key());
                 cas.value().ifPresent(value -> registers.put(cas.key(), value));
             }
-            return new Swapped(holds);
+            return new Swapped(matches);
         }
         return new Done();
     }

@@ -33,10 +33,10 @@ public final class ClusterTrial implements LongFunction<String> {
      */
     private static String verdict(Throwable failure) {
         Optional<Violation> violation = FailureCauses.violationIn(failure);
-if (violation.isPresent()) {
-return violation.get().invariant() + "\t" + violation.get().getMessage();
-}
-Throwable root = failure;
+        if (violation.isPresent()) {
+            return violation.get().invariant() + "\t" + violation.get().getMessage();
+        }
+        Throwable root = failure;
         while (root.getCause() != null) {
             root = root.getCause();
         }

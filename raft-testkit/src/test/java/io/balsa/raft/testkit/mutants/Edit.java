@@ -24,9 +24,10 @@ record Edit(List<Token> before, List<Token> removed, List<Token> added, List<Tok
             while (end < hunk.size() && !hunk.get(end).startsWith(" ")) {
                 end++;
             }
-            int from = count(hunk.subList(0, first), '-');
-            int to = count(hunk.subList(0, end), '-');
-            List<Token> added = changed.subList(count(hunk.subList(0, first), '+'), count(hunk.subList(0, end), '+'));
+            int from = countTokens(hunk.subList(0, first), '-');
+            int to = countTokens(hunk.subList(0, end), '-');
+            List<Token> added =
+                    changed.subList(countTokens(hunk.subList(0, first), '+'), countTokens(hunk.subList(0, end), '+'));
             if (from < to || !added.isEmpty()) {
                 edits.add(new Edit(old.subList(0, from), old.subList(from, to), added, old.subList(to, old.size())));
             }
@@ -35,7 +36,7 @@ record Edit(List<Token> before, List<Token> removed, List<Token> added, List<Tok
         return edits;
     }
 
-    private static int count(List<String> lines, char sign) {
+    private static int countTokens(List<String> lines, char sign) {
         return Token.allIn(side(lines, sign)).size();
     }
 

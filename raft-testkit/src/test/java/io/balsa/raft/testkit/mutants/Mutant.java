@@ -33,7 +33,7 @@ import java.util.stream.Stream;
 record Mutant(String name, Map<String, String> header, Patch patch) {
 
     private static final String SUFFIX = ".patch";
-    private static final List<String> HEADER = List.of("bug", "reference", "breaks", "kind", "shows");
+    private static final List<String> REQUIRED_KEYS = List.of("bug", "reference", "breaks", "kind", "shows");
 
     /** All mutants in this folder, by name. */
     static List<Mutant> allIn(Path folder) throws IOException {
@@ -58,10 +58,11 @@ record Mutant(String name, Map<String, String> header, Patch patch) {
             String[] parts = lines.get(at).substring(2).split(": ", 2);
             header.put(parts[0], parts.length < 2 ? "" : parts[1].strip());
         }
-        Set<String> required = new TreeSet<>(header.keySet());
-        required.remove("needs");
-        if (!required.equals(Set.copyOf(HEADER)) || header.containsValue("")) {
-            throw new IllegalArgumentException(name + " must begin with all of " + HEADER + ", not " + header.keySet());
+        Set<String> keys = new TreeSet<>(header.keySet());
+        keys.remove("needs");
+        if (!keys.equals(Set.copyOf(REQUIRED_KEYS)) || header.containsValue("")) {
+            throw new IllegalArgumentException(
+                    name + " must begin with all of " + REQUIRED_KEYS + ", not " + header.keySet());
         }
         if (!List.of("safety", "liveness").contains(header.get("kind"))) {
             throw new IllegalArgumentException(name + " has an unknown kind: " + header.get("kind"));
@@ -95,13 +96,13 @@ record Mutant(String name, Map<String, String> header, Patch patch) {
                     .toList();
         }
         return LongStream.iterate(from, seed -> seed + 1)
-                .filter(seed -> seed == from || suits(seed))
+                .filter(seed -> seed == from || canBeExposedBy(seed))
                 .limit(count)
                 .boxed()
                 .toList();
     }
 
-    private boolean suits(long seed) {
+    private boolean canBeExposedBy(long seed) {
         Plan plan = Plan.of(seed);
         boolean isLongWithFewFaults = plan.hasMildFaults() || plan.timing().checksStability();
         if (isLongWithFewFaults

@@ -63,7 +63,7 @@ final class MutantRunner {
         MutantBuild build = new MutantBuild(ROOT, TARGET);
         Map<String, Path> classes = mutants.stream().collect(Collectors.toMap(Mutant::name, build::build));
         Path unchanged = emptyClassFolder();
-        Set<Long> checked = ConcurrentHashMap.newKeySet();
+        Set<Long> seedsCheckedWithoutMutant = ConcurrentHashMap.newKeySet();
         List<Optional<String>> survivors = forEach(mutants, (search, mutant) -> {
             Search.Loading loading =
                     mutant.patch().mayChangeStaticState() ? Search.Loading.NEW_LOADER : Search.Loading.HOT_SWAP;
@@ -72,7 +72,7 @@ final class MutantRunner {
             if (kill.isEmpty()) {
                 return Optional.of(mutant.name());
             }
-            if (checked.add(kill.get().seed())) {
+            if (seedsCheckedWithoutMutant.add(kill.get().seed())) {
                 search.search(
                                 unchanged,
                                 Search.Loading.HOT_SWAP,

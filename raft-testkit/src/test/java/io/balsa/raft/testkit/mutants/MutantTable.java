@@ -20,7 +20,7 @@ class MutantTable {
     private static final String ONLY = System.getProperty("mutants.only", "");
 
     /** The value of {@code mutants.only} that selects the mutants without a recorded seed. */
-    private static final String OPEN = "open";
+    private static final String WITHOUT_SEED = "open";
 
     @Test
     @DisplayName("are all killed within their seed budget")
@@ -29,7 +29,8 @@ class MutantTable {
         Killers recorded = Killers.read(MutantRunner.KILLERS);
         Killers refreshed = Killers.read(MutantRunner.KILLERS);
         List<Mutant> chosen = mutants.stream()
-                .filter(mutant -> ONLY.equals(OPEN) ? recorded.of(mutant).seed().isEmpty() : mutant.isSelectedBy(ONLY))
+                .filter(mutant ->
+                        ONLY.equals(WITHOUT_SEED) ? recorded.of(mutant).seed().isEmpty() : mutant.isSelectedBy(ONLY))
                 .toList();
         assertThat(chosen).as("mutants chosen by '%s'", ONLY).isNotEmpty();
         ToLongFunction<Mutant> first = mutant -> Long.getLong("mutants.from", recorded.firstSeed(mutant));

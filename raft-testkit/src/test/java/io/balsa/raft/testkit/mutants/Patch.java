@@ -103,20 +103,20 @@ final class Patch {
                 .map(edit -> Map.entry(edit.locate(tokens), edit))
                 .sorted(Map.Entry.comparingByKey())
                 .toList();
-        int copied = source.indexOf(';', tokens.get(0).start()) + 1; // the package declaration
-        StringBuilder patched = new StringBuilder(source.substring(0, copied)).append(imports(edits, sources));
+        int copiedUpTo = source.indexOf(';', tokens.get(0).start()) + 1; // the package declaration
+        StringBuilder patched = new StringBuilder(source.substring(0, copiedUpTo)).append(imports(edits, sources));
         for (Map.Entry<Integer, Edit> place : placed) {
             Edit edit = place.getValue();
             int start = tokens.get(place.getKey()).start();
-            if (start < copied) {
+            if (start < copiedUpTo) {
                 throw new IllegalStateException("two edits overlap at" + Token.join(edit.removed()));
             }
-            patched.append(source, copied, start).append(Token.join(edit.added()));
-            copied = edit.removed().isEmpty()
+            patched.append(source, copiedUpTo, start).append(Token.join(edit.added()));
+            copiedUpTo = edit.removed().isEmpty()
                     ? start
                     : tokens.get(place.getKey() + edit.removed().size() - 1).end();
         }
-        return patched.append(source.substring(copied)).toString();
+        return patched.append(source.substring(copiedUpTo)).toString();
     }
 
     /**

@@ -66,14 +66,14 @@ class PatchTest {
 
     @Test
     @DisplayName("is refused if it changes only a comment")
-    void needsCode() {
+    void refusesACommentOnlyChange() {
         assertThatThrownBy(() -> Patch.of(List.of("+++ b/Gate.java", "@@", "-// one", "+// two")))
                 .hasMessageContaining("changes no code");
     }
 
     @Test
     @DisplayName("yields the same code after every comment is reworded, every line rewrapped and every class moved")
-    void survivesInEveryMutant() throws IOException {
+    void everyMutantToleratesRefactoring() throws IOException {
         Sources original = new Sources(MutantRunner.ROOT);
         Map<Patch, Map<Sources.Source, String>> expected = new LinkedHashMap<>();
         for (Mutant mutant : Mutant.allIn(MutantRunner.PATCHES)) {

@@ -43,7 +43,7 @@ final class Search implements Closeable {
     /** How long a seed may take before it counts as hung. A normal run takes about a second. */
     static final int SEED_TIMEOUT_SECONDS = Integer.getInteger("mutants.hung", 60);
 
-    private static final String END = "";
+    private static final String END_OF_REPLIES = "";
 
     private final Path errors;
 
@@ -65,7 +65,7 @@ final class Search implements Closeable {
             requests.flush();
             for (long seed : seeds) {
                 String reply = replies.poll(SEED_TIMEOUT_SECONDS, TimeUnit.SECONDS);
-                if (reply == null || reply.equals(END)) {
+                if (reply == null || reply.equals(END_OF_REPLIES)) {
                     close();
                     if (reply != null) { // the worker catches a mutant's errors, so its death is not a kill
                         throw new IllegalStateException(
@@ -120,7 +120,7 @@ final class Search implements Closeable {
         } catch (IOException | UncheckedIOException e) {
             // The worker was killed while writing, which also ends its replies.
         }
-        replies.add(END);
+        replies.add(END_OF_REPLIES);
     }
 
     @Override

@@ -86,7 +86,7 @@ class CatchUpRulesTest {
 
     @Test
     @DisplayName("accepts a learner that has all entries from before the leader's term")
-    void hasAll() {
+    void hasAllEntries() {
         learnerHas(9);
 
         promote();
@@ -94,7 +94,7 @@ class CatchUpRulesTest {
 
     @Test
     @DisplayName("rejects a learner that lacks an entry from before the leader's term (L6)")
-    void hasLess() {
+    void lacksAnEntry() {
         learnerHas(8);
 
         assertViolates("L6", this::promote);

@@ -48,7 +48,7 @@ class DurabilityOracleTest {
 
         @Test
         @DisplayName("reject a write of a term lower than the previous one")
-        void termIsWrittenBack() {
+        void lowerTermIsWritten() {
             assertViolates("D1", () -> cluster.step(N2).votes(1, N3).term(2).unsynced());
         }
 
@@ -249,7 +249,7 @@ class DurabilityOracleTest {
 
         @Test
         @DisplayName("reject a log whose end differs from what was written")
-        void endsElsewhere() {
+        void lastIndexDiffers() {
             assertViolates("D6", () -> cluster.step(N2).endsAt(1).unsynced());
         }
     }

@@ -32,12 +32,12 @@ import org.junit.jupiter.api.Test;
 @DisplayName("The oracle's election and lease checks on a real core")
 class ElectionRulesTest {
 
-    private static final RaftConfig PLAIN = RaftConfig.defaults();
-    private static final RaftConfig LEASES =
+    private static final RaftConfig WITHOUT_LEASES = RaftConfig.defaults();
+    private static final RaftConfig WITH_LEASES =
             RaftConfig.builder().leaseReads(true).build();
-    private static final long LEASE = (long) (0.9 * TIMEOUT);
+    private static final long LEASE_NANOS = (long) (0.9 * TIMEOUT);
     private static final long NEVER = Long.MAX_VALUE / 4;
-    private static final RequestVote REQUEST = new RequestVote(1, THIRD, SELF, LogPosition.ZERO);
+    private static final RequestVote VOTE_REQUEST = new RequestVote(1, THIRD, SELF, LogPosition.ZERO);
 
     private static void heartbeatFromOther(RealServer server) {
         server.receive(new Heartbeat(1, OTHER, SELF, 0, 1));
@@ -47,7 +47,7 @@ class ElectionRulesTest {
     @DisplayName("for the target of a transfer")
     class TransferTarget {
 
-        private final RealServer server = new RealServer(PLAIN, CoreOptions.DEFAULT);
+        private final RealServer server = new RealServer(WITHOUT_LEASES, CoreOptions.DEFAULT);
         private final TimeoutNow request = new TimeoutNow(1, OTHER, SELF);
 
         @Test
@@ -87,15 +87,15 @@ class ElectionRulesTest {
         @Test
         @DisplayName("reject a vote soon after startup, when a leader may still hold a lease from before (L4 and R3)")
         void voteSoonAfterStartup() {
-            RealServer inEarlierTerm = new RealServer(LEASES, CoreOptions.DEFAULT);
+            RealServer inEarlierTerm = new RealServer(WITH_LEASES, CoreOptions.DEFAULT);
             assertViolates("L4", () -> {
-                inEarlierTerm.receive(REQUEST);
+                inEarlierTerm.receive(VOTE_REQUEST);
                 inEarlierTerm.advanceTime(1);
             });
-            RealServer inSameTerm = new RealServer(LEASES, CoreOptions.DEFAULT);
+            RealServer inSameTerm = new RealServer(WITH_LEASES, CoreOptions.DEFAULT);
             inSameTerm.receive(new HeartbeatReply(1, OTHER, SELF, 1)); // moves it to term 1
             assertViolates("R3", () -> {
-                inSameTerm.receive(REQUEST);
+                inSameTerm.receive(VOTE_REQUEST);
                 inSameTerm.advanceTime(1);
             });
         }
@@ -103,10 +103,10 @@ class ElectionRulesTest {
         @Test
         @DisplayName("accept a server that refuses, and votes once the lease has expired")
         void refuses() {
-            RealServer server = new RealServer(LEASES, RealServer.options(LEASE, NEVER));
-            server.receive(REQUEST);
+            RealServer server = new RealServer(WITH_LEASES, RealServer.options(LEASE_NANOS, NEVER));
+            server.receive(VOTE_REQUEST);
             server.advanceTime(TIMEOUT);
-            server.receive(REQUEST);
+            server.receive(VOTE_REQUEST);
             server.advanceTime(1);
 
             assertThat(server.core.votedFor()).contains(THIRD);
@@ -129,7 +129,7 @@ class ElectionRulesTest {
         @Test
         @DisplayName("accept a pre-vote granted because the leader is gone")
         void leaderIsGone() {
-            RealServer server = follower(PLAIN);
+            RealServer server = follower(WITHOUT_LEASES);
             server.step(new Input.PeerGone(OTHER));
             server.receive(preVote);
 
@@ -139,7 +139,7 @@ class ElectionRulesTest {
         @Test
         @DisplayName("reject a pre-vote granted because another server is gone (L4)")
         void anotherServerIsGone() {
-            RealServer server = follower(PLAIN);
+            RealServer server = follower(WITHOUT_LEASES);
             server.step(new Input.PeerGone(THIRD));
             server.receive(preVote);
 
@@ -149,7 +149,7 @@ class ElectionRulesTest {
         @Test
         @DisplayName("reject a pre-vote granted after renewed contact with the leader (L4)")
         void leaderHeardAgain() {
-            RealServer server = follower(PLAIN);
+            RealServer server = follower(WITHOUT_LEASES);
             server.step(new Input.PeerGone(OTHER));
             heartbeatFromOther(server);
             server.receive(preVote);
@@ -160,7 +160,7 @@ class ElectionRulesTest {
         @Test
         @DisplayName("reject a pre-vote granted while the leader may still hold a lease (L4)")
         void preVoteDuringLease() {
-            RealServer server = follower(LEASES); // the oracle assumes leases, but the core does not
+            RealServer server = follower(WITH_LEASES); // the oracle assumes leases, but the core does not
             server.step(new Input.PeerGone(OTHER));
 
             assertViolates("L4", () -> server.receive(preVote));
@@ -174,7 +174,7 @@ class ElectionRulesTest {
         @Test
         @DisplayName("accept longer waits of servers with a lower priority")
         void priorities() {
-            RealServer server = new RealServer(PLAIN, CoreOptions.DEFAULT, 0, 1, 2);
+            RealServer server = new RealServer(WITHOUT_LEASES, CoreOptions.DEFAULT, 0, 1, 2);
             heartbeatFromOther(server);
             server.advanceTime(1);
 
@@ -186,7 +186,7 @@ class ElectionRulesTest {
         @Test
         @DisplayName("accept a refusal of a repeated vote request after priorities were removed")
         void refusesAVoteThatItGranted() {
-            RealServer server = new RealServer(PLAIN, CoreOptions.DEFAULT, 0, 1, 2);
+            RealServer server = new RealServer(WITHOUT_LEASES, CoreOptions.DEFAULT, 0, 1, 2);
             RequestVote request = new RequestVote(1, OTHER, SELF, LogPosition.ZERO);
             server.receive(request);
             Membership equalPriorities =
@@ -223,7 +223,7 @@ class ElectionRulesTest {
 
         @Test
         @DisplayName("reject a server that keeps waiting although its disk is within maxSyncDelay (L1)")
-        void waitsWithoutReason() {
+        void waitsWithinMaxSyncDelay() {
             RealServer server = withStalledDisk(Duration.ofSeconds(60));
 
             assertViolates("L1", () -> {
@@ -248,13 +248,13 @@ class ElectionRulesTest {
         @Test
         @DisplayName("accept a lease that starts when the leader sends the heartbeats that a quorum then acknowledges")
         void allowed() {
-            requestLeaseRead(new RealServer(LEASES, RealServer.options(LEASE, NEVER)));
+            requestLeaseRead(new RealServer(WITH_LEASES, RealServer.options(LEASE_NANOS, NEVER)));
         }
 
         @Test
         @DisplayName("reject a longer lease (R3)")
         void tooLong() {
-            RealServer server = new RealServer(LEASES, RealServer.options(TIMEOUT, NEVER));
+            RealServer server = new RealServer(WITH_LEASES, RealServer.options(TIMEOUT, NEVER));
 
             assertViolates("R3", () -> requestLeaseRead(server));
         }
@@ -262,7 +262,7 @@ class ElectionRulesTest {
         @Test
         @DisplayName("reject a lease when leases are disabled (R3)")
         void noLeases() {
-            RealServer server = new RealServer(PLAIN, RealServer.options(LEASE, NEVER));
+            RealServer server = new RealServer(WITHOUT_LEASES, RealServer.options(LEASE_NANOS, NEVER));
 
             assertViolates("R3", () -> requestLeaseRead(server));
         }

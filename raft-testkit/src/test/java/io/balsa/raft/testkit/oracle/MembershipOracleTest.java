@@ -245,7 +245,7 @@ class MembershipOracleTest {
 
         @Test
         @DisplayName("reject a commit by a majority of only the old or only the new voters")
-        void commitsByOneHalf() {
+        void commitsByOneMajority() {
             leaderAppends(membershipEntry(2, 1, JOINT), N2);
             assertViolates("M4", () -> cluster.step(N1).commits(2).unsynced());
 
@@ -262,7 +262,7 @@ class MembershipOracleTest {
 
         @Test
         @DisplayName("reject an election by a majority of only the new voters")
-        void electsByOneHalf() {
+        void electsByOneMajority() {
             replicateNoOpTo(N3);
             cluster.step(N3).appends(membershipEntry(2, 1, JOINT)).synced();
             cluster.collectsVotes(N3, 2, N3, N4);
@@ -283,7 +283,7 @@ class MembershipOracleTest {
 
         @Test
         @DisplayName("accept a campaign by a voter of either of its last two memberships")
-        void allowsOutgoing() {
+        void allowsAVoterOfEitherMembershipToCampaign() {
             appendLeaderRemoval();
             cluster.restarts(N1, state(1, N1), noOp(1, 1), membershipEntry(2, 1, voters(2, 3)));
             cluster.step(N1).role(RaftRole.PRE_CANDIDATE).unsynced(); // dissertation, section 4.2.2
@@ -326,8 +326,8 @@ class MembershipOracleTest {
         @DisplayName("reject a demoted voter that campaigns (M5)")
         void demoted() {
             replicateNoOpTo(N3);
-            Membership without3 = members(new long[] {1, 2}, new long[0], new long[] {3});
-            leaderAppends(membershipEntry(2, 1, without3), N2, N3);
+            Membership server3Demoted = members(new long[] {1, 2}, new long[0], new long[] {3});
+            leaderAppends(membershipEntry(2, 1, server3Demoted), N2, N3);
             cluster.step(N1).commits(2).unsynced();
             cluster.step(N3).commits(2).role(RaftRole.LEARNER).unsynced();
 

@@ -32,32 +32,32 @@ class MessageEffectsTest {
     @Test
     @DisplayName("adopt the later term of any message except a PreVote")
     void term() {
-        assertThat(allowing(new Durable(3, Optional.empty(), 5, 1)))
+        assertThat(messagesThatPermit(new Durable(3, Optional.empty(), 5, 1)))
                 .containsExactly("RequestVote 3", "PreVoteReply 3", "Heartbeat 3", "TimeoutNow 3", "AppendEntries 3");
     }
 
     @Test
     @DisplayName("vote only for the sender of a RequestVote, in its term")
     void vote() {
-        assertThat(allowing(new Durable(2, Optional.of(N2), 5, 1))).containsExactly("RequestVote 2");
-        assertThat(allowing(new Durable(3, Optional.of(N2), 5, 1))).containsExactly("RequestVote 3");
-        assertThat(allowing(new Durable(2, Optional.of(N3), 5, 1))).isEmpty();
+        assertThat(messagesThatPermit(new Durable(2, Optional.of(N2), 5, 1))).containsExactly("RequestVote 2");
+        assertThat(messagesThatPermit(new Durable(3, Optional.of(N2), 5, 1))).containsExactly("RequestVote 3");
+        assertThat(messagesThatPermit(new Durable(2, Optional.of(N3), 5, 1))).isEmpty();
     }
 
     @Test
     @DisplayName("start an election on a current TimeoutNow, but not on a refused pre-vote")
     void election() {
-        assertThat(allowing(new Durable(3, Optional.of(N1), 5, 1))).containsExactly("TimeoutNow 2");
+        assertThat(messagesThatPermit(new Durable(3, Optional.of(N1), 5, 1))).containsExactly("TimeoutNow 2");
     }
 
     @Test
     @DisplayName("change its log only by storing the entries of an AppendEntries of its term")
     void log() {
-        assertThat(allowing(new Durable(2, Optional.empty(), 7, 1))).containsExactly("AppendEntries 2");
-        assertThat(allowing(new Durable(2, Optional.empty(), 4, 1))).isEmpty();
+        assertThat(messagesThatPermit(new Durable(2, Optional.empty(), 7, 1))).containsExactly("AppendEntries 2");
+        assertThat(messagesThatPermit(new Durable(2, Optional.empty(), 4, 1))).isEmpty();
     }
 
-    private static List<String> allowing(Durable after) {
+    private static List<String> messagesThatPermit(Durable after) {
         return LongStream.rangeClosed(1, 3)
                 .boxed()
                 .flatMap(MessageEffectsTest::messagesOf)

@@ -39,7 +39,7 @@ class OracleSpeedTest {
 
     private static final int ROUNDS = Integer.getInteger("rounds", 40_000);
     // Each quarter of the run is timed in slices. Only the fastest slice counts, because it had the least contention.
-    private static final int SLICES = 20;
+    private static final int SLICES_PER_QUARTER = 20;
 
     private final Membership membership = Membership.ofVoters(LongStream.rangeClosed(1, 5)
             .mapToObj(id -> Member.of(id, "fast:" + id))
@@ -52,18 +52,18 @@ class OracleSpeedTest {
 
     @Test
     @DisplayName("takes constant time per call, however long the logs are")
-    void isFast() {
-        begin();
+    void takesConstantTime() {
+        electLeader();
         long[] best = {Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE};
         long last = 1;
-        for (int slice = 0; slice < best.length * SLICES; slice++) {
+        for (int slice = 0; slice < best.length * SLICES_PER_QUARTER; slice++) {
             calls = 0;
             long startNanos = cpuNanos();
-            for (int i = 0; i < ROUNDS / SLICES; i++) {
+            for (int i = 0; i < ROUNDS / SLICES_PER_QUARTER; i++) {
                 round(++last);
             }
-            int part = slice / SLICES;
-            best[part] = Math.min(best[part], (cpuNanos() - startNanos) / calls);
+            int quarter = slice / SLICES_PER_QUARTER;
+            best[quarter] = Math.min(best[quarter], (cpuNanos() - startNanos) / calls);
         }
         System.out.printf("a call takes %s ns at best in the quarters of %d entries%n", Arrays.toString(best), last);
 
@@ -100,7 +100,7 @@ class OracleSpeedTest {
                 new Ready.Status(role, 1, Optional.of(leader), commit, last));
     }
 
-    private void begin() {
+    private void electLeader() {
         HardState voted = new HardState(1, Optional.of(leader));
         for (NodeId id : ids) {
             StoredState stored = new StoredState(

@@ -234,9 +234,9 @@ class SafetyOracleTest {
     @DisplayName("reject a log that differs from the server's committed prefix, in the full check (S9)")
     void losesItsPrefix() {
         CommittedLog committedLog = new CommittedLog(cluster.initialMembership);
-        LogMirror right = new LogMirror(committedLog, new LoggedMemberships.Entry(0, cluster.initialMembership));
-        right.append(entry(1, 1, "x"), EntryHashes.of(entry(1, 1, "x")));
-        committedLog.extend(right, 1, 1);
+        LogMirror correctLog = new LogMirror(committedLog, new LoggedMemberships.Entry(0, cluster.initialMembership));
+        correctLog.append(entry(1, 1, "x"), EntryHashes.of(entry(1, 1, "x")));
+        committedLog.extend(correctLog, 1, 1);
         ServerView view = new ServerView(N1, Optional.empty(), committedLog, cluster.initialMembership);
         view.log.append(entry(1, 1, "y"), EntryHashes.of(entry(1, 1, "y")));
         view.hasStarted = true;
@@ -281,7 +281,7 @@ class SafetyOracleTest {
 
     @Test
     @DisplayName("accept an indirect commit while another server has an entry of a later term at that index")
-    void allowsALaterTermBesideAnIndirectCommitment() {
+    void allowsAnIndirectCommitDespiteALaterTermElsewhere() {
         ScriptedCluster five = ScriptedCluster.of(5, 0);
         EntryRun ofTerm2 = entry(2, 2, "two");
         five.elect(N1, 1, N1, N2, N3);

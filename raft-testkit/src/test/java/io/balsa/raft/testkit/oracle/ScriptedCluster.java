@@ -13,7 +13,6 @@ import io.balsa.raft.core.Input;
 import io.balsa.raft.core.Notice;
 import io.balsa.raft.core.Ready;
 import io.balsa.raft.core.SnapshotWork;
-
 import io.balsa.raft.message.Message;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
@@ -94,7 +93,10 @@ public final class ScriptedCluster {
     }
 
     private static Membership membership(int voters, int learners) {
-        return members(LongStream.rangeClosed(1, voters).toArray(), new long[0], LongStream.rangeClosed(voters + 1, voters + learners).toArray());
+        return members(
+                LongStream.rangeClosed(1, voters).toArray(),
+                new long[0],
+                LongStream.rangeClosed(voters + 1, voters + learners).toArray());
     }
 
     /** A membership of these voters and no learners. */
@@ -203,7 +205,7 @@ public final class ScriptedCluster {
         private final List<Notice> notices = new ArrayList<>();
         private Optional<HardState> hardState = Optional.empty();
         private SnapshotWork snapshots = SnapshotWork.NONE;
-        private Optional<Membership> claimed = Optional.empty();
+        private Optional<Membership> membershipOverride = Optional.empty();
 
         private Step(NodeId id) {
             this.id = id;
@@ -274,7 +276,7 @@ public final class ScriptedCluster {
         }
 
         Step usesMembership(Membership membership) {
-            claimed = Optional.of(membership);
+            membershipOverride = Optional.of(membership);
             return this;
         }
 
@@ -290,12 +292,13 @@ public final class ScriptedCluster {
 
         /** Shows the Ready to the oracle without syncing it. */
         void unsynced() {
-            
+
             Ready ready = new Ready(
                     ++server.number,
                     messages,
                     new Ready.Metadata(hardState, false),
-                    entries, List.of(),
+                    entries,
+                    List.of(),
                     List.of(),
                     snapshots,
                     List.of(),
@@ -305,7 +308,10 @@ public final class ScriptedCluster {
             oracle.onReady(
                     id,
                     new CoreState(
-                            claimed.orElse(latest.getValue()), latest.getKey(), server.baseIndex, server.durableIndex),
+                            membershipOverride.orElse(latest.getValue()),
+                            latest.getKey(),
+                            server.baseIndex,
+                            server.durableIndex),
                     ready);
         }
 

@@ -20,7 +20,7 @@ class SessionRulesTest {
 
     private static final long TERM = 3;
     private static final long SESSION = 10;
-    private static final long EXPIRY = 20;
+    private static final long EXPIRY_ENTRIES = 20;
     private static final byte[] RESULT = "result".getBytes(UTF_8);
     private static final SessionRequest OTHER_SESSION_COMMAND =
             new SessionRequest.Command(13, 1, 0, ByteBuffer.allocate(1));
@@ -29,7 +29,7 @@ class SessionRulesTest {
 
     @BeforeEach
     void open() {
-        applies(SESSION, new SessionRequest.Open(EXPIRY), new SessionAnswer.Opened(SESSION));
+        applies(SESSION, new SessionRequest.Open(EXPIRY_ENTRIES), new SessionAnswer.Opened(SESSION));
     }
 
     private void applies(long index, SessionRequest request, SessionAnswer answer) {
@@ -51,7 +51,7 @@ class SessionRulesTest {
 
     @Test
     @DisplayName("accept a duplicate that gets its first result until the client acknowledges it")
-    void repeats() {
+    void acceptsDuplicates() {
         applies(11, command(1, 0, "a"), executed(11, false));
         applies(12, command(1, 0, "a"), executed(11, true));
         applies(13, command(2, 1, "b"), executed(13, false));
@@ -61,11 +61,11 @@ class SessionRulesTest {
     }
 
     /** Session 10 uses up the limit on stored results that all sessions share. Then session 13 is opened. */
-    private void fill() {
+    private void reachTheResultLimit() {
         rules.limitTo(new SessionLimits(5, 2, 2, 100, 100));
         applies(11, command(1, 0, "a"), executed(11, false));
         applies(12, command(2, 0, "b"), executed(12, false));
-        applies(13, new SessionRequest.Open(EXPIRY), new SessionAnswer.Opened(13));
+        applies(13, new SessionRequest.Open(EXPIRY_ENTRIES), new SessionAnswer.Opened(13));
     }
 
     /** Library level 3 gives sessions ids that are not log indexes, and lets one session evict another's results. */
@@ -78,7 +78,7 @@ class SessionRulesTest {
     @Test
     @DisplayName("reject executing a command below level 3 once the limit on stored results is reached")
     void reclaimsTooEarly() {
-        fill();
+        reachTheResultLimit();
 
         assertViolates("R4", () -> applies(14, OTHER_SESSION_COMMAND, executed(14, false)));
     }
@@ -86,7 +86,7 @@ class SessionRulesTest {
     @Test
     @DisplayName("reject refusing a command at level 3 instead of reclaiming other sessions' results")
     void doesNotReclaim() {
-        fill();
+        reachTheResultLimit();
         activateLevelThree(14);
 
         assertViolates("R4", () -> applies(15, OTHER_SESSION_COMMAND, refused(SessionRefusal.TOO_MANY_UNACKNOWLEDGED)));
@@ -95,7 +95,7 @@ class SessionRulesTest {
     @Test
     @DisplayName("reject a command that is run again after its result was reclaimed")
     void runsAgainAfterReclaiming() {
-        fill();
+        reachTheResultLimit();
         activateLevelThree(14);
         applies(15, OTHER_SESSION_COMMAND, executed(15, false));
         applies(16, command(1, 0, "a"), refused(SessionRefusal.ALREADY_ACKNOWLEDGED));
@@ -108,17 +108,18 @@ class SessionRulesTest {
     void idIsAnIndex() {
         activateLevelThree(11);
 
-        assertViolates("R4", () -> applies(12, new SessionRequest.Open(EXPIRY), new SessionAnswer.Opened(12)));
+        assertViolates("R4", () -> applies(12, new SessionRequest.Open(EXPIRY_ENTRIES), new SessionAnswer.Opened(12)));
     }
 
     @Test
     @DisplayName("reject a session id at level 3 that was already assigned before a restore")
     void idReusedAfterRestore() {
         activateLevelThree(11);
-        applies(13, new SessionRequest.Open(EXPIRY), new SessionAnswer.Opened(1L << 62));
+        applies(13, new SessionRequest.Open(EXPIRY_ENTRIES), new SessionAnswer.Opened(1L << 62));
         restoreAt(11);
 
-        assertViolates("R4", () -> applies(13, new SessionRequest.Open(EXPIRY), new SessionAnswer.Opened(1L << 62)));
+        assertViolates(
+                "R4", () -> applies(13, new SessionRequest.Open(EXPIRY_ENTRIES), new SessionAnswer.Opened(1L << 62)));
     }
 
     @Test
@@ -182,27 +183,31 @@ class SessionRulesTest {
         assertViolates(
                 "R4",
                 () -> applies(
-                        SESSION + EXPIRY + 1, new SessionRequest.KeepAlive(SESSION, 0), new SessionAnswer.KeptAlive()));
+                        SESSION + EXPIRY_ENTRIES + 1,
+                        new SessionRequest.KeepAlive(SESSION, 0),
+                        new SessionAnswer.KeptAlive()));
     }
 
     @Test
     @DisplayName("reject a session that expires one entry too early")
     void endsEarly() {
         assertViolates(
-                "R4", () -> applies(SESSION + EXPIRY, command(1, 0, "a"), refused(SessionRefusal.SESSION_EXPIRED)));
+                "R4",
+                () -> applies(SESSION + EXPIRY_ENTRIES, command(1, 0, "a"), refused(SessionRefusal.SESSION_EXPIRED)));
     }
 
     @Test
     @DisplayName("accept a session that stays open because it is used")
-    void outlivesItsExpiry() {
-        applies(SESSION + EXPIRY, new SessionRequest.KeepAlive(SESSION, 0), new SessionAnswer.KeptAlive());
-        applies(SESSION + 2 * EXPIRY, command(1, 0, "a"), executed(SESSION + 2 * EXPIRY, false));
-        applies(SESSION + 3 * EXPIRY + 1, command(1, 0, "a"), refused(SessionRefusal.SESSION_EXPIRED));
+    void useExtendsASession() {
+        applies(SESSION + EXPIRY_ENTRIES, new SessionRequest.KeepAlive(SESSION, 0), new SessionAnswer.KeptAlive());
+        applies(SESSION + 2 * EXPIRY_ENTRIES, command(1, 0, "a"), executed(SESSION + 2 * EXPIRY_ENTRIES, false));
+        applies(SESSION + 3 * EXPIRY_ENTRIES + 1, command(1, 0, "a"), refused(SessionRefusal.SESSION_EXPIRED));
     }
 
     @Test
     @DisplayName("reject a session below level 3 whose id is not its entry's index")
     void anotherId() {
-        assertViolates("R4", () -> applies(11, new SessionRequest.Open(EXPIRY), new SessionAnswer.Opened(SESSION)));
+        assertViolates(
+                "R4", () -> applies(11, new SessionRequest.Open(EXPIRY_ENTRIES), new SessionAnswer.Opened(SESSION)));
     }
 }

@@ -105,8 +105,7 @@ class SnapshotOracleTest {
         }
 
         @Test
-        @DisplayName(
-                "accept a snapshot that is written after further applies, or whose last entry is not a command")
+        @DisplayName("accept a snapshot that is written after further applies, or whose last entry is not a command")
         void acceptsAppliesAfterTheCapture() {
             cluster.step(N1).appends(noOp(5, 1)).synced();
             cluster.replicate(noOp(5, 1), N2);

@@ -22,16 +22,16 @@ import org.junit.jupiter.api.Test;
 @DisplayName("The oracle's checks of servers that restart with a wiped disk and a new store id")
 class StoreOracleTest {
 
-    private static final long STORE = 33;
-    private static final long NEXT_STORE = 34;
+    private static final long STORE_ID = 33;
+    private static final long STORE_ID_AFTER_WIPE = 34;
 
     private final ScriptedCluster cluster = ScriptedCluster.of(3, 0);
-    private final EntryRun recordsStore = membershipEntry(2, 1, withStore(cluster.initialMembership, N3, STORE));
+    private final EntryRun recordsStore = membershipEntry(2, 1, withStore(cluster.initialMembership, N3, STORE_ID));
 
     /** Server 1 leads term 1. A membership with server 3's store id is committed on servers 1 and 3. */
     @BeforeEach
     void commit() {
-        cluster.restartsWiped(N3, STORE);
+        cluster.restartsWiped(N3, STORE_ID);
         cluster.elect(N1, 1, N1, N3);
         cluster.replicate(noOp(1, 1), N3);
         cluster.step(N1).commits(1).unsynced();
@@ -43,8 +43,8 @@ class StoreOracleTest {
     @Test
     @DisplayName("accept a server that forgets its votes and acknowledgements, and catches up again")
     void allowsForgetting() {
-        cluster.oracle.onSent(new AppendEntriesAccepted(1, N3, N1, 2, STORE));
-        cluster.restartsWiped(N3, NEXT_STORE);
+        cluster.oracle.onSent(new AppendEntriesAccepted(1, N3, N1, 2, STORE_ID));
+        cluster.restartsWiped(N3, STORE_ID_AFTER_WIPE);
         // The check passes: server 1 has the committed entries on disk, and no leader depends on server 3's vote.
         cluster.oracle.fullCheck();
         cluster.step(N3)
@@ -52,8 +52,8 @@ class StoreOracleTest {
                 .role(RaftRole.FOLLOWER)
                 .appends(noOp(1, 1), recordsStore)
                 .synced();
-        cluster.oracle.onSent(new RequestVoteReply(1, N3, N2, true, NEXT_STORE, 0));
-        cluster.oracle.onSent(new HeartbeatReply(1, N3, N1, 1, NEXT_STORE, 0));
+        cluster.oracle.onSent(new RequestVoteReply(1, N3, N2, true, STORE_ID_AFTER_WIPE, 0));
+        cluster.oracle.onSent(new HeartbeatReply(1, N3, N1, 1, STORE_ID_AFTER_WIPE, 0));
         cluster.oracle.fullCheck();
     }
 
@@ -61,7 +61,7 @@ class StoreOracleTest {
     @DisplayName("accept counting a vote that was cast before the wipe")
     void allowsAnEarlierVote() {
         cluster.collectsVotes(N1, 2, N1, N3);
-        cluster.restartsWiped(N3, NEXT_STORE);
+        cluster.restartsWiped(N3, STORE_ID_AFTER_WIPE);
         cluster.step(N1).leads().appends(noOp(3, 2)).unsynced();
 
         assertThat(cluster.oracle.leaders()).isEqualTo(2);
@@ -70,7 +70,7 @@ class StoreOracleTest {
     @Test
     @DisplayName("reject an election won with the vote of a wiped voter (S1)")
     void electedByWipedVoter() {
-        cluster.restartsWiped(N3, NEXT_STORE);
+        cluster.restartsWiped(N3, STORE_ID_AFTER_WIPE);
         cluster.replicate(noOp(1, 1), N2);
         cluster.step(N2).appends(recordsStore).synced();
         cluster.collectsVotes(N2, 2, N2, N3);
@@ -91,7 +91,7 @@ class StoreOracleTest {
     @DisplayName("reject a commit that counts a wiped voter (S7)")
     void committedByWipedVoter() {
         cluster.step(N1).appends(entry(3, 1, "x")).synced();
-        cluster.restartsWiped(N3, NEXT_STORE);
+        cluster.restartsWiped(N3, STORE_ID_AFTER_WIPE);
         cluster.step(N3)
                 .votes(1, N1)
                 .role(RaftRole.FOLLOWER)
@@ -106,8 +106,8 @@ class StoreOracleTest {
     void allowsAnEarlierAcknowledgement() {
         cluster.step(N1).appends(entry(3, 1, "x")).synced();
         cluster.replicate(entry(3, 1, "x"), N3);
-        cluster.oracle.onSent(new AppendEntriesAccepted(1, N3, N1, 3, STORE));
-        cluster.restartsWiped(N3, NEXT_STORE);
+        cluster.oracle.onSent(new AppendEntriesAccepted(1, N3, N1, 3, STORE_ID));
+        cluster.restartsWiped(N3, STORE_ID_AFTER_WIPE);
         cluster.step(N1).commits(3).unsynced();
         cluster.oracle.fullCheck();
 
@@ -117,21 +117,22 @@ class StoreOracleTest {
     @Test
     @DisplayName("reject replies that name a store which the server does not have (D3)")
     void wrongStore() {
-        assertViolates("D3", () -> cluster.oracle.onSent(new RequestVoteReply(1, N3, N1, true, NEXT_STORE, 0)));
+        assertViolates(
+                "D3", () -> cluster.oracle.onSent(new RequestVoteReply(1, N3, N1, true, STORE_ID_AFTER_WIPE, 0)));
         assertViolates("D3", () -> cluster.oracle.onSent(new AppendEntriesAccepted(1, N3, N1, 2, 0)));
-        assertViolates("D3", () -> cluster.oracle.onSent(new HeartbeatReply(1, N3, N1, 1, NEXT_STORE, 0)));
+        assertViolates("D3", () -> cluster.oracle.onSent(new HeartbeatReply(1, N3, N1, 1, STORE_ID_AFTER_WIPE, 0)));
     }
 
     @Test
     @DisplayName("reject a new store with entries in it (D7)")
     void notEmpty() {
-        assertViolates("D7", () -> cluster.restartsWiped(N3, NEXT_STORE, noOp(1, 1)));
+        assertViolates("D7", () -> cluster.restartsWiped(N3, STORE_ID_AFTER_WIPE, noOp(1, 1)));
     }
 
     @Test
     @DisplayName("reject a second vote in a term, from the same store (D2)")
     void votesTwice() {
-        cluster.restartsWiped(N3, NEXT_STORE);
+        cluster.restartsWiped(N3, STORE_ID_AFTER_WIPE);
         cluster.step(N3).votes(1, N2).role(RaftRole.FOLLOWER).synced();
 
         assertViolates("D2", () -> cluster.step(N3).votes(1, N1).unsynced());

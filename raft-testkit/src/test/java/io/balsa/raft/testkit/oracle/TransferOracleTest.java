@@ -151,7 +151,7 @@ class TransferOracleTest {
         }
 
         /** Server 2 leads term 2, and has committed an entry with server 3. */
-        private void anotherCommits() {
+        private void nextLeaderCommits() {
             cluster.step(N2).commits(2).unsynced();
             cluster.elect(N2, 2, N2, N3);
             cluster.step(N3).appends(noOp(1, 1), entry(2, 1, "x"), noOp(3, 2)).synced();
@@ -175,7 +175,7 @@ class TransferOracleTest {
         @Test
         @DisplayName("reject a lease after a commit in a later term")
         void laterLeader() {
-            anotherCommits();
+            nextLeaderCommits();
             cluster.oracle.onStep(N1, new Input.ReadRequested(1, true));
 
             assertViolates(
@@ -190,7 +190,7 @@ class TransferOracleTest {
         void servedLate() {
             cluster.oracle.onApplied(N1, entry(2, 1, "x"), 2, RESULT);
             grantLeaseRead(1, 2);
-            anotherCommits();
+            nextLeaderCommits();
 
             assertViolates("R3", () -> cluster.oracle.onLeaseRead(N1, 2));
             cluster.oracle.expectUnsafeClocks();
@@ -203,7 +203,7 @@ class TransferOracleTest {
             cluster.oracle.onApplied(N1, entry(2, 1, "x"), 2, RESULT);
             grantLeaseRead(1, 2);
             sendTimeoutNow(N2);
-            anotherCommits();
+            nextLeaderCommits();
             cluster.oracle.onLeaseRead(N1, 2);
             cluster.step(N1).term(2).role(RaftRole.FOLLOWER).unsynced();
             cluster.oracle.onLeaseRead(N1, 2);

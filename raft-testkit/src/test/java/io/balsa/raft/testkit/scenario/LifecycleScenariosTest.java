@@ -52,7 +52,7 @@ final class LifecycleScenariosTest {
     }
 
     @Test
-    void aNewClusterRaisesOnlyTheLibraryLevelByItself() {
+    void aNewClusterActivatesItsLibraryLevelButNoHigherApplicationLevel() {
         bootstrap(LEVEL_TWO);
 
         assertThat(status(1).active()).isEqualTo(new Levels(2, 1));
@@ -116,7 +116,7 @@ final class LifecycleScenariosTest {
     }
 
     @Test
-    void anUpgradedClusterRefusesForeignDataThatHasNoId() {
+    void anUpgradedClusterRefusesForeignDataWithoutAHistoryId() {
         LifecycleCluster.Store foreign = cluster.newStore(4, 4);
         cluster.start(foreign, SupportedLevels.BASELINE);
         cluster.write("foreign", 4);
@@ -188,7 +188,7 @@ final class LifecycleScenariosTest {
     }
 
     @Test
-    void anEmptyNodeJoinsAcrossAForcedMembership() {
+    void anEmptyNodeAdoptsTheNewHistoryIdAfterAForcedMembership() {
         bootstrap(LEVEL_TWO);
         Optional<String> before = status(1).historyId();
         LifecycleCluster.Store survivor = cluster.get(1).store();

@@ -43,7 +43,8 @@ class BadBlockTest extends BothStores {
 
     @ParameterizedTest
     @CsvSource({"SINGLE,CLOSE", "SINGLE,CRASH", "SHARED,CLOSE", "SHARED,CRASH"})
-    void aStoreOpensWithAnyBadBlockAndKnowsWhatItLost(Store store, Stop stop) throws IOException {
+    void aStoreSurvivesAnyBadBlockOutsideItsHardStateAndReportsItsFormerLogEnd(Store store, Stop stop)
+            throws IOException {
         fill(store);
         List<Block> blocks = blocks();
         assertThat(blocks).hasSizeGreaterThan(16);
@@ -78,7 +79,7 @@ class BadBlockTest extends BothStores {
     void readersAndTheScrubberReportABadBlockInTheLog(Store store) throws IOException {
         fill(store);
 
-        disk.breakBlock(first(".seg"), 2 * BLOCK_BYTES);
+        disk.breakBlock(firstFileEndingIn(".seg"), 2 * BLOCK_BYTES);
 
         assertThat(scrubFindsCorruption(store)).isTrue();
         assertThatThrownBy(() -> storage.read(1, LAST.index(), Integer.MAX_VALUE))
@@ -90,7 +91,7 @@ class BadBlockTest extends BothStores {
     void readersAndTheScrubberReportABadBlockInASnapshot(Store store) throws IOException {
         fill(store);
 
-        disk.breakBlock(first(".snap"), BLOCK_BYTES);
+        disk.breakBlock(firstFileEndingIn(".snap"), BLOCK_BYTES);
 
         assertThat(scrubFindsCorruption(store)).isTrue();
         try (SnapshotSource source = storage.openSnapshot(SNAPSHOT).orElseThrow()) {
@@ -197,7 +198,7 @@ class BadBlockTest extends BothStores {
         return files.stream().sorted().toList();
     }
 
-    private String first(String ending) throws IOException {
+    private String firstFileEndingIn(String ending) throws IOException {
         return files().stream()
                 .filter(name -> name.endsWith(ending))
                 .findFirst()

@@ -20,10 +20,10 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Tests segments that are large enough to grow while they are written. */
 class GrowingLogTest extends BothStores {
     private static final int SEGMENT_BYTES = 2 << 20;
-    private static final int LARGE = 1200; // about 180 KiB
+    private static final int LARGE_BATCH_ENTRIES = 1200; // about 180 KiB
 
-    private long synced;
-    private int countdown = -1;
+    private long lastSyncedIndex;
+    private int operationsUntilPowerCut = -1;
 
     GrowingLogTest() {
         super(SEGMENT_BYTES);
@@ -33,10 +33,10 @@ class GrowingLogTest extends BothStores {
     @EnumSource
     void preallocatesOnlyForSmallBatches(Store store) {
         create(store);
-        append(8, LARGE);
+        append(8, LARGE_BATCH_ENTRIES);
         long before = disk.usedBytes();
 
-        append(1, LARGE);
+        append(1, LARGE_BATCH_ENTRIES);
         assertThat(disk.usedBytes() - before).isBetween(170L << 10, 190L << 10);
 
         append(100, 1);
@@ -46,31 +46,31 @@ class GrowingLogTest extends BothStores {
     @Test
     void aSegmentThatGrewWithItsRecordsIsRecycled() throws IOException {
         create(Store.SINGLE);
-        append(24, LARGE);
+        append(24, LARGE_BATCH_ENTRIES);
 
-        try (SnapshotSink sink = storage.beginSnapshot(new LogPosition(synced, 1), 0, TestHost.MEMBERS)) {
+        try (SnapshotSink sink = storage.beginSnapshot(new LogPosition(lastSyncedIndex, 1), 0, TestHost.MEMBERS)) {
             storage.compact(sink.commit().index());
         }
         assertThat(disk.list()).anyMatch(name -> name.endsWith(".seg.new"));
-        append(12, LARGE);
+        append(12, LARGE_BATCH_ENTRIES);
 
         assertThat(disk.list()).noneMatch(name -> name.endsWith(".seg.new"));
         disk.crash(SimulatedDisk.Crash.LOSE_ALL, new Draws(0));
-        assertThat(open(Store.SINGLE).last().index()).isEqualTo(synced);
+        assertThat(open(Store.SINGLE).last().index()).isEqualTo(lastSyncedIndex);
     }
 
     @ParameterizedTest
     @EnumSource
-    void aFullDiskRefusesALargeRunWhole(Store store) {
+    void aFullDiskStoresNoPartOfALargeBatch(Store store) {
         create(store);
         disk.capacity(1_900_000);
 
-        assertThatThrownBy(() -> append(11, LARGE)).isInstanceOf(StorageFullException.class);
+        assertThatThrownBy(() -> append(11, LARGE_BATCH_ENTRIES)).isInstanceOf(StorageFullException.class);
         disk.capacity(Long.MAX_VALUE);
         append(1, 1);
 
         disk.crash(SimulatedDisk.Crash.KEEP_ALL, new Draws(0));
-        assertThat(open(store).last().index()).isEqualTo(synced);
+        assertThat(open(store).last().index()).isEqualTo(lastSyncedIndex);
     }
 
     @Tag("long")
@@ -81,39 +81,39 @@ class GrowingLogTest extends BothStores {
         boolean finished = false;
         for (int point = 0; !finished; point++) {
             create(store);
-            countdown = point;
+            operationsUntilPowerCut = point;
             try {
-                append(13, LARGE);
+                append(13, LARGE_BATCH_ENTRIES);
                 finished = true;
             } catch (SimulatedDisk.PowerCut expected) {
-                assertThat(countdown).isNegative();
+                assertThat(operationsUntilPowerCut).isNegative();
             }
-            countdown = -1;
+            operationsUntilPowerCut = -1;
             Draws draws = new Draws(point);
             disk.crash(modes[draws.nextInt(modes.length)], draws);
 
             StoredState state = open(store);
-            assertThat(state.last().index()).isIn(synced, synced + LARGE);
+            assertThat(state.last().index()).isIn(lastSyncedIndex, lastSyncedIndex + LARGE_BATCH_ENTRIES);
             assertThat(state.promised()).isEqualTo(state.last());
         }
     }
 
     private void create(Store store) {
         disk = new SimulatedDisk("disk", (operation, file) -> {
-            if (countdown-- == 0) {
+            if (operationsUntilPowerCut-- == 0) {
                 throw new SimulatedDisk.PowerCut(0.4);
             }
         });
-        synced = 0;
+        lastSyncedIndex = 0;
         open(store);
         storage.writeHardState(vote(1));
     }
 
     private void append(int batches, int entries) {
         for (int batch = 0; batch < batches; batch++) {
-            storage.append(run(synced + 1, 1, entries));
+            storage.append(run(lastSyncedIndex + 1, 1, entries));
             storage.sync();
-            synced += entries;
+            lastSyncedIndex += entries;
         }
     }
 }

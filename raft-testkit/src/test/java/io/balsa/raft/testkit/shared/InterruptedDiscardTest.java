@@ -38,20 +38,20 @@ class InterruptedDiscardTest {
 
     private SimulatedDisk disk;
     private TestHost host;
-    private int countdown = -1;
+    private int operationsUntilPowerCut = -1;
 
     @ParameterizedTest
     @EnumSource
     void aDiscardHappensCompletelyOrNotAtAll(Store store) {
-        enumerate(store, SimulatedDisk.Crash.KEEP_RANDOM);
+        crashAtEveryOperation(store, SimulatedDisk.Crash.KEEP_RANDOM);
     }
 
     @Tag("long")
     @ParameterizedTest
     @EnumSource
-    void inEveryKindOfCrash(SimulatedDisk.Crash mode) {
-        enumerate(Store.SINGLE_WITHOUT_REPAIR, mode);
-        enumerate(Store.SHARED_WITHOUT_REPAIR, mode);
+    void aDiscardIsAtomicInEveryCrashMode(SimulatedDisk.Crash mode) {
+        crashAtEveryOperation(Store.SINGLE_WITHOUT_REPAIR, mode);
+        crashAtEveryOperation(Store.SHARED_WITHOUT_REPAIR, mode);
     }
 
     @ParameterizedTest
@@ -81,14 +81,14 @@ class InterruptedDiscardTest {
         assertThat(state.promised()).isEqualTo(new LogPosition(Long.MAX_VALUE, 1));
     }
 
-    private void enumerate(Store store, SimulatedDisk.Crash mode) {
+    private void crashAtEveryOperation(Store store, SimulatedDisk.Crash mode) {
         boolean interrupted = true;
         for (int point = 0; interrupted; point++) {
             Draws draws = new Draws(point);
             fill(store);
-            interrupted = interrupt(point, () -> discard(store));
+            interrupted = cutPowerAt(point, () -> discard(store));
             disk.crash(mode, draws);
-            interrupt(draws.nextInt(40), () -> storage(store).open(TestHost.HOST, ALONE));
+            cutPowerAt(draws.nextInt(40), () -> storage(store).open(TestHost.HOST, ALONE));
             disk.crash(SimulatedDisk.Crash.KEEP_RANDOM, draws);
 
             StoredState state = storage(store).open(TestHost.HOST, ALONE);
@@ -102,21 +102,21 @@ class InterruptedDiscardTest {
         }
     }
 
-    private boolean interrupt(int point, Runnable action) {
-        countdown = point;
+    private boolean cutPowerAt(int point, Runnable action) {
+        operationsUntilPowerCut = point;
         try {
             action.run();
             return false;
         } catch (SimulatedDisk.PowerCut expected) {
             return true;
         } finally {
-            countdown = -1;
+            operationsUntilPowerCut = -1;
         }
     }
 
     private void fill(Store store) {
         disk = new SimulatedDisk("disk", (operation, file) -> {
-            if (operation != SimulatedDisk.Operation.READ && countdown-- == 0) {
+            if (operation != SimulatedDisk.Operation.READ && operationsUntilPowerCut-- == 0) {
                 throw new SimulatedDisk.PowerCut(0.5);
             }
         });

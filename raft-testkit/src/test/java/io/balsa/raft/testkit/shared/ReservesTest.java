@@ -29,10 +29,10 @@ class ReservesTest extends BothStores {
     }
 
     @Test
-    void aSnapshotUsesTheCollectorsReserveAndFreesTheLog() {
+    void aSnapshotUsesTheGarbageCollectionReserveAndFreesTheLog() {
         open(Store.SHARED);
         disk.capacity(12L * SEGMENT_BYTES);
-        assertThatThrownBy(this::appendForever).isInstanceOf(StorageFullException.class);
+        assertThatThrownBy(this::appendUntilFull).isInstanceOf(StorageFullException.class);
 
         snapshot(last, SEGMENT_BYTES * 3 / 2);
         storage.compact(last);
@@ -71,11 +71,11 @@ class ReservesTest extends BothStores {
 
     @ParameterizedTest
     @EnumSource
-    void newLeadersAppendAfterRestartsAlthoughAnotherProgramTakesAllFreeSpace(Store store) {
+    void noOpsFitAfterEachRestartEvenIfAnotherProgramTakesAllFreeSpace(Store store) {
         open(store);
         append();
         disk.capacity(disk.usedBytes());
-        assertThatThrownBy(this::appendForever).isInstanceOf(StorageFullException.class);
+        assertThatThrownBy(this::appendUntilFull).isInstanceOf(StorageFullException.class);
 
         for (long term = 2; term < 12; term++) {
             close(store);
@@ -100,7 +100,7 @@ class ReservesTest extends BothStores {
         storage.hasRoom();
     }
 
-    private void appendForever() {
+    private void appendUntilFull() {
         for (int run = 0; run < 10_000; run++) {
             append();
         }

@@ -39,17 +39,17 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class SharedCorruptionTest {
 
-    private static final String FIRST = "wal-00000000.seg";
+    private static final String FIRST_SEGMENT = "wal-00000000.seg";
     private static final int RECORD_BYTES = 264;
     private static final LogPosition LAST = new LogPosition(6, 2);
 
     private SimulatedDisk disk;
-    private int countdown = -1;
+    private int operationsUntilPowerCut = -1;
 
     /** Appends to groups 0, 1 and 2 in turn, until they fill more than one segment. */
     private TestHost fill() {
         disk = new SimulatedDisk("disk", (operation, file) -> {
-            if (countdown-- == 0) {
+            if (operationsUntilPowerCut-- == 0) {
                 throw new SimulatedDisk.PowerCut(0.5);
             }
         });
@@ -92,7 +92,7 @@ class SharedCorruptionTest {
     @Test
     @Tag("long")
     void aFlippedBitAnywhereAffectsAtMostOneGroup() throws IOException {
-        for (String name : List.of(FIRST, "wal-00000001.seg", "catalog-a", "catalog-b")) {
+        for (String name : List.of(FIRST_SEGMENT, "wal-00000001.seg", "catalog-a", "catalog-b")) {
             for (int position = 0; position < (name.startsWith("wal") ? 4096 : 1100); position += 7) {
                 fill().close();
                 flip(name, position);
@@ -109,10 +109,10 @@ class SharedCorruptionTest {
     }
 
     @Test
-    void theSummaryIdentifiesTheGroupsOfCorruptHeadersAndTheirRepairEnds() throws IOException {
+    void corruptRecordHeadersAffectOnlyTheGroupsThatTheSummaryNames() throws IOException {
         fill().close();
-        flip(FIRST, 4 * RECORD_BYTES);
-        flip(FIRST, 5 * RECORD_BYTES);
+        flip(FIRST_SEGMENT, 4 * RECORD_BYTES);
+        flip(FIRST_SEGMENT, 5 * RECORD_BYTES);
         assertThatThrownBy(() -> new TestHost(SharedFileStorage.builder(disk).repairFromPeers(false)))
                 .isInstanceOf(CorruptionException.class)
                 .hasMessageContaining("group 1");
@@ -127,20 +127,20 @@ class SharedCorruptionTest {
 
     @Test
     void aMissingSegmentMakesEveryGroupRepairDespiteCrashes() throws IOException {
-        for (String name : List.of(FIRST, "wal-00000001.seg")) {
+        for (String name : List.of(FIRST_SEGMENT, "wal-00000001.seg")) {
             boolean finished = false;
             for (int point = 0; !finished; point++) {
                 fill().close();
                 disk.delete(name);
                 disk.syncDirectory();
-                countdown = point;
+                operationsUntilPowerCut = point;
                 try {
                     new TestHost(disk).close();
                     finished = true;
                 } catch (SimulatedDisk.PowerCut expected) {
                     disk.crash(SimulatedDisk.Crash.KEEP_RANDOM, new Draws(point));
                 }
-                countdown = -1;
+                operationsUntilPowerCut = -1;
 
                 assertThat(lastIndexes(new LogPosition(Long.MAX_VALUE, 2))).containsOnly(0L);
                 assertThat(disk.list()).anyMatch(file -> file.endsWith(".damaged"));
@@ -149,9 +149,9 @@ class SharedCorruptionTest {
     }
 
     @Test
-    void aFinishedRepairSurvivesACrashAndConcernsOneGroup() throws IOException {
+    void finishingARepairIsDurableAndAffectsOnlyItsGroup() throws IOException {
         fill().close();
-        disk.delete(FIRST);
+        disk.delete(FIRST_SEGMENT);
         disk.syncDirectory();
         TestHost host = new TestHost(disk);
         host.group(1).append(run(1, 2, 6));
@@ -178,10 +178,10 @@ class SharedCorruptionTest {
                             List.of(Membership.ofVoters(List.of(Member.of(1, "a")))
                                     .encode())));
         }
-        flip(FIRST, 200);
+        flip(FIRST_SEGMENT, 200);
 
         assertThatThrownBy(() -> new TestHost(disk)).isInstanceOf(CorruptionException.class);
-        flip(FIRST, 200);
+        flip(FIRST_SEGMENT, 200);
         assertThat(new TestHost(disk).open(0).last().index()).isEqualTo(7);
     }
 
@@ -218,7 +218,7 @@ class SharedCorruptionTest {
     }
 
     @Test
-    void aDeletedSnapshotDirectoryCostsOneSnapshot(@TempDir Path directory) throws IOException {
+    void aDeletedSnapshotDirectoryFailsOnlyTheNextSnapshot(@TempDir Path directory) throws IOException {
         try (TestHost host = new TestHost(new NioDisk(directory))) {
             host.group(0).writeHardState(vote(2));
             host.group(0).append(run(1, 2, 3));
@@ -240,7 +240,7 @@ class SharedCorruptionTest {
     }
 
     @Test
-    void aVoteLostFromBothCatalogsIsRefused() throws IOException {
+    void aStoreThatLostAVoteFromBothCatalogsIsRefused() throws IOException {
         for (int position = 0; position < 600; position += 40) {
             fill();
             disk.crash(SimulatedDisk.Crash.LOSE_ALL, new Draws(0));
@@ -252,20 +252,20 @@ class SharedCorruptionTest {
     }
 
     @Test
-    void corruptionBehindASnapshotNeedsNoRepair() throws IOException {
+    void corruptEntriesThatASnapshotCoversNeedNoRepair() throws IOException {
         try (TestHost host = fill()) {
             host.snapshot(0, new LogPosition(2, 2), 10);
         }
-        flip(FIRST, 200);
+        flip(FIRST_SEGMENT, 200);
 
         assertThat(lastIndexes(LAST)).containsOnly(6L);
     }
 
     @Test
-    void scrubbingReplacesACatalogAndReportsEntriesUntilTheyAreCompacted() throws IOException {
+    void scrubbingRepairsACatalogCopyAndReportsCorruptEntriesUntilTheyAreCompacted() throws IOException {
         TestHost host = fill();
-        flip(FIRST, 4 * RECORD_BYTES);
-        flip(FIRST, 5 * RECORD_BYTES + 200);
+        flip(FIRST_SEGMENT, 4 * RECORD_BYTES);
+        flip(FIRST_SEGMENT, 5 * RECORD_BYTES + 200);
         flip("catalog-a", 20);
 
         host.scrub();
@@ -282,18 +282,20 @@ class SharedCorruptionTest {
     }
 
     @Test
-    void aDeferredSnapshotIsScrubbedAndItsGroupRepairs() throws IOException {
+    void scrubbingFindsCorruptionInASnapshotWhoseVerificationWasDeferred() throws IOException {
         TestHost host = fill();
         host.snapshot(1, new LogPosition(4, 2), 500_000);
         host.group(1).compact(4);
         flip("group-1/snapshot-0000000000000004-0000000000000002.snap", 450_000);
-        assertThat(host.open(1, view -> view.deferSnapshotVerification(5)).snapshot())
+        assertThat(host.open(1, groupStorage -> groupStorage.deferSnapshotVerification(5))
+                        .snapshot())
                 .isPresent();
 
         host.scrub();
 
         assertThat(host.storage.corruptGroups()).containsExactly(1);
-        assertThat(host.open(1, view -> view.deferSnapshotVerification(5)).snapshot())
+        assertThat(host.open(1, groupStorage -> groupStorage.deferSnapshotVerification(5))
+                        .snapshot())
                 .isEmpty();
         host.close();
         assertThat(lastIndexes(LAST)).containsExactly(6L, 0L, 6L);
@@ -304,8 +306,12 @@ class SharedCorruptionTest {
         try (TestHost host = fill()) {
             host.compact(1, 4, 2);
 
-            assertThat(host.open(1, view -> view.discardOnOpen(77)).snapshot()).isPresent();
-            assertThat(host.open(1, view -> view.discardOnOpen(1)).snapshot()).isEmpty();
+            assertThat(host.open(1, groupStorage -> groupStorage.discardOnOpen(77))
+                            .snapshot())
+                    .isPresent();
+            assertThat(host.open(1, groupStorage -> groupStorage.discardOnOpen(1))
+                            .snapshot())
+                    .isEmpty();
         }
         assertThat(lastIndexes(LAST)).containsExactly(6L, 0L, 6L);
     }
@@ -315,23 +321,23 @@ class SharedCorruptionTest {
         boolean finished = false;
         for (int point = 0; !finished; point++) {
             TestHost host = fill();
-            flip(FIRST, 7 * RECORD_BYTES + 200);
-            flip(FIRST, 10 * RECORD_BYTES + 200);
+            flip(FIRST_SEGMENT, 7 * RECORD_BYTES + 200);
+            flip(FIRST_SEGMENT, 10 * RECORD_BYTES + 200);
             assertThatThrownBy(() -> host.runs(1, 4)).isInstanceOf(CorruptionException.class);
 
-            countdown = point;
+            operationsUntilPowerCut = point;
             try {
                 StoredState state = host.open(1);
                 assertThat(state.last().index()).isEqualTo(2);
                 assertThat(state.promised()).isEqualTo(LAST);
                 IntStream.range(0, 4).forEach(step -> host.storage.scrub());
                 host.collect();
-                assertThat(disk.list()).doesNotContain(FIRST);
+                assertThat(disk.list()).doesNotContain(FIRST_SEGMENT);
                 finished = true;
             } catch (SimulatedDisk.PowerCut expected) {
-                assertThat(countdown).isNegative();
+                assertThat(operationsUntilPowerCut).isNegative();
             }
-            countdown = -1;
+            operationsUntilPowerCut = -1;
             disk.crash(SimulatedDisk.Crash.KEEP_RANDOM, new Draws(point));
 
             assertThat(lastIndexes(LAST)).containsExactly(6L, 2L, 6L);

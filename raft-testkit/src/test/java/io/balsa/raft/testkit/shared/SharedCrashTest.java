@@ -34,28 +34,28 @@ class SharedCrashTest {
 
     @Test
     void aSampleOfCrashesLosesNothingSynced() {
-        enumerate(0, 17);
+        crashAtOperations(0, 17);
     }
 
     @Test
     @Tag("long")
     void everyCrashPointLosesNothingSynced() {
-        IntStream.of(0, 3, 6).forEach(seed -> enumerate(seed, 1));
+        IntStream.of(0, 3, 6).forEach(seed -> crashAtOperations(seed, 1));
     }
 
     @Test
     @Tag("soak")
     void manyWorkloadsLoseNothingSynced() {
         IntStream.range(0, Integer.getInteger("wal.workloads", 100) * CRASHES.size())
-                .forEach(seed -> enumerate(seed, 1));
+                .forEach(seed -> crashAtOperations(seed, 1));
     }
 
-    private static void enumerate(int seed, int stride) {
+    private static void crashAtOperations(int seed, int stride) {
         for (int point = 0; ; point += stride) {
             Trial trial = new Trial(seed, point);
             boolean finished = trial.attempt(point, trial::work);
-            trial.attempt(trial.draws.nextInt(30), trial::check);
-            assertThat(trial.attempt(-1, trial::check)).isTrue();
+            trial.attempt(trial.draws.nextInt(30), trial::checkRecovery);
+            assertThat(trial.attempt(-1, trial::checkRecovery)).isTrue();
             if (finished) {
                 assertThat(trial.listing).contains("catalog-a").doesNotContain("wal-00000001.seg");
                 return;
@@ -64,32 +64,32 @@ class SharedCrashTest {
     }
 
     /** A group's state; the log includes the entries that snapshots cover. */
-    private record Model(boolean stored, long term, List<LogEntry> log) {}
+    private record GroupState(boolean stored, long term, List<LogEntry> log) {}
 
     private static final class Trial implements SimulatedDisk.Faults {
 
         private final SimulatedDisk disk = new SimulatedDisk("disk", this);
-        private final List<List<Model>> possibleStates = new ArrayList<>();
+        private final List<List<GroupState>> possibleStates = new ArrayList<>();
         private final int[] snapshotIndexes = new int[GROUPS];
         private final int seed;
         private final int point;
         private final Draws draws;
         private List<String> listing = List.of();
         private int crashes;
-        private int countdown;
+        private int operationsUntilCrash;
 
         Trial(int seed, int point) {
             this.seed = seed;
             this.point = point;
             draws = new Draws(seed * 10_000L + point);
             for (int id = 0; id < GROUPS; id++) {
-                possibleStates.add(new ArrayList<>(List.of(new Model(false, 0, List.of()))));
+                possibleStates.add(new ArrayList<>(List.of(new GroupState(false, 0, List.of()))));
             }
         }
 
         @Override
         public void before(Operation operation, String file) throws IOException {
-            if (operation != Operation.READ && countdown-- == 0) {
+            if (operation != Operation.READ && operationsUntilCrash-- == 0) {
                 if (mode() == Crash.PROCESS_ONLY && operation == Operation.FORCE) {
                     throw new IOException("injected");
                 }
@@ -105,7 +105,7 @@ class SharedCrashTest {
          * Runs the action with a fault after this many operations, then crashes. Returns whether the action finished.
          */
         boolean attempt(int operations, Consumer<TestHost> action) {
-            countdown = operations;
+            operationsUntilCrash = operations;
             try {
                 action.accept(new TestHost(disk));
                 listing = disk.list();
@@ -128,7 +128,7 @@ class SharedCrashTest {
                         ? 0
                         : 1 + random.nextInt(GROUPS - 1); // group 0 rarely writes, so the collector copies its entries
                 if (!latest(id).stored) {
-                    possibleStates.get(id).add(new Model(true, latest(id).term, List.of()));
+                    possibleStates.get(id).add(new GroupState(true, latest(id).term, List.of()));
                     host.open(id);
                     markDurable(id);
                 }
@@ -148,7 +148,7 @@ class SharedCrashTest {
         }
 
         private void append(TestHost host, int id, Random random) {
-            Model before = latest(id);
+            GroupState before = latest(id);
             int kept = Math.max(snapshotIndexes[id], before.log.size() - random.nextInt(3));
             long term = before.term + (kept < before.log.size() || kept == 0 ? 1 : 0);
             EntryRun run = run(kept + 1, term, 1 + random.nextInt(3));
@@ -160,7 +160,7 @@ class SharedCrashTest {
         private void expect(int id, int kept, EntryRun run) {
             possibleStates
                     .get(id)
-                    .add(new Model(
+                    .add(new GroupState(
                             true,
                             run.term(),
                             Stream.concat(latest(id).log.stream().limit(kept), run.entries().stream())
@@ -175,14 +175,14 @@ class SharedCrashTest {
             }
             snapshotIndexes[id] = Math.max(snapshotIndexes[id] + 1, size + offsetFromEnd);
             List<LogEntry> prefix = latest(id).log.subList(0, snapshotIndexes[id]);
-            possibleStates.get(id).add(0, new Model(true, latest(id).term, prefix));
+            possibleStates.get(id).add(0, new GroupState(true, latest(id).term, prefix));
             host.group(id)
                     .installSnapshot(
                             host.snapshot(id, prefix.get(prefix.size() - 1).position(), 10));
         }
 
         private void delete(TestHost host, int id) {
-            possibleStates.get(id).add(new Model(false, latest(id).term, List.of()));
+            possibleStates.get(id).add(new GroupState(false, latest(id).term, List.of()));
             snapshotIndexes[id] = 0;
             host.group(id).close();
             host.storage.delete(id);
@@ -190,7 +190,7 @@ class SharedCrashTest {
             host.storage.finishDeletion(id);
         }
 
-        private Model latest(int id) {
+        private GroupState latest(int id) {
             return possibleStates.get(id).get(possibleStates.get(id).size() - 1);
         }
 
@@ -199,29 +199,29 @@ class SharedCrashTest {
         }
 
         /** Checks the recovered state of each group. The next recovery must then return the same state. */
-        void check(TestHost host) {
+        void checkRecovery(TestHost host) {
             host.storage.unfinishedDeletions().forEach(host.storage::finishDeletion);
             for (int id = 0; id < GROUPS; id++) {
                 String where = "seed " + seed + ", point " + point + ", group " + id;
-                List<Model> allowed = possibleStates.get(id);
+                List<GroupState> allowed = possibleStates.get(id);
                 boolean stored = host.storage.groups().contains(id);
-                allowed.removeIf(model -> model.stored != stored);
+                allowed.removeIf(candidate -> candidate.stored != stored);
                 assertThat(allowed).as(where).isNotEmpty();
-                allowed.add(new Model(true, latest(id).term, latest(id).log));
+                allowed.add(new GroupState(true, latest(id).term, latest(id).log));
                 StoredState state = host.open(id);
                 long term = state.hardState().currentTerm();
-                assertThat(allowed.stream().map(Model::term)).as(where).contains(term);
+                assertThat(allowed.stream().map(GroupState::term)).as(where).contains(term);
                 assertThat(term).as(where).isGreaterThanOrEqualTo(state.last().term());
                 assertThat(state.promised()).as(where).isEqualTo(state.last());
                 int base = (int) state.base().index();
                 List<LogEntry> found = host.runs(id, base + 1).stream()
                         .flatMap(run -> run.entries().stream())
                         .toList();
-                allowed.removeIf(model -> model.log.size() < base
-                        || !model.log.subList(base, model.log.size()).equals(found)
-                        || (base > 0 && !model.log.get(base - 1).position().equals(state.base())));
+                allowed.removeIf(candidate -> candidate.log.size() < base
+                        || !candidate.log.subList(base, candidate.log.size()).equals(found)
+                        || (base > 0 && !candidate.log.get(base - 1).position().equals(state.base())));
                 assertThat(allowed).as(where).isNotEmpty();
-                allowed.add(new Model(true, term, latest(id).log));
+                allowed.add(new GroupState(true, term, latest(id).log));
                 markDurable(id);
             }
             host.collect();

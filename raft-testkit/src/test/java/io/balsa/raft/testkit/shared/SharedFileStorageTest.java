@@ -56,7 +56,7 @@ class SharedFileStorageTest {
     @TempDir
     private Path directory;
 
-    private TestHost crash() {
+    private TestHost crashAndReopen() {
         duringSync = () -> {};
         disk.crash(SimulatedDisk.Crash.LOSE_ALL, new Draws(0));
         return new TestHost(disk);
@@ -88,7 +88,7 @@ class SharedFileStorageTest {
                 .hasSizeLessThan(10)
                 .filteredOn(Operation.FORCE::equals)
                 .hasSize(3);
-        assertThat(crash().runs(groups - 1, 1)).containsExactly(run(1, 1, 1));
+        assertThat(crashAndReopen().runs(groups - 1, 1)).containsExactly(run(1, 1, 1));
     }
 
     @Test
@@ -105,7 +105,7 @@ class SharedFileStorageTest {
     }
 
     @Test
-    void diskUseStaysBoundedBesideAnIdleGroup() {
+    void anIdleGroupDoesNotMakeTheLogGrowWithoutBound() {
         TestHost host = new TestHost(disk);
         host.group(0).append(run(1, 1, 1));
 
@@ -118,11 +118,11 @@ class SharedFileStorageTest {
             assertThat(disk.usedBytes()).isLessThan(14L * SEGMENT_BYTES);
         }
 
-        assertThat(crash().runs(0, 1)).containsExactly(run(1, 1, 1));
+        assertThat(crashAndReopen().runs(0, 1)).containsExactly(run(1, 1, 1));
     }
 
     @Test
-    void aFullDiskStillVotesDeletesAndCollects() {
+    void votesDeletionsAndGarbageCollectionWorkOnAFullDisk() {
         TestHost host = new TestHost(disk);
         disk.capacity(15L * SEGMENT_BYTES);
         List<EntryRun> kept = new ArrayList<>();
@@ -149,13 +149,13 @@ class SharedFileStorageTest {
 
         assertThat(host.group(0).hasRoom()).isTrue();
         disk.capacity(0);
-        TestHost restarted = crash();
+        TestHost restarted = crashAndReopen();
         assertThat(restarted.open(0).hardState()).isEqualTo(vote(100));
         assertThat(restarted.runs(0, 1)).isEqualTo(kept);
     }
 
     @Test
-    void groupsAreOpenedDuringTheLogThreadsSyncsAndTheReverse() {
+    void openingGroupsAndWritingTheLogInterleaveAtAnySync() {
         TestHost host = new TestHost(disk);
         host.open(0);
         AtomicInteger term = new AtomicInteger();
@@ -178,7 +178,7 @@ class SharedFileStorageTest {
             (round % 2 == 0 ? open : write).run();
         }
 
-        TestHost restarted = crash();
+        TestHost restarted = crashAndReopen();
         assertThat(restarted.storage.groups()).hasSize(created.get() + 1);
         assertThat(restarted.open(0).hardState()).isEqualTo(vote(term.get()));
         assertThat(restarted.runs(0, 1)).containsExactly(run(1, term.get(), 9));
@@ -202,7 +202,7 @@ class SharedFileStorageTest {
 
     @Test
     @Tag("long")
-    void readsScrubsAndDeletionsRunBesideCollection() {
+    void readsScrubsAndDeletionsRunDuringGarbageCollection() {
         try (TestHost host = new TestHost(new NioDisk(directory))) {
             host.group(0).append(run(1, 1, 2));
             host.open(1);
@@ -230,7 +230,7 @@ class SharedFileStorageTest {
     }
 
     @Test
-    void fileSetsAreLinkedAndGoWithTheirGroup() throws IOException {
+    void snapshotFilesAreLinkedAndAreDeletedWithTheirGroup() throws IOException {
         Path table = Files.writeString(directory.resolve("1.sst"), "rows");
         Path store = directory.resolve("store");
         try (TestHost host = new TestHost(new NioDisk(store))) {
@@ -309,7 +309,7 @@ class SharedFileStorageTest {
     }
 
     @Test
-    void aLargeCatalogIsScrubbedSeldom() {
+    void aLargeCatalogIsScrubbedOnlyAFewTimesAMinute() {
         TestHost host = new TestHost(SharedFileStorage.builder(disk));
         IntStream.range(0, 2000).forEach(host::open);
         int readingSteps = 0;
@@ -332,11 +332,11 @@ class SharedFileStorageTest {
 
         host.collect();
 
-        assertThat(crash().runs(0, 21)).containsExactly(run(21, 1, 20));
+        assertThat(crashAndReopen().runs(0, 21)).containsExactly(run(21, 1, 20));
     }
 
     @Test
-    void aGroupDeletedDuringACopyStaysDeleted() throws IOException {
+    void aGroupDeletedWhileTheCollectorCopiesItStaysDeleted() throws IOException {
         TestHost host = new TestHost(disk);
         host.group(0).append(run(1, 1, 20));
         host.group(0).close();
@@ -350,6 +350,6 @@ class SharedFileStorageTest {
         host.collect();
 
         assertThat(disk.list()).doesNotContain("wal-00000000.seg");
-        assertThat(crash().runs(0, 1)).isEmpty();
+        assertThat(crashAndReopen().runs(0, 1)).isEmpty();
     }
 }

@@ -33,7 +33,7 @@ final class TestHost implements AutoCloseable {
     static final Membership MEMBERS = Membership.ofVoters(List.of(Member.of(1, "a"), Member.of(2, "b")));
 
     final SharedFileStorage storage;
-    private final Map<Integer, Storage> views = new ConcurrentHashMap<>();
+    private final Map<Integer, Storage> groups = new ConcurrentHashMap<>();
 
     TestHost(Disk disk) {
         this(SharedFileStorage.builder(disk).segmentBytes(SEGMENT_BYTES));
@@ -55,23 +55,23 @@ final class TestHost implements AutoCloseable {
     }
 
     StoredState open(int id) {
-        return open(id, view -> {});
+        return open(id, groupStorage -> {});
     }
 
     /** Opens or reopens a group. The group id also serves as its store id. */
     StoredState open(int id, Consumer<Storage> beforeOpen) {
-        Optional.ofNullable(views.get(id)).ifPresent(Storage::close);
-        Storage view = storage.group(id);
-        views.put(id, view);
-        beforeOpen.accept(view);
-        return view.open(new NodeIdentity("shop." + id, HOST.node(), id), MEMBERS);
+        Optional.ofNullable(groups.get(id)).ifPresent(Storage::close);
+        Storage groupStorage = storage.group(id);
+        groups.put(id, groupStorage);
+        beforeOpen.accept(groupStorage);
+        return groupStorage.open(new NodeIdentity("shop." + id, HOST.node(), id), MEMBERS);
     }
 
     Storage group(int id) {
-        if (!views.containsKey(id)) {
+        if (!groups.containsKey(id)) {
             open(id);
         }
-        return views.get(id);
+        return groups.get(id);
     }
 
     List<EntryRun> runs(int id, long from) {

@@ -16,14 +16,14 @@ import org.jspecify.annotations.Nullable;
 /** A deliberate bug: a server miscounts from its third start on. */
 final class MiscountingWorkload implements Workload {
 
-    private static final int MAX_INCARNATIONS = 2;
+    private static final int CORRECT_INCARNATIONS = 2;
 
     private final Ledger ledger = new Ledger(ByteFormat::of);
     private final Map<Integer, Integer> incarnations = new TreeMap<>();
 
     @Override
     public StateMachine machine(int server) {
-        return new Counting(server, incarnations.merge(server, 1, Integer::sum) > MAX_INCARNATIONS);
+        return new Counting(server, incarnations.merge(server, 1, Integer::sum) > CORRECT_INCARNATIONS);
     }
 
     private final class Counting implements StateMachine {
@@ -51,13 +51,13 @@ final class MiscountingWorkload implements Workload {
     @Override
     public void operate(Call call) {
         Counting machine = (Counting) call.machine();
-        long invocation = ledger.minVisibleIndex();
+        long minIndex = ledger.minVisibleIndex();
         if (call.draws().nextBoolean()) {
             var unused = call.node()
                     .read(ReadPolicy.LINEARIZABLE, () -> machine.lastIndex)
                     .whenComplete((Long index, @Nullable Throwable failure) -> {
                         if (failure == null) {
-                            ledger.check(() -> ledger.onRead(invocation, index));
+                            ledger.check(() -> ledger.onRead(minIndex, index));
                         }
                         call.done().run();
                     });
@@ -67,7 +67,7 @@ final class MiscountingWorkload implements Workload {
         ledger.propose(command);
         var unused = call.node().propose(command.clone()).whenComplete((Applied done, @Nullable Throwable failure) -> {
             if (failure == null) {
-                ledger.check(() -> ledger.onAcknowledged(invocation, command, done));
+                ledger.check(() -> ledger.onAcknowledged(minIndex, command, done));
             } else {
                 ledger.onFailed(command, failure);
             }

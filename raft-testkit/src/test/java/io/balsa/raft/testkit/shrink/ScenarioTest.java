@@ -38,7 +38,7 @@ class ScenarioTest {
 
     @Test
     @DisplayName("replays its listed message delays, losses and duplicates under a different network profile")
-    void replaysWithoutRandomFaults() {
+    void listedFatesOverrideTheNetworkProfile() {
         // Snapshot chunks are redelivered only on a network that duplicates messages, so both profiles must duplicate.
         Plan plan = IntStream.iterate(4, seed -> seed + 1)
                 .mapToObj(seed -> Plan.of(seed))

@@ -35,9 +35,9 @@ class ShrinkerTest {
     @Test
     @DisplayName("minimizes a failing run, which still fails for the same reason")
     void minimizes() {
-        RunResult failed = new Scenario("", failing(), List.of(), List.of(), new TreeMap<>(), new TreeMap<>())
+        RunResult withoutFaults = new Scenario("", failing(), List.of(), List.of(), new TreeMap<>(), new TreeMap<>())
                 .run(plan -> new MiscountingWorkload(), Optional.empty());
-        assertThat(failed.violation()).as("without any fault").isEmpty();
+        assertThat(withoutFaults.violation()).as("without any fault").isEmpty();
         List<String> progress = new ArrayList<>();
 
         Shrinker.Shrunk shrunk = shrinker(2_000, progress).shrink(failing()).orElseThrow();

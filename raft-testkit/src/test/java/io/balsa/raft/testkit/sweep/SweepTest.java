@@ -97,10 +97,12 @@ class SweepTest {
     @Test
     @DisplayName("detects a seed whose run is not deterministic")
     void detectsNondeterminism() {
-        AtomicLong other = new AtomicLong();
+        AtomicLong nextSeed = new AtomicLong();
 
         SweepResult result = new Sweep(
-                        new Sweep.Request(1, 1, 1), seed -> new ClusterRun(other.incrementAndGet()).run(), NO_LISTENER)
+                        new Sweep.Request(1, 1, 1),
+                        seed -> new ClusterRun(nextSeed.incrementAndGet()).run(),
+                        NO_LISTENER)
                 .run();
 
         assertThat(result.failures()).hasSize(1);
@@ -125,9 +127,9 @@ class SweepTest {
     @Test
     @DisplayName("does not pass if its coverage is too low, even without violations")
     void reportsLowCoverage() {
-        RunResult idle = new ClusterRun(1).run();
+        RunResult repeatedRun = new ClusterRun(1).run();
 
-        SweepResult result = new Sweep(new Sweep.Request(1, 150, 1), seed -> idle, NO_LISTENER).run();
+        SweepResult result = new Sweep(new Sweep.Request(1, 150, 1), seed -> repeatedRun, NO_LISTENER).run();
 
         assertThat(result.verdict()).isEqualTo(Verdict.LOW_COVERAGE);
         assertThat(result.shortfalls()).isNotEmpty();
@@ -140,8 +142,8 @@ class SweepTest {
 
         assertThat(result.seeds()).isLessThan(3);
         if (result.seeds() == 0) {
-assertThat(result.verdict()).isEqualTo(Verdict.LOW_COVERAGE);
-}
+            assertThat(result.verdict()).isEqualTo(Verdict.LOW_COVERAGE);
+        }
     }
 
     @Test

@@ -25,7 +25,7 @@ class LedgerTest {
 
     @Test
     @DisplayName("does not treat an undocumented exception as an unknown outcome")
-    void checksResults() {
+    void reportsAnUndocumentedException() {
         byte[] command = "p k v".getBytes(UTF_8);
         ledger.propose(command);
 

@@ -56,7 +56,7 @@ class RegisterHistoryTest {
 
     @Test
     @DisplayName("is linearized by the log order without a search, even with many equal pending commands")
-    void manyAtOnce() {
+    void manyConcurrentCommands() {
         List<Long> puts = new ArrayList<>();
         for (int i = 0; i < MANY; i++) {
             puts.add(put("v" + i));

@@ -84,8 +84,9 @@ class SessionWatchTest {
     @EnumSource(SessionRefusal.class)
     void refusals(SessionRefusal reason) {
         SessionAnswer refused = new SessionAnswer.Refused(reason);
-        boolean isLate = reason == SessionRefusal.ALREADY_ACKNOWLEDGED || reason == SessionRefusal.SESSION_EXPIRED;
-        if (isLate) {
+        boolean isValidReason =
+                reason == SessionRefusal.ALREADY_ACKNOWLEDGED || reason == SessionRefusal.SESSION_EXPIRED;
+        if (isValidReason) {
             SessionWatch.requireDuplicateAnswer(FIRST, refused);
         } else {
             assertViolates(() -> SessionWatch.requireDuplicateAnswer(FIRST, refused));
