@@ -7,7 +7,6 @@ import io.balsa.raft.transport.Frame;
 import io.balsa.raft.transport.Transport;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
@@ -30,12 +29,9 @@ final class SteppedNetwork {
 
     /** Delivers the next frame of a random link. Returns false if no frame is queued. */
     boolean deliverOne(RandomGenerator random) {
-        List<String> busy = new ArrayList<>();
-        links.forEach((link, queue) -> {
-            if (!queue.isEmpty()) {
-                busy.add(link);
-            }
-        });
+        List<String> busy = links.keySet().stream()
+                .filter(link -> !links.get(link).isEmpty())
+                .toList();
         if (busy.isEmpty()) {
             return false;
         }

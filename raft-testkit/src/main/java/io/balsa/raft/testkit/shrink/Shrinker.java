@@ -1,17 +1,14 @@
 package io.balsa.raft.testkit.shrink;
 
 import io.balsa.raft.testkit.cluster.ClusterRun;
-import io.balsa.raft.testkit.plan.AdminAction;
 import io.balsa.raft.testkit.plan.ClientStep;
 import io.balsa.raft.testkit.plan.Fate;
 import io.balsa.raft.testkit.plan.Fault;
 import io.balsa.raft.testkit.plan.NetworkProfile;
 import io.balsa.raft.testkit.plan.Plan;
-import io.balsa.raft.testkit.plan.ScheduledFault;
 import io.balsa.raft.testkit.plan.SeededDecisions;
 import io.balsa.raft.testkit.workload.Workload;
 import io.balsa.raft.testkit.world.RunResult;
-import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
@@ -181,12 +178,7 @@ public final class Shrinker {
             steps.keySet().removeIf(key -> !recorder.wasRequested(key));
             SortedMap<MessageKey, Fate> fates = new TreeMap<>(scenario.fates());
             fates.keySet().removeIf(key -> !recorder.wasRequested(key));
-            List<ScheduledFault> scheduledFaults = new ArrayList<>(scenario.scheduledFaults());
-            scheduledFaults.removeIf(scheduled -> scheduled.atNanos() > endNanos);
-            List<AdminAction> adminActions = new ArrayList<>(scenario.adminActions());
-            adminActions.removeIf(adminAction -> adminAction.atNanos() > endNanos);
-            return scenario.with(scheduledFaults)
-                    .withAdminActions(adminActions)
+            return recorder.scenario(scenario.plan(), scenario.invariant(), endNanos)
                     .withSteps(steps)
                     .withFates(fates);
         }
@@ -224,13 +216,9 @@ public final class Shrinker {
         }
 
         private List<MessageKey> messagesWhere(Predicate<Fate> which) {
-            List<MessageKey> keys = new ArrayList<>();
-            best.fates().forEach((key, fate) -> {
-                if (which.test(fate)) {
-                    keys.add(key);
-                }
-            });
-            return keys;
+            return best.fates().keySet().stream()
+                    .filter(key -> which.test(best.fates().get(key)))
+                    .toList();
         }
 
         private boolean isFaulty(Fate fate) {

@@ -1,10 +1,10 @@
 package io.balsa.raft.testkit.workload;
 
 import io.balsa.raft.StateMachine;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Replays commands on several new state machines in lockstep, to find where they first disagree. */
 final class Replay<M extends StateMachine> {
@@ -26,11 +26,7 @@ final class Replay<M extends StateMachine> {
     }
 
     private List<M> createMachines() {
-        List<M> replicas = new ArrayList<>();
-        for (int i = 0; i < MACHINES; i++) {
-            replicas.add(machines.create());
-        }
-        return replicas;
+        return Stream.generate(machines::create).limit(MACHINES).toList();
     }
 
     /** The difference between the states of new, empty state machines, if any. */

@@ -162,21 +162,17 @@ final class CrashBugs {
                     }
                 }
             }),
-            inMemory("compaction-survives-crashes", (correct, bugState) -> new Wrapped(correct) {
-                @Override
-                public void compact(long index) {
-                    super.compact(index);
-                    bugState.compacted = index;
-                }
-
-                @Override
-                public List<EntryRun> read(long from, long to, int maxBytes) {
-                    if (bugState.crashed && bugState.compacted > 0 && from <= bugState.compacted + 1) {
-                        throw new StorageException("entry " + from + " is gone");
-                    }
-                    return super.read(from, to, maxBytes);
-                }
-            }),
+            inMemory(
+                    "compaction-survives-crashes",
+                    (correct, bugState) -> new Wrapped.RecordingCompactions(correct, bugState) {
+                        @Override
+                        public List<EntryRun> read(long from, long to, int maxBytes) {
+                            if (bugState.crashed && bugState.compacted > 0 && from <= bugState.compacted + 1) {
+                                throw new StorageException("entry " + from + " is gone");
+                            }
+                            return super.read(from, to, maxBytes);
+                        }
+                    }),
             onDisk("failed-writes-are-told", disk -> new Wrapped(fileStorage(disk)) {
                 @Override
                 public void sync() {

@@ -24,20 +24,17 @@ final class DiskSpaceBugs {
                     return super.hasRoom();
                 }
             }),
-            inMemory("scrubbing-finds-nothing-in-a-sound-store", (correct, bugState) -> new Wrapped(correct) {
-                @Override
-                public void compact(long index) {
-                    super.compact(index);
-                    bugState.compacted = index;
-                }
-
-                @Override
-                public Scrub scrub() {
-                    return bugState.compacted == 0
-                            ? super.scrub()
-                            : new Scrub(0, Optional.of(new Scrub.Damage("entry 1 is missing", bugState.compacted)));
-                }
-            }),
+            inMemory(
+                    "scrubbing-finds-nothing-in-a-sound-store",
+                    (correct, bugState) -> new Wrapped.RecordingCompactions(correct, bugState) {
+                        @Override
+                        public Scrub scrub() {
+                            return bugState.compacted == 0
+                                    ? super.scrub()
+                                    : new Scrub(
+                                            0, Optional.of(new Scrub.Damage("entry 1 is missing", bugState.compacted)));
+                        }
+                    }),
             onDisk("full-disks-change-nothing", disk -> new Wrapped(fileStorage(disk)) {
                 @Override
                 public void append(EntryRun run) {

@@ -109,21 +109,17 @@ final class InstallBugs {
                     bugState.hardState = hardState;
                 }
             }),
-            inMemory("compaction-keeps-what-follows", (correct, bugState) -> new Wrapped(correct) {
-                @Override
-                public void compact(long index) {
-                    super.compact(index);
-                    bugState.compacted = index;
-                }
-
-                @Override
-                public List<EntryRun> read(long from, long to, int maxBytes) {
-                    if (bugState.compacted > 0 && from == bugState.compacted + 1) {
-                        throw new StorageException("entry " + from + " is gone");
-                    }
-                    return super.read(from, to, maxBytes);
-                }
-            }),
+            inMemory(
+                    "compaction-keeps-what-follows",
+                    (correct, bugState) -> new Wrapped.RecordingCompactions(correct, bugState) {
+                        @Override
+                        public List<EntryRun> read(long from, long to, int maxBytes) {
+                            if (bugState.compacted > 0 && from == bugState.compacted + 1) {
+                                throw new StorageException("entry " + from + " is gone");
+                            }
+                            return super.read(from, to, maxBytes);
+                        }
+                    }),
             inMemory("compaction-tells-the-base", (correct, bugState) -> new Wrapped(correct) {
                 @Override
                 public StoredState open(NodeIdentity identity, Membership initialMembership) {
@@ -154,21 +150,17 @@ final class InstallBugs {
                     bugState.compacted = index;
                 }
             }),
-            inMemory("log-goes-on-after-compaction", (correct, bugState) -> new Wrapped(correct) {
-                @Override
-                public void compact(long index) {
-                    super.compact(index);
-                    bugState.compacted = index;
-                }
-
-                @Override
-                public void append(EntryRun run) {
-                    if (bugState.compacted > 0 && run.firstIndex() == bugState.compacted + 1) {
-                        throw new IllegalArgumentException("there is no entry before " + run);
-                    }
-                    super.append(run);
-                }
-            }));
+            inMemory(
+                    "log-goes-on-after-compaction",
+                    (correct, bugState) -> new Wrapped.RecordingCompactions(correct, bugState) {
+                        @Override
+                        public void append(EntryRun run) {
+                            if (bugState.compacted > 0 && run.firstIndex() == bugState.compacted + 1) {
+                                throw new IllegalArgumentException("there is no entry before " + run);
+                            }
+                            super.append(run);
+                        }
+                    }));
 
     private InstallBugs() {}
 

@@ -46,6 +46,22 @@ class Wrapped extends ForwardingStorage {
         return delegate.read(from, Long.MAX_VALUE, Integer.MAX_VALUE);
     }
 
+    /** Records the index of each compaction, for bugs that show only afterwards. */
+    static class RecordingCompactions extends Wrapped {
+        private final StorageBug.BugState bugState;
+
+        RecordingCompactions(Storage correct, StorageBug.BugState bugState) {
+            super(correct);
+            this.bugState = bugState;
+        }
+
+        @Override
+        public void compact(long index) {
+            super.compact(index);
+            bugState.compacted = index;
+        }
+    }
+
     /** Forwards to another sink. */
     static class WrappedSink implements SnapshotSink {
 

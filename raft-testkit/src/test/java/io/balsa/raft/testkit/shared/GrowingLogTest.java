@@ -5,8 +5,6 @@ import static io.balsa.raft.testkit.shared.TestHost.vote;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.raft.storage.LogPosition;
-import io.balsa.raft.storage.SnapshotSink;
 import io.balsa.raft.storage.StorageFullException;
 import io.balsa.raft.storage.StoredState;
 import io.balsa.raft.testkit.Draws;
@@ -48,9 +46,8 @@ class GrowingLogTest extends BothStores {
         create(Store.SINGLE);
         append(24, LARGE_BATCH_ENTRIES);
 
-        try (SnapshotSink sink = storage.beginSnapshot(new LogPosition(lastSyncedIndex, 1), 0, TestHost.MEMBERS)) {
-            storage.compact(sink.commit().index());
-        }
+        snapshot(lastSyncedIndex, 0);
+        storage.compact(lastSyncedIndex);
         assertThat(disk.list()).anyMatch(name -> name.endsWith(".seg.new"));
         append(12, LARGE_BATCH_ENTRIES);
 
