@@ -1,6 +1,7 @@
 package io.balsa.raft.testkit.conformance;
 
 import static io.balsa.raft.testkit.conformance.StorageBug.inMemory;
+import static io.balsa.raft.testkit.conformance.StorageBug.misreporting;
 
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeIdentity;
@@ -120,14 +121,9 @@ final class InstallBugs {
                             return super.read(from, to, maxBytes);
                         }
                     }),
-            inMemory("compaction-tells-the-base", (correct, bugState) -> new Wrapped(correct) {
-                @Override
-                public StoredState open(NodeIdentity identity, Membership initialMembership) {
-                    StoredState state = super.open(identity, initialMembership);
-                    LogPosition base = state.base();
-                    return base.index() == 0
-                            ? state
-                            : AlteredState.of(state, it -> it.base = new LogPosition(base.index(), base.term() + 1));
+            misreporting("compaction-tells-the-base", it -> {
+                if (it.base.index() > 0) {
+                    it.base = new LogPosition(it.base.index(), it.base.term() + 1);
                 }
             }),
             inMemory("compaction-needs-a-snapshot", (correct, bugState) -> new Wrapped(correct) {

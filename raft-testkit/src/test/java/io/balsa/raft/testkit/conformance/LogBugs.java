@@ -1,6 +1,7 @@
 package io.balsa.raft.testkit.conformance;
 
 import static io.balsa.raft.testkit.conformance.StorageBug.inMemory;
+import static io.balsa.raft.testkit.conformance.StorageBug.misreporting;
 
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeIdentity;
@@ -14,7 +15,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 
 /** Storage bugs in appending and truncating. Each names the check that must catch it. */
 final class LogBugs {
@@ -131,16 +131,6 @@ final class LogBugs {
             inMemory("installing-replaces-memberships", LogBugs::reportingAllMemberships));
 
     private LogBugs() {}
-
-    /** A bug that changes the state which {@code open} returns. */
-    private static StorageBug misreporting(String promise, Consumer<AlteredState> change) {
-        return inMemory(promise, (correct, bugState) -> new Wrapped(correct) {
-            @Override
-            public StoredState open(NodeIdentity identity, Membership initialMembership) {
-                return AlteredState.of(super.open(identity, initialMembership), change);
-            }
-        });
-    }
 
     /** A storage that reports every membership that was ever appended, even a truncated one. */
     private static Wrapped reportingAllMemberships(Storage correct, StorageBug.BugState bugState) {

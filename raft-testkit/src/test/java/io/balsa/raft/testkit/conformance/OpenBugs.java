@@ -1,6 +1,7 @@
 package io.balsa.raft.testkit.conformance;
 
 import static io.balsa.raft.testkit.conformance.StorageBug.inMemory;
+import static io.balsa.raft.testkit.conformance.StorageBug.misreporting;
 
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeIdentity;
@@ -15,12 +16,9 @@ import java.util.Optional;
 final class OpenBugs {
 
     static final List<StorageBug> ALL = List.of(
-            inMemory("new-store-is-empty", (correct, bugState) -> new Wrapped(correct) {
-                @Override
-                public StoredState open(NodeIdentity identity, Membership initialMembership) {
-                    StoredState state = super.open(identity, initialMembership);
-                    boolean isNew = state.hardState().equals(HardState.INITIAL);
-                    return isNew ? AlteredState.of(state, it -> it.hardState = Values.notVoted(1)) : state;
+            misreporting("new-store-is-empty", it -> {
+                if (it.hardState.equals(HardState.INITIAL)) {
+                    it.hardState = Values.notVoted(1);
                 }
             }),
             inMemory("store-id-is-kept", (correct, bugState) -> new Wrapped(correct) {

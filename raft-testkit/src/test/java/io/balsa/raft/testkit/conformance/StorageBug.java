@@ -1,5 +1,6 @@
 package io.balsa.raft.testkit.conformance;
 
+import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.HardState;
@@ -13,6 +14,7 @@ import io.balsa.raft.storage.file.FileStorage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,6 +61,16 @@ record StorageBug(String promise, StorageUnderTest storage) {
 
     static StorageBug inMemory(String promise, InMemory bug) {
         return new StorageBug(promise, new MemoryUnderTest(bug));
+    }
+
+    /** A bug that changes the state which {@code open} returns. */
+    static StorageBug misreporting(String promise, Consumer<AlteredState> change) {
+        return inMemory(promise, (correct, bugState) -> new Wrapped(correct) {
+            @Override
+            public StoredState open(NodeIdentity identity, Membership initialMembership) {
+                return AlteredState.of(super.open(identity, initialMembership), change);
+            }
+        });
     }
 
     static StorageBug onDisk(String promise, OnDisk bug) {
