@@ -25,7 +25,7 @@ public enum ChangeRefusal {
     /** No voter would remain. */
     LAST_VOTER,
     /**
-     * Too few voters with intact data would remain to commit. First remove the voter that lost its disk, or wait until
+     * Too few voters with intact data would remain to commit. A voter has lost its disk: remove it first, or wait until
      * it has caught up and votes again.
      */
     QUORUM_LOST,
@@ -39,15 +39,15 @@ public enum ChangeRefusal {
     CATCH_UP_TIMED_OUT,
     /** The server is the leader already. */
     ALREADY_LEADS,
-    /** The named target cannot take over leadership, or no voter can if none was named. */
+    /** The requested target cannot take over leadership. If the request named no target, no voter can. */
     NO_SUCCESSOR,
     /** The target did not take over in time; this server remains leader. */
     TRANSFER_TIMED_OUT,
     /** A snapshot is being taken or installed. */
     SNAPSHOT_IN_PROGRESS,
-    /** The state machine takes no snapshots, or the storage keeps none. */
+    /** The state machine or the storage does not support snapshots. */
     NO_SNAPSHOTS,
-    /** Nothing was applied since the last snapshot, or at all. */
+    /** No entry has been applied since the last snapshot, or since the log began. */
     NOTHING_TO_SNAPSHOT,
     /** The snapshot could not be written. */
     SNAPSHOT_FAILED,

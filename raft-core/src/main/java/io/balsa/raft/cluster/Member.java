@@ -7,8 +7,8 @@ import java.util.Objects;
  *
  * @param id the node id
  * @param address not blank, at most {@value #MAX_ADDRESS_LENGTH} characters
- * @param priority the election priority, from 0 (the default) to {@value #MAX_PRIORITY}. After losing a leader, a voter
- *     with a lower priority than another delays its first election
+ * @param priority the election priority, from 0 (the default) to {@value #MAX_PRIORITY}. When the leader is lost, a
+ *     voter delays its first election if another voter has a higher priority
  * @param storeId the random id of the member's storage, which reveals a wiped disk: only votes and acknowledgements
  *     from that storage count. It is 0 until the cluster has recorded it
  */
@@ -37,7 +37,7 @@ public record Member(NodeId id, String address, int priority, long storeId) {
         this(id, address, 0, 0);
     }
 
-    /** The member with this number and address. */
+    /** The member with this id and address. */
     public static Member of(long id, String address) {
         return new Member(NodeId.of(id), address);
     }
@@ -52,7 +52,7 @@ public record Member(NodeId id, String address, int priority, long storeId) {
         return new Member(id, address, newPriority, storeId);
     }
 
-    /** The same member with another store. */
+    /** The same member with another store id. */
     public Member withStore(long newStoreId) {
         return new Member(id, address, priority, newStoreId);
     }

@@ -75,7 +75,7 @@ public record Membership(
     /**
      * A membership of voters only.
      *
-     * @throws IllegalArgumentException if there is none, or two have the same id
+     * @throws IllegalArgumentException if there is no voter, or two voters have the same id
      */
     public static Membership ofVoters(Collection<Member> voters) {
         return of(voters, List.of());
@@ -127,7 +127,7 @@ public record Membership(
         return !outgoingVoters.isEmpty();
     }
 
-    /** Whether the given server's vote counts, in either half of a joint membership. */
+    /** Whether the given server's vote counts, as a current voter or as an outgoing voter of a joint membership. */
     public boolean isVoter(NodeId id) {
         return voters.contains(id) || outgoingVoters.contains(id);
     }
@@ -175,7 +175,7 @@ public record Membership(
     /**
      * This membership as bytes, the same on every server: the payload of a membership entry. Format: version (1 byte),
      * number of members (4 bytes), then for each its id (8 bytes), its roles (1 byte, a bit set: 1 voter, 2 outgoing
-     * voter, 4 learner), its priority (1 byte), its store (8 bytes), and its address (2 bytes of length, UTF-8).
+     * voter, 4 learner), its priority (1 byte), its store id (8 bytes), and its address (2 bytes of length, UTF-8).
      */
     public byte[] encode() {
         int size = 1 + Integer.BYTES;

@@ -4,8 +4,9 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets equal memberships share their collections. The thousands of groups on a host have few distinct ones, which then take little
- * memory and stay in the processor's cache. Thread-safe: a race only loses the sharing.
+ * Lets equal memberships share their collections. The thousands of groups on a host have only a few distinct
+ * memberships, so sharing saves memory and CPU cache misses. Thread-safe: at worst, a race leaves a collection
+ * unshared.
  */
 final class SharedCollections {
 
@@ -14,7 +15,10 @@ final class SharedCollections {
 
     private SharedCollections() {}
 
-    /** An equal collection that was seen recently, or else this one. Both must be immutable and in natural order. */
+    /**
+     * Returns an equal collection that was seen recently, or else the argument, which must be immutable and in natural
+     * order.
+     */
     @SuppressWarnings("unchecked") // of the same class, with equal elements
     static <T> T share(T collection) {
         int slot = Math.floorMod(collection.hashCode(), SLOTS);

@@ -51,7 +51,7 @@ abstract sealed class Campaigner extends Role permits PreCandidate, Candidate {
         }
     }
 
-    /** Counts a dead voter as a refusal, to detect a split vote early. A later grant from it still counts. */
+    /** Counts a dead voter as having refused, to detect a split vote early. If its vote arrives later, it counts. */
     void countAsRefusal(NodeId voter) {
         ballot.count(voter, false);
     }

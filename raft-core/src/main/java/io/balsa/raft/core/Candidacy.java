@@ -14,19 +14,19 @@ import org.jspecify.annotations.Nullable;
  */
 final class Candidacy {
 
-    private static final int MAX_PRIORITY_DELAYS = 3;
-    private static final int CROWDED_DOUBLINGS = 2;
+    private static final int MAX_PRIORITY_DELAYS = 3; // see drawDeadline
+    private static final int CROWDED_DOUBLINGS = 2; // on a crowded host, pauses are doubled at least this often
     private static final int MAX_PRE_VOTES = 16; // per election timeout, while expedited
     private static final int MAX_DOUBLINGS = 4; // the longest pause is an election timeout
 
     private static final int FULL_DISK_WAIT_TIMEOUTS = 2; // lets a node with free space win first
-    private static final int FULL_DISK_BACKOFF_TIMEOUTS = 16; // lets the other nodes try
+    private static final int FULL_DISK_BACKOFF_TIMEOUTS = 16; // gives the other nodes time to lead instead
 
     private final RaftCore core;
     private final RaftLog log;
-    private long leaderContactNanos; // in any term; initially the start time, as a heartbeat may precede it
+    private long leaderContactNanos; // in any term; a start counts, as a heartbeat may have just preceded it
     private long backoffUntilNanos; // applies only while the disk is full
-    private boolean removed;
+    private boolean removed; // a peer has reported that this server is no longer a member
     private boolean hasTurn; // the host allows this server to start elections
     private boolean awaitsTurn;
     private boolean hasCampaigned; // has campaigned since it last heard from a leader
@@ -35,7 +35,7 @@ final class Candidacy {
     private long regularDeadlineNanos;
     private @Nullable NodeId deadLeader; // reported dead, and not heard from since
 
-    private @Nullable Membership rankedIn; // the membership that the next field was computed from
+    private @Nullable Membership rankedIn; // priorityDelays was computed from it
     private int priorityDelays;
 
     Candidacy(RaftCore core) {
@@ -62,7 +62,8 @@ final class Candidacy {
     }
 
     /**
-     * Returns and clears the dead leader. Only the next election assumes that it will not vote, since it may restart.
+     * Returns and forgets the leader that was reported dead. It may restart, so only one election assumes that it will
+     * not vote.
      */
     Optional<NodeId> takeDeadLeader() {
         Optional<NodeId> dead = Optional.ofNullable(deadLeader);
@@ -70,15 +71,16 @@ final class Candidacy {
         return dead;
     }
 
-    /** Records a campaign. Voters with a higher priority have now had their head start. */
+    /** Records that a campaign has started. Later campaigns no longer wait for voters with a higher priority. */
     void onCampaign() {
         hasCampaigned = true;
     }
 
     /**
-     * Whether a peer's committed membership at this index, which omits this server, proves that the server was removed.
-     * It does unless a later membership made the server a voter. A later membership that also omits the server is not
-     * compared, because that membership may never commit.
+     * Whether this server should stop campaigning, given that a peer's committed membership at this index omits it. It
+     * should, unless its own log has a later membership in which it votes. If it does not vote in its own latest
+     * membership either, the index is compared with its last committed membership, because the latest one may never
+     * commit.
      */
     boolean isRemovedBy(long membershipIndex) {
         boolean isVoterNow = log.membership().isVoter(core.self());
@@ -88,9 +90,10 @@ final class Candidacy {
     }
 
     /**
-     * Like {@link #isRemovedBy}, but for learners too. The peer's membership proves the removal if it is later than the
-     * last one known to be committed here: an uncommitted one in this log is then superseded or was overwritten. If
-     * both are the same, it does so unless an uncommitted one adds this server again.
+     * Whether this voter or learner was removed, given that a peer's committed membership at this index omits it. If
+     * that membership is later than the last one known to be committed here, the server was removed: any uncommitted
+     * membership in its log has been superseded or overwritten. If both are the same membership, the server was removed
+     * unless an uncommitted membership adds it again.
      */
     boolean isObsoleteBy(long membershipIndex) {
         long committedIndex = committedMembership().index();
@@ -121,14 +124,17 @@ final class Candidacy {
     }
 
     /**
-     * Whether a leader may still hold a lease that relies on this server's reply (section 6.4.1). Being the only voter
-     * now is no exemption: the leader that appended that membership may still be serving reads.
+     * Whether a leader may still hold a lease that relies on this server's reply (section 6.4.1). This applies even if
+     * this server is now the only voter, because the leader that appended that membership may still be serving reads.
      */
     boolean isBoundByLease() {
         return core.nowNanos() - leaderContactNanos < leasePromiseNanos() && !log.neverHadAnotherVoter(core.self());
     }
 
-    /** Whether this server may campaign. One with a full disk is a last resort: it can still serve reads. */
+    /**
+     * Whether this server may campaign. With a full disk it campaigns only as a last resort, because as the leader it
+     * could still serve reads.
+     */
     boolean mayCampaign() {
         return isEligible() && !removed && !isBoundByLease() && (!core.disk().isFull() || mayLeadWhileFull());
     }
@@ -174,7 +180,7 @@ final class Candidacy {
                 && !core.disk().isSlow(core.nowNanos());
     }
 
-    /** Whether the membership records another store for this server, which has then lost its earlier votes (ADR 25). */
+    /** Whether this server's disk was wiped, as shown by a different store id in the membership (ADR 25). */
     private boolean hasLostStore() {
         long recordedStore = log.membership().storeOf(core.self());
         return recordedStore != 0 && core.storeId() != 0 && recordedStore != core.storeId();
@@ -199,8 +205,8 @@ final class Candidacy {
     }
 
     /**
-     * Brings the next pre-vote forward because there seems to be no leader. It is repeated after short pauses until the
-     * regular deadline, when normal timing resumes.
+     * Brings the next pre-vote forward because there seems to be no leader. The pre-vote is repeated after short pauses
+     * until the regular deadline, when normal timing resumes.
      *
      * @param deadlineNanos the regular election deadline
      * @return the time of the next pre-vote
@@ -272,8 +278,8 @@ final class Candidacy {
         long timeout = core.settings().electionTimeoutNanos();
         int delays = hasCampaigned ? 0 : priorityDelays();
         if (isExpedited()) {
-            // A repeated pre-vote waits one pause longer, and a first one waits a pause for each higher priority. Those
-            // pauses are longer on a crowded host, where replies are slow.
+            // The first pre-vote is delayed by one pause for each higher priority, and a repeated one by a single
+            // pause. The pauses are longer on a crowded host, where replies are slow.
             int pauses = hasCampaigned ? 1 : delays;
             int doublings = core.isCrowded() && pauses > 0 ? Math.max(defeats, CROWDED_DOUBLINGS) : defeats;
             return drawPause((timeout / MAX_PRE_VOTES) << doublings, pauses);
@@ -282,7 +288,8 @@ final class Candidacy {
     }
 
     /**
-     * Draws a short random pause, so that expedited pre-votes rarely collide. It starts after any lease promise ends.
+     * Draws a short random pause, so that expedited pre-votes rarely collide. The pause starts when the lease promise,
+     * if any, has expired.
      */
     private long drawPause(long pauseNanos, int delays) {
         long fromNanos = isBoundByLease() ? leaderContactNanos + leasePromiseNanos() : core.nowNanos();

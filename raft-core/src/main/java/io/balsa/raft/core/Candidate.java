@@ -9,7 +9,7 @@ import io.balsa.raft.message.RequestVoteReply;
 final class Candidate extends Campaigner {
 
     private final boolean transfer;
-    private final long ownVoteNumber; // the Ready that persists the vote for itself
+    private final long ownVoteNumber; // the Ready that persists the candidate's own vote
     private boolean ownVoteDurable;
 
     /** Starts an election after a timeout or, with {@code transfer}, at the leader's request. */
@@ -86,8 +86,8 @@ final class Candidate extends Campaigner {
     }
 
     /**
-     * Vote requests leave only after the candidate's own vote is durable. Until then, a new term would only add writes
-     * to a slow disk.
+     * Vote requests leave only after the candidate's own vote is durable. Until then the candidate does not start
+     * another term, which would only add writes to a slow disk.
      */
     @Override
     void onTimePassed() {

@@ -27,7 +27,7 @@ final class CatchUp {
         }
     }
 
-    /** Discards completed rounds because the follower has lost entries. The current round continues. */
+    /** Forgets the result of the last round, because the follower has lost entries. The current round continues. */
     void reset() {
         lastRoundWasShort = false;
     }

@@ -114,7 +114,7 @@ final class ChangedMembership {
      * Rebases a waiting change: applies the differences between {@code base} and {@code requested} to {@code inEffect},
      * the membership after the changes that overtook it.
      *
-     * @param voting the members that must vote in the result
+     * @param voting the members that must be voters in the result
      * @param steps the steps that must hold in the result, even if they made no difference to {@code base}
      */
     static Membership rebased(
@@ -201,7 +201,7 @@ final class ChangedMembership {
     private void apply(MembershipChange.Step step) throws Refused {
         if (step instanceof MembershipChange.Add add) {
             NodeId id = add.member().id();
-            // Removing and adding a server in one change would let it vote at once and discard its store id.
+            // A change that removed and re-added a server would discard its store id, yet let it vote at once.
             require(!members.containsKey(id) && !before.contains(id), ChangeRefusal.ALREADY_A_MEMBER);
             put(add.member());
             (add.asVoter() ? voters : learners).add(id);
@@ -222,7 +222,7 @@ final class ChangedMembership {
             Member existing = requireMember(alter.member().id());
             Member altered = alter.member().withStore(existing.storeId());
             if (altered.address().equals(existing.address())) {
-                members.put(altered.id(), altered); // a replacement may share its predecessor's address
+                members.put(altered.id(), altered); // the address is unchanged, and may be shared with a replacement
             } else {
                 put(altered);
             }
@@ -279,8 +279,8 @@ final class ChangedMembership {
     }
 
     /**
-     * The next membership to append. That is the target itself if at most one vote changes, because the majorities then
-     * overlap (section 4.1). Otherwise it is the joint membership (section 4.3).
+     * The next membership to append. That is the target itself if at most one voter is added or removed, because the
+     * majorities then overlap (section 4.1). Otherwise it is the joint membership (section 4.3).
      */
     static Membership stepTowards(Membership target, Membership before) {
         SortedSet<NodeId> differing = new TreeSet<>(before.voters());

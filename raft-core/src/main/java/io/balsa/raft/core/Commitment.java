@@ -15,7 +15,7 @@ final class Commitment {
      * "If there exists an N such that N > commitIndex, a majority of matchIndex[i] ≥ N, and log[N].term == currentTerm:
      * set commitIndex = N" (figure 3.1). The leader counts only its durable entries.
      *
-     * @return whether it advanced
+     * @return whether the commit index advanced
      */
     boolean advance(Replicator replicator) {
         if (log.commitIndex() == log.lastIndex()) {

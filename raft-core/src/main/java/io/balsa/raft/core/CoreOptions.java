@@ -3,8 +3,8 @@ package io.balsa.raft.core;
 /**
  * The settings of features beyond replication. Times are in nanoseconds and sizes in bytes. The caller validates them.
  *
- * @param leaseNanos how long after sending a heartbeat round that a quorum confirms the leader may read locally: an
- *     election timeout minus the allowed clock drift; 0 disables leases (section 6.4.1)
+ * @param leaseNanos the length of a leader's lease, counted from the sending of a heartbeat round that a quorum
+ *     confirms. It is an election timeout minus the allowed clock drift; 0 disables leases (section 6.4.1)
  * @param maxSyncNanos how long a write may wait for the disk before a leader steps down
  * @param silenceNanos how long a peer may be silent before it is reported
  * @param catchUpNanos how long a new voter may take to catch up

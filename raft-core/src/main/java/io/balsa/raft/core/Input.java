@@ -17,7 +17,7 @@ public sealed interface Input {
     /** Calls the method of {@code handler} for this kind of input. */
     void dispatch(Handler handler);
 
-    /** The server has started from its stored state. Sent once, before any input but {@link TimePassed}. */
+    /** The server has started from its stored state. Sent once. Only {@link TimePassed} may come before it. */
     record Started() implements Input {
         @Override
         public void dispatch(Handler handler) {
@@ -40,7 +40,7 @@ public sealed interface Input {
     /**
      * A message has arrived.
      *
-     * @param readiness the sender's readiness, from the frame; used only with a heartbeat reply
+     * @param readiness whether the sender could take over as the leader; used only with a heartbeat reply
      */
     record Received(Message message, Readiness readiness) implements Input {
 
@@ -190,7 +190,7 @@ public sealed interface Input {
     }
 
     /**
-     * A local snapshot is durable, so the entries that it covers may be compacted.
+     * A snapshot of the local state machine is durable, so the entries that it covers may be compacted.
      *
      * @param trailingEntries how many covered entries to keep from now on, for lagging followers
      * @param urgentIndex compact through this index as soon as a snapshot covers it, because entries up to it are
@@ -283,7 +283,10 @@ public sealed interface Input {
     /** Allows or forbids the server to start elections. A hosted server starts with elections forbidden. */
     record ElectionsAllowed(boolean allowed) implements FromHost {}
 
-    /** Requests compaction up to the newest snapshot, because those entries are unreadable or their space is needed. */
+    /**
+     * Requests compaction up to the newest snapshot, because the entries that it covers are unreadable or their space
+     * is needed.
+     */
     record SpaceNeeded() implements FromHost {}
 
     /** One method for each kind of input. */

@@ -7,8 +7,8 @@ package io.balsa.raft.core;
  */
 final class Lease {
 
-    private static final int ROUNDS = 4096; // how many rounds' send times are kept; reads start many rounds
-    private static final int HOSTED_ROUNDS = 64; // the same on a host; older rounds grant no lease
+    private static final int ROUNDS = 4096; // send times to keep; many, because reads start rounds too
+    private static final int HOSTED_ROUNDS = 64; // fewer on a host, to save memory; older rounds grant no lease
 
     private final long nanos;
     private final long[] sentNanos;

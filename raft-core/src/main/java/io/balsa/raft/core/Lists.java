@@ -5,14 +5,17 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * Collects lists for the next {@link Ready}, which takes them over. Most have at most two elements, and an empty one is shared, so
- * an idle core holds none.
+ * Builds the lists of the next {@link Ready} with little allocation. Most of these lists have at most two elements. All
+ * empty lists are the same object, so an idle core holds no memory for them.
  */
 final class Lists {
 
     private Lists() {}
 
-    /** The list with one more element. The argument must be empty or a result of this class, and is not used again. */
+    /**
+     * Appends an element. The list must be empty or come from this class, and the caller must use only the returned
+     * list afterwards.
+     */
     static <T> List<T> with(List<T> list, T element) {
         if (list.size() < 2) {
             return list.isEmpty() ? List.of(element) : List.of(list.get(0), element);

@@ -22,10 +22,9 @@ final class MembershipHistory {
 
     private final List<IndexedMembership> memberships =
             new ArrayList<>(); // the first is committed, and is never dropped
-    private final List<NodeId> formerMembers =
-            new ArrayList<>(); // members seen only in dropped memberships, oldest first
+    private final List<NodeId> formerMembers = new ArrayList<>(); // only in dropped memberships; oldest first
 
-    private Membership latest; // the last one, copied because every step asks for it
+    private Membership latest; // the last membership, cached because every step reads it
     private long latestIndex;
 
     MembershipHistory(StoredState stored) {

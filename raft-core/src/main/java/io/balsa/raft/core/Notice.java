@@ -85,7 +85,7 @@ public sealed interface Notice {
     }
 
     /**
-     * The membership has changed, because its entry was appended or a later one was truncated.
+     * The membership has changed, because a membership entry was appended or truncated.
      *
      * @param index the membership's log index
      */
@@ -160,8 +160,8 @@ public sealed interface Notice {
     }
 
     /**
-     * A member has replied from another store than the membership records, so it has lost its votes and entries. The
-     * leader makes that server a learner until it has caught up.
+     * A member has replied with a store id that differs from the one in the membership, so it has lost its votes and
+     * entries. The leader makes that server a learner until it has caught up.
      */
     record StoreLost(NodeId peer, long knownStoreId, long storeId) implements Notice {
         @Override

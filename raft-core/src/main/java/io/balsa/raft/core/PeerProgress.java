@@ -11,7 +11,7 @@ import io.balsa.raft.cluster.NodeId;
  * @param isLeaving whether it has been removed from the membership
  * @param storeId the store that it last replied from; 0 if unknown
  * @param confirmedRound the latest heartbeat round that it replied to
- * @param leaseRound the latest round for which it promised not to vote
+ * @param leaseRound the latest round that it replied to with a lease promise
  */
 public record PeerProgress(
         NodeId id,

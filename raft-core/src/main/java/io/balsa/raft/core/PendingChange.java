@@ -15,7 +15,7 @@ final class PendingChange {
     final Input.ChangeRequested input;
     final long deadlineNanos;
 
-    /** The members that must be able to vote before the change is made, or reported as made. */
+    /** The new voters. They must catch up before the change is appended, or is reported as already in effect. */
     final SortedSet<NodeId> awaited = new TreeSet<>();
 
     /** Whether the change has appended a membership, and so can no longer be reported as having had no effect. */
@@ -24,13 +24,16 @@ final class PendingChange {
     /** The heartbeat round that confirms that the change is already in effect; 0 until that is needed. */
     long confirmingRound;
 
-    /** The result when the change was first found in effect. A change that commits before the confirmation comes after it. */
+    /**
+     * The result to report, saved when the change was first found to be in effect. It does not include other changes
+     * that commit while the confirming round is under way.
+     */
     Notice.@Nullable ChangeDone foundInEffect;
 
     private final Membership base;
     private final Membership requested;
     private Membership target;
-    private long targetIndex; // of the membership that the target was computed from
+    private long targetIndex; // the index of the membership that the target was computed from
 
     /** The leader's log must already list the new voters as learners. */
     PendingChange(Input.ChangeRequested input, RaftLog log, Membership requested, long deadlineNanos) {

@@ -5,15 +5,15 @@ import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A queue of values that wait for an ascending key, such as a log index or a Ready's number. It usually holds one at most, which
- * takes no allocation.
+ * A queue of key-value pairs with ascending keys, such as log indexes or Ready numbers. It usually holds at most one
+ * pair, so the first pair is stored in fields and needs no allocation.
  */
 final class PendingValues {
 
     private record Entry(long key, long value) {}
 
     private int size;
-    private long key; // of the first entry, like the value; both are 0 if there is none
+    private long key; // key and value are those of the first entry; 0 if the queue is empty
     private long value;
     private @Nullable Deque<Entry> rest;
 
@@ -29,7 +29,7 @@ final class PendingValues {
         return value;
     }
 
-    /** Whether the first entry's key is at most this. */
+    /** Whether any entry has a key of at most {@code highestKey}. */
     boolean hasUpTo(long highestKey) {
         return size > 0 && key <= highestKey;
     }
@@ -56,7 +56,7 @@ final class PendingValues {
         return removed;
     }
 
-    /** Lowers the values that exceed this. */
+    /** Lowers each value that exceeds {@code highestValue} to that limit. */
     void capValues(long highestValue) {
         for (int left = size; left > 0; left--) {
             long firstKey = key;

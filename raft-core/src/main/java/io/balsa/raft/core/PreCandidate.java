@@ -23,7 +23,7 @@ final class PreCandidate extends Campaigner {
         return RaftRole.PRE_CANDIDATE;
     }
 
-    /** A pre-vote needs no persistence, so the server's own counts immediately. It may be a majority on its own. */
+    /** A pre-vote needs no persistence, so this server counts its own at once. That alone may be a majority. */
     @Override
     void begin() {
         super.begin();
@@ -36,9 +36,9 @@ final class PreCandidate extends Campaigner {
     }
 
     /**
-     * A reply to an earlier pre-vote of the same term is indistinguishable, and counts. That is safe, because a
-     * pre-vote promises nothing. A late grant starts an election that voters with a live leader ignore, and late
-     * refusals cost an election timeout.
+     * A reply to an earlier pre-vote of the same term looks like a current reply, so it counts too. That is safe,
+     * because a pre-vote promises nothing. A late grant starts an election that voters with a live leader ignore, and
+     * late refusals cost an election timeout.
      */
     @Override
     public void onPreVoteReply(PreVoteReply reply) {
@@ -51,8 +51,8 @@ final class PreCandidate extends Campaigner {
 
     /**
      * Two pre-candidates whose requests cross would grant each other's pre-vote, and then split the vote. With
-     * thousands of groups on a host, that happens in some of them at every failover. So on a host, the lower-ranked one
-     * withdraws (ADR 76).
+     * thousands of groups on a host, that happens in some of them at every failover. So on a host, the lower-ranked
+     * pre-candidate withdraws (ADR 76).
      */
     @Override
     public void onPreVote(PreVote request) {

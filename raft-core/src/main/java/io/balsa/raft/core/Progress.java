@@ -37,7 +37,7 @@ final class Progress {
     private long nextIndex;
     private long sentCommitIndex; // the highest index that an AppendEntries has allowed the follower to commit
     private long awaitedCommitIndex;
-    private boolean awaitsProbe; // in PROBE mode, the one message is in flight
+    private boolean awaitsProbe; // a probe is in flight
     private boolean awaitsLoad; // old entries are being read
     private boolean loadFailed; // the read failed; retry after the next heartbeat
     private long lastHeardNanos;
@@ -47,7 +47,7 @@ final class Progress {
     private long lastReplicationNanos;
     private long storeId; // 0 until the follower reports it
     private long formerStoreId; // its store id before it was removed and added again; otherwise 0
-    private long lastStoreReplyRound; // the leader's heartbeat round at the last reply from that store
+    private long lastStoreReplyRound; // the leader's heartbeat round when the current store last replied
     private boolean lostStore; // its store differs from the one in the membership
     private boolean silenceReported;
     private boolean leaving;
@@ -127,11 +127,12 @@ final class Progress {
     // --- store identity ---
 
     /**
-     * Whether a reply from this store comes from the follower's current incarnation, as far as the leader can know.
+     * Whether a reply with this store id comes from the follower's current store, as far as the leader can know.
      *
-     * <p>A delayed reply from a lost store may arrive after one from its replacement. Only a reply to a heartbeat sent
-     * after the known store was last heard from proves that another store is newer. The first store to reply is
-     * accepted even if the membership records another, because that record is older than any reply to this leader.
+     * <p>A delayed reply from a lost store may arrive after one from its replacement. A different store is therefore
+     * accepted only if it replies to a heartbeat that was sent after the last reply from the known store. The first
+     * store to reply is accepted even if the membership records a different one, because that record is older
+     * than any reply to this leader.
      *
      * @param repliedRound the heartbeat round that the reply acknowledges; 0 for other replies
      */
@@ -240,7 +241,7 @@ final class Progress {
         leaseRound = hasLeasePromise ? Math.max(leaseRound, round) : leaseRound;
     }
 
-    /** Records a sent AppendEntries. For an empty one, {@code lastIndex} is its previous index. */
+    /** Records a sent AppendEntries. If it has no entries, {@code lastIndex} is its prevLogIndex. */
     void onSent(long lastIndex, long bytes) {
         if (mode == Mode.PROBE) {
             awaitsProbe = true;

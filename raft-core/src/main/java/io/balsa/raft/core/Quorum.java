@@ -8,8 +8,8 @@ import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
 /**
- * Majorities. In a joint membership "agreement requires separate majorities from both the old and new configurations"
- * (section 4.3); learners never count.
+ * Computes majorities of a membership. In a joint membership "agreement requires separate majorities from both the old
+ * and new configurations" (section 4.3); learners never count.
  */
 final class Quorum {
 

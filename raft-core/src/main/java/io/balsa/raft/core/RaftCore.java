@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RaftCore implements Input.Handler {
 
-    private static final long QUIESCENT_NANOS = 86_400_000_000_000L; // a day, in place of no deadline
+    private static final long QUIESCENT_NANOS = 86_400_000_000_000L; // a day: a quiescent server has no real deadline
 
     private final NodeId self;
     private final long storeId;
@@ -45,14 +45,14 @@ public final class RaftCore implements Input.Handler {
     private boolean quiescent;
     private boolean crowded;
     private long nowNanos;
-    private long lastNumber; // of the last Ready taken
+    private long lastNumber;
 
     /** Creates a follower from its stored state. {@code random} supplies election timeouts and unique request ids. */
     public RaftCore(NodeId self, CoreSettings settings, StoredState stored, RandomGenerator random, long nowNanos) {
         this(self, settings, stored, random, nowNanos, new byte[0]);
     }
 
-    /** Also sets the payload of the no-op entries that the server appends while its commit index is 0. */
+    /** Creates a follower that, as a leader with a commit index of 0, puts {@code bootstrapPayload} in its no-op. */
     public RaftCore(
             NodeId self,
             CoreSettings settings,
@@ -82,9 +82,9 @@ public final class RaftCore implements Input.Handler {
     /**
      * Starts from the applied index of a durable state machine. Call before the first step.
      *
-     * @param commitTerm a term in which the index was known to be committed. The stored term may be lower after a
-     *     crash, and a leader of a lower term may lack the entry (figure 3.7), so the server adopts this one. That is
-     *     safe, because the server sent no vote in a term that was not durable
+     * @param commitTerm a term in which the index was known to be committed. The server adopts it if a crash left a
+     *     lower stored term, because a leader of a lower term may lack the entry (figure 3.7). That is safe, because
+     *     the server sent no vote in a term that was not durable
      */
     public void resume(long appliedIndex, long commitTerm) {
         log.commitTo(appliedIndex);
@@ -126,7 +126,7 @@ public final class RaftCore implements Input.Handler {
         long number = ++lastNumber;
         Optional<HardState> toWrite = hardStateUnwritten ? Optional.of(hardState) : Optional.empty();
         hardStateUnwritten = false;
-        boolean silent = outbox.isEmpty(); // then taking from it would only make work for the garbage collector
+        boolean silent = outbox.isEmpty(); // skipping an empty outbox saves the garbage collector work
         Ready ready = new Ready(
                 number,
                 silent ? List.of() : outbox.takeMessages(),
@@ -244,14 +244,18 @@ public final class RaftCore implements Input.Handler {
     }
 
     /**
-     * Whether a leader or a follower needs {@link Input.Persisted} at once, to commit entries or to let committed ones be read from
-     * the storage. Otherwise the report can wait for the next input, which it must precede.
+     * Whether {@link Input.Persisted} is needed at once: a leader needs it to commit entries, and a follower to read
+     * committed entries from the storage. Otherwise the runtime may delay it, and deliver it just before the next
+     * input.
      */
     public boolean awaitsSync() {
         return role.awaitsSync();
     }
 
-    /** Whether a follower's acknowledgement could make a leader commit or send anything. Otherwise it can wait for the next input. */
+    /**
+     * Whether a follower's acknowledgement could make this leader commit or send anything. If not, the runtime may
+     * delay acknowledgements until the next input.
+     */
     public boolean awaitsAcknowledgements() {
         return role.awaitsAcknowledgements();
     }
@@ -272,8 +276,8 @@ public final class RaftCore implements Input.Handler {
     }
 
     /**
-     * Whether the timers may be stopped because no work is pending. On a leader, these followers must also be up to
-     * date, and form a quorum with it.
+     * Whether the timers may be stopped because no work is pending. On a leader, the given followers must also be up to
+     * date, and form a quorum together with the leader.
      */
     public boolean canQuiesce(Set<NodeId> followers) {
         return log.commitIndex() == log.lastIndex()
@@ -446,7 +450,7 @@ public final class RaftCore implements Input.Handler {
         }
     }
 
-    // --- what the roles share ---
+    // --- state and actions for the roles ---
 
     CoreSettings settings() {
         return settings;

@@ -19,18 +19,17 @@ final class RaftLog {
     private final TermTable terms;
     private final RecentEntries recent;
     private final MembershipHistory memberships;
-    private final PendingValues writes =
-            new PendingValues(); // how far each Ready, by its number, makes the log durable
+    private final PendingValues writes = new PendingValues(); // the last index written, by Ready number
     private List<EntryRun> unwritten = List.of();
     private Optional<SnapshotInfo> snapshot;
-    private long restorableIndex; // of the latest snapshot taken or installed here
+    private long restorableIndex; // the index of the latest snapshot taken or installed here
     private Optional<SnapshotInfo> pendingInstall = Optional.empty(); // to be installed with the next Ready
-    private long installReadyNumber; // that Ready's number, until it is durable; otherwise 0
+    private long installReadyNumber; // the Ready that installs a snapshot, until it is durable; otherwise 0
     private long pendingCompactIndex; // to compact to with the next Ready; 0 if none
     private long durableIndex;
     private long commitIndex;
-    private long deliveredIndex;
-    private LogPosition repairTarget; // the log's end before corruption, until it is repaired; otherwise ZERO
+    private long deliveredIndex; // the commit index that was last passed to the state machine
+    private LogPosition repairTarget; // where the log ended before corruption; ZERO unless under repair
     private boolean repairEndUnwritten;
 
     RaftLog(StoredState stored, long recentBytes) {
@@ -71,9 +70,9 @@ final class RaftLog {
     }
 
     /**
-     * Whether acknowledged entries were lost to corruption and have not been replaced yet. A leader resends everything
-     * that is committed or that it counts on, so the repair ends for good once the log is as up-to-date as it was
-     * before (section 3.6.1).
+     * Whether acknowledged entries were lost to corruption and have not been replaced yet. A leader resends every entry
+     * that is committed or that it counts as stored here, so the repair is complete once the log is as up-to-date as it
+     * was before (section 3.6.1).
      */
     boolean isUnderRepair() {
         return !repairTarget.equals(LogPosition.ZERO);
@@ -149,7 +148,8 @@ final class RaftLog {
     }
 
     /**
-     * Whether {@code id} is the only voter in every retained membership, so that no other can have been the leader.
+     * Whether {@code id} is the only voter in every retained membership, so that no other server can have been the
+     * leader.
      */
     boolean neverHadAnotherVoter(NodeId id) {
         return memberships.neverHadAnotherVoter(id);
@@ -166,7 +166,8 @@ final class RaftLog {
     }
 
     /**
-     * Whether the log must refuse more entries, because those that are not yet durable cannot be evicted from memory.
+     * Whether entries that wait for the disk have grown the cache to twice its limit. They cannot be evicted, so the
+     * log must refuse more.
      */
     boolean isDiskFarBehind() {
         return recent.bytes() / 2 > recent.maxBytes();
@@ -251,8 +252,8 @@ final class RaftLog {
 
     /**
      * Checks that a leader's entries match the committed ones where they overlap (section 3.6.3). A mismatch means that
-     * there are two histories, and an acknowledgement would be false. Terms never decrease, so both ends of each run
-     * suffice. Compacted entries cannot be checked.
+     * there are two histories, and an acknowledgement would be false. Terms never decrease, so it is enough to check
+     * both ends of each run. Compacted entries cannot be checked.
      */
     void compareWithCommitted(LogPosition previous, List<EntryRun> runs) {
         compareWithCommitted(previous);
@@ -283,8 +284,8 @@ final class RaftLog {
     }
 
     /**
-     * Records a stored snapshot, which supersedes older ones and one at the same index. That alone permits no
-     * compaction: if it came from another server, the local state machine may still need the entries.
+     * Records a stored snapshot as the newest, unless there is one at a higher index. This does not allow compaction:
+     * if the snapshot came from another server, the local state machine may still need the entries.
      */
     void snapshotStored(SnapshotInfo stored) {
         if (snapshot.isEmpty() || stored.index() >= snapshot.get().index()) {
@@ -303,8 +304,8 @@ final class RaftLog {
     }
 
     /**
-     * "Discard the entire log" (figure 5.3), which must not contain the snapshot's last entry. The snapshot is already
-     * durable, so the storage completes the installation after a crash.
+     * "Discard the entire log" (figure 5.3). The log must not contain the snapshot's last entry. The snapshot is
+     * already durable, so the storage completes the installation after a crash.
      */
     void install(SnapshotInfo received) {
         assert received.index() > commitIndex : received + " does not extend past the commit index " + commitIndex;

@@ -8,8 +8,8 @@ import java.util.List;
 
 /**
  * A leader's reads that await a heartbeat round (section 6.4). The read index is the commit index at the start of the
- * round, and is valid once a quorum acknowledges that round or a later one. New reads share the next round: one that
- * began before a read arrived never confirms it.
+ * round, and is valid once a quorum acknowledges that round or a later one. New reads all wait for the next round,
+ * because a round that began before a read arrived cannot confirm that read.
  */
 final class ReadQueue {
 
@@ -41,7 +41,7 @@ final class ReadQueue {
     /**
      * Assigns the new reads to this round, which is about to start.
      *
-     * @return whether there are any, so that the round is needed
+     * @return whether there were new reads; if not, the round is not needed
      */
     boolean startRound(long round) {
         if (newReads.isEmpty()) {

@@ -7,7 +7,7 @@ package io.balsa.raft.core;
 public enum Readiness {
     /** It can serve, or it runs an older release that does not report readiness. */
     READY,
-    /** It can serve, but its host is transferring its leaderships away. */
+    /** It can serve, but its host is being drained, and is transferring the leadership of its groups to other hosts. */
     DRAINING,
     /** Its state machine is restoring a snapshot, stalled, or far behind the log. */
     BEHIND,

@@ -17,8 +17,8 @@ import java.util.Optional;
  *   <li>write {@code metadata}, then {@code entries}, each run replacing the log from its first index on, and sync
  *       both;
  *   <li>only then send {@code messagesAfterSync} and reply with {@link Input.Persisted}. If several Readies share a
- *       sync, it must drop acknowledgements of entries that a later one overwrites, and messages with a term below that
- *       of the last hard state;
+ *       sync, the runtime must drop acknowledgements of entries that a later Ready overwrites, and messages whose term
+ *       is below the last term written;
  *   <li>perform {@code loads}, and answer each with {@link Input.Loaded} or {@link Input.ChunkLoaded};
  *   <li>carry out {@code snapshots}. An installation is written before the entries and synced with them;
  *   <li>apply the committed entries, at its own pace;

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Ends a follower's log repair when the storage does not know how many entries were lost (ADR 30). Without this, the
- * repair would end only with an entry of a later term. Each instance serves one leader.
+ * repair would end only with an entry of a later term. Each instance is used with only one leader.
  *
  * <p>The follower asks for the leader's last position, the <em>bound</em>. A leader only appends, so the bound is at or
  * beyond every entry that this server acknowledged in this term before it restarted. Once the log reaches the bound,
@@ -30,7 +30,7 @@ final class RepairBound {
 
     /**
      * Asks the leader for its last position, at most once per election timeout: a leader that runs an older release
-     * does not know the request, and logs each one that it drops.
+     * drops the request, and logs a message each time.
      */
     void sendRequest(NodeId leader) {
         Request last = request;
@@ -50,7 +50,10 @@ final class RepairBound {
         }
     }
 
-    /** The entries must be durable first, or a crash could leave a short log that no longer says it is under repair. */
+    /**
+     * The entries must be durable first, or a crash could leave an incomplete log that is no longer marked as under
+     * repair.
+     */
     void finishIfReached() {
         if (bound != null
                 && log.isLossUnbounded()

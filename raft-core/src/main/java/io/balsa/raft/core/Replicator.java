@@ -128,7 +128,7 @@ final class Replicator {
         }
     }
 
-    /** Whether no follower waits for anything but the entries that are on their way to it. */
+    /** Whether every follower is in REPLICATE mode and has been sent the whole log. */
     boolean hasSentEverything() {
         for (Progress follower : followers.values()) {
             if (follower.mode() != Progress.Mode.REPLICATE || hasMessageFor(follower)) {
@@ -188,7 +188,7 @@ final class Replicator {
         follower.onReplicationActivity(core.nowNanos());
     }
 
-    /** Sends loaded entries, unless the follower needs other ones by now. */
+    /** Sends loaded entries, unless the follower needs different entries by now. */
     void onLoaded(Input.Loaded input) {
         Progress follower = followers.get(input.follower());
         if (follower == null) {

@@ -89,8 +89,8 @@ final class SnapshotFeeder {
 
     /**
      * Lowers a compaction index to keep the entries that followers need. A follower that is receiving a snapshot, or
-     * catching up after one, needs the entries that follow it, or it would need another snapshot straight away. A
-     * follower that has been silent for an election timeout does not hold back an urgent compaction.
+     * catching up after one, needs the entries after that snapshot. Without them it would need another snapshot
+     * straight away. A follower that has been silent for an election timeout does not hold back an urgent compaction.
      */
     long compactableTo(Collection<Progress> followers, long index) {
         long to = index;

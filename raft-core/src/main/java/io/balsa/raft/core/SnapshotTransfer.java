@@ -4,8 +4,8 @@ import io.balsa.raft.storage.SnapshotInfo;
 
 /**
  * The state of a snapshot transfer to one follower (figure 5.3). One chunk is in flight at a time, which bounds memory.
- * An empty first chunk asks how much the follower already has, so that a transfer resumes after an earlier attempt,
- * even another leader's.
+ * An empty first chunk asks how much the follower already has, so that an interrupted transfer can resume, even if
+ * another leader began it.
  */
 final class SnapshotTransfer {
 

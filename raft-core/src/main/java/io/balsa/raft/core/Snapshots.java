@@ -19,8 +19,9 @@ final class Snapshots {
     }
 
     /**
-     * Stores one chunk at a time and drops others, which the leader resends. Chunks are also dropped during an
-     * installation: on a stalled disk, newer snapshots could displace the one that is waiting to be installed.
+     * Stores a chunk, or drops it if another is still being stored. The leader resends a dropped chunk. Chunks are also
+     * dropped during an installation: on a stalled disk, newer snapshots could displace the one that is waiting to be
+     * installed.
      */
     void store(InstallSnapshot received) {
         if (!storing && !log.isInstalling()) {
@@ -51,7 +52,10 @@ final class Snapshots {
         log.snapshotTaken(input.snapshot());
     }
 
-    /** Compacts the entries that a snapshot covers, except readable ones that are retained for followers. */
+    /**
+     * Compacts the entries that a snapshot covers. The trailing ones are kept for followers, unless compaction is
+     * urgent.
+     */
     void compact(Role role) {
         long covered = Math.max(log.restorableIndex() - trailingEntries, Math.min(log.restorableIndex(), urgentIndex));
         if (covered > log.baseIndex()) {

@@ -82,7 +82,7 @@ final class StaleMessageHandler implements Message.Handler {
         throw new AssertionError("a pre-vote's reply is never stale");
     }
 
-    /** The vote is stale, but a candidate still acts on a report of its removal. */
+    /** The vote is stale, but the reply may still report that this candidate was removed. */
     @Override
     public void onRequestVoteReply(RequestVoteReply reply) {
         if (core.role() == RaftRole.CANDIDATE && core.candidacy().isRemovedBy(reply.removedAt())) {

@@ -11,7 +11,8 @@ import java.util.TreeSet;
 
 /**
  * Records each voter's store id in the membership, to detect a voter whose disk was wiped. Such a voter is demoted, and
- * promoted again once it has caught up (ADR 25). The leader makes these changes only while no other is in progress.
+ * promoted again once it has caught up (ADR 25). The leader makes these changes only while no other membership change
+ * is in progress.
  */
 final class StoreTracker {
 
@@ -39,7 +40,7 @@ final class StoreTracker {
         return known;
     }
 
-    /** Whether no timer is needed: all voters' store ids are recorded, or the wait for them is over. */
+    /** Whether all voters' store ids are recorded, or the leader has stopped waiting for them. */
     boolean isIdle() {
         return hasWaitedForStoreIds()
                 || log.membership().voters().stream()

@@ -14,7 +14,8 @@ final class SuccessorRanking {
     private final RaftCore core;
     private final RaftLog log;
     private final Replicator replicator;
-    private final SortedMap<NodeId, Report> notReady = new TreeMap<>(); // valid until a later round's reply
+    // A report is valid until the follower replies to a later round.
+    private final SortedMap<NodeId, Report> notReady = new TreeMap<>();
 
     SuccessorRanking(RaftCore core, Replicator replicator) {
         this.core = core;

@@ -14,7 +14,7 @@ final class TermTable {
     private final List<LogPosition> starts;
     private long lastIndex;
 
-    // Copies from the base and the last row, which answer most queries without reaching either object.
+    // Copied from the base and the last row, so that most queries need not dereference those objects.
     private long baseIndex;
     private long lastTerm;
     private long lastTermFrom;
@@ -69,7 +69,7 @@ final class TermTable {
         return covers(position.index()) && termAt(position.index()) == position.term();
     }
 
-    /** The highest position that is neither above {@code index} nor of a later term than {@code term}. */
+    /** The last position whose index is at most {@code index} and whose term is at most {@code term}. */
     LogPosition lastPositionWithin(long index, long term) {
         long highest = Math.min(index, lastIndex);
         for (int row = starts.size() - 1; row >= 0; row--) {

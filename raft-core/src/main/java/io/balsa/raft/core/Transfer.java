@@ -12,14 +12,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * Transfers a leader's leadership (section 3.10), in two phases of at most an election timeout each (ADR 103).
  *
- * <p>During the <em>search</em>, the leader still accepts commands. It waits for a voter that replies to a new
- * heartbeat as ready, and has all entries from before the request. During the <em>hand-over</em>, it refuses commands,
- * waits until that voter has the whole log, and sends it TimeoutNow. If that fails and the request named no target, the
- * leader searches again among the other voters.
+ * <p>During the <em>search</em>, the leader still accepts commands. It waits for a voter that reports itself ready in
+ * reply to a new heartbeat, and that has all entries from before the request. During the <em>hand-over</em>, the leader
+ * refuses commands, waits until that voter has the whole log, and sends it TimeoutNow. If that fails and the request
+ * named no target, the leader searches again among the other voters.
  */
 final class Transfer {
 
-    /** The search waits this fraction of an election timeout for the best voter, before it accepts another. */
+    /** The search accepts only the best-ranked voter until an election timeout divided by this has passed. */
     private static final int PREFERRED_WAIT_DIVISOR = 4;
 
     /** A successor must confirm a round after {@code round}, and have the log up to {@code index}. */
@@ -35,7 +35,7 @@ final class Transfer {
     private @Nullable NodeId successor; // during the hand-over
     private long deadlineNanos; // of the current phase
     private boolean timeoutNowSent;
-    private long offers;
+    private long offers; // how often a full disk made this leader offer its leadership
 
     Transfer(RaftCore core, Replicator replicator, Lease lease) {
         this.core = core;
@@ -55,13 +55,16 @@ final class Transfer {
 
     /**
      * Whether proposals are refused: during the hand-over, and once the leader has appended its own removal. The voters
-     * that commit the removal then have the whole log, and can succeed it.
+     * that commit the removal then have the whole log, so one of them can take over.
      */
     boolean pausesCommands() {
         return successor != null || !log.membership().isVoter(core.self());
     }
 
-    /** Starts a search or refuses the request. Returns true if it started one, which needs a round of heartbeats. */
+    /**
+     * Starts a search or refuses the request. Returns true if a search has started; the caller must then send a round
+     * of heartbeats.
+     */
     boolean onRequested(Input.TransferRequested input, boolean changeInProgress) {
         Optional<ChangeRefusal> refusal = refusalOf(input, changeInProgress);
         if (refusal.isPresent()) {
@@ -203,8 +206,9 @@ final class Transfer {
 
     /**
      * Offers the leadership to another voter while the disk is full. The leader appends no commands then, so any voter
-     * that has the whole log and can serve may take over. Those with the best readiness are tried in turn, because an
-     * older release does not report its own full disk. If there is none, this leader keeps serving reads.
+     * that has the whole log and can serve may take over. The voters with the best readiness are tried in turn, because
+     * one that runs an older release may have a full disk without reporting it. If no voter qualifies, this leader
+     * keeps serving reads.
      */
     void offerIfDiskFull() {
         if (!core.disk().isFull() || isInProgress()) {
@@ -221,7 +225,10 @@ final class Transfer {
         }
     }
 
-    /** Picks a successor for a leader that is no longer a voter. It steps down anyway, so readiness is not required. */
+    /**
+     * Picks a successor for a leader that is no longer a voter. The leader steps down anyway, so the successor need not
+     * be ready.
+     */
     void transferAfterRemoval() {
         withWholeLog().stream().findFirst().ifPresent(this::sendTimeoutNow);
     }

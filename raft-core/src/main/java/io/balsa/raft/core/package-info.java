@@ -30,8 +30,11 @@
  * <ul>
  *   <li>A <em>run</em> is a batch of consecutive entries of one term and kind.
  *   <li>A <em>round</em> is one heartbeat to every follower. Rounds are numbered within a term.
+ *   <li>The <em>base</em> of a log is the position just before its first entry. Compaction advances it.
+ *   <li>A <em>lease promise</em> is a follower's promise not to vote for an election timeout after a heartbeat.
+ *   <li>A <em>load</em> is a read from the storage, of entries or a snapshot chunk that a follower needs.
  *   <li>A <em>store</em> is a server's storage. Its random id changes when the disk is wiped.
- *   <li>A log is <em>under repair</em> from losing acknowledged entries to corruption until a leader has replaced them.
+ *   <li>A log is <em>under repair</em> if it lost acknowledged entries to corruption and no leader has resent them yet.
  *   <li>A <em>host</em> runs the servers of many Raft groups. It stops the timers of an idle, <em>quiescent</em> group.
  * </ul>
  *

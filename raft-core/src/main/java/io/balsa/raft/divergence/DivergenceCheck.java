@@ -43,7 +43,7 @@ public final class DivergenceCheck {
     private static final class DivergedServer {
         private long differsAt;
         private @Nullable HashSpan span;
-        private boolean isLocated;
+        private boolean isLocated; // its first differing entry has been searched for
 
         DivergedServer(long differsAt) {
             this.differsAt = differsAt;
@@ -55,7 +55,8 @@ public final class DivergenceCheck {
     private final NavigableMap<Long, Reports> recentReports = new TreeMap<>();
     private final NavigableMap<NodeId, DivergedServer> divergedServers = new TreeMap<>();
     private final NavigableMap<NodeId, Long> equalUpTo = new TreeMap<>();
-    private final NavigableMap<NodeId, Long> replacedAt = new TreeMap<>(); // older reports are of a replaced state
+    // For a server whose state was replaced, the last checkpoint whose report may still describe the old state.
+    private final NavigableMap<NodeId, Long> replacedAt = new TreeMap<>();
     private @Nullable NodeId referenceServer;
     private @Nullable HashSpan reference;
     private long discardedUpTo;
@@ -79,10 +80,10 @@ public final class DivergenceCheck {
     }
 
     /**
-     * Records a server's hash at a checkpoint. Duplicates, reports from non-members, and reports for a discarded
-     * checkpoint or another index are ignored.
+     * Records a server's hash at a checkpoint. A report is ignored if it is a duplicate, comes from a non-member, or
+     * names a discarded checkpoint or an index that is not a checkpoint.
      *
-     * @param hash empty if the server does not know it; the server then neither diverges nor counts
+     * @param hash empty if the server does not know its hash; the report is then ignored
      * @return the verdict, if the report leads to a new one
      */
     public Optional<Verdict> onReport(NodeId server, long checkpoint, OptionalLong hash) {
@@ -173,7 +174,7 @@ public final class DivergenceCheck {
     }
 
     /**
-     * Records the recent hashes of a diverged server, or of a majority server as the reference.
+     * Records a server's recent hashes. Those of a server that has not diverged serve as the reference to compare with.
      *
      * @return the newly located first differences. Locating one needs the diverged server's span, and the span of a
      *     server that agreed with the quorum at the checkpoint of the divergence

@@ -64,7 +64,7 @@ public final class HashSpan {
         return firstIndex;
     }
 
-    /** Index of the last hash; {@code firstIndex - 1} if there is none. */
+    /** Index of the last hash; {@code firstIndex - 1} if the span is empty. */
     public long lastIndex() {
         return firstIndex + hashes.length - 1;
     }
@@ -79,7 +79,8 @@ public final class HashSpan {
      *
      * @param equalUpTo the two servers are known to agree up to this index
      * @param differsAt a later index at which they are known to differ
-     * @return the narrowest range that the spans support; empty if they show no difference
+     * @return the narrowest range that must contain the first difference, given these spans; empty if they show no
+     *     difference
      */
     Optional<IndexRange> firstDifference(HashSpan other, long equalUpTo, long differsAt) {
         long from = equalUpTo + 1;

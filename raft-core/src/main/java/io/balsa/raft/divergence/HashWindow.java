@@ -9,14 +9,14 @@ import java.util.OptionalLong;
 
 /**
  * The rolling hashes of the entries that a server applied in the last two checkpoint intervals. When reports for a
- * checkpoint disagree, the server can thus supply every hash since the previous one. The window grows to 16 bytes per
- * index of an interval.
+ * checkpoint disagree, the server can thus supply every hash since the previous one. The window grows to at most two
+ * intervals of 8-byte hashes.
  *
  * <p>Its snapshot section is big-endian: version {@value #VERSION} (u8), the last entry's index (u64) and hash (u64),
  * the number of hashes (u32), and the hashes (u64 each), oldest first.
  *
- * <p>A server restored from a snapshot without that section cannot compute its hashes. It reports none, which does not
- * count as divergence. Not thread-safe.
+ * <p>A server restored from a snapshot without that section cannot compute its hashes. It reports no hash, and is not
+ * treated as diverged. Not thread-safe.
  */
 public final class HashWindow {
 

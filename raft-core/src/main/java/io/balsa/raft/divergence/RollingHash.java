@@ -8,8 +8,8 @@ import java.nio.ByteOrder;
  * machine is deterministic.
  *
  * <p>Each little-endian 8-byte word is mixed in by an exclusive or, a multiplication by an odd number, a rotation and
- * an addition. All four are invertible, so histories that differ in one word never collide, and others collide with a
- * probability of about 2<sup>-64</sup>. That suffices to detect bugs, but the hash is not cryptographic. Each hash
+ * an addition. All four are invertible, so inputs that differ in one word never collide, and other inputs collide with
+ * a probability of about 2<sup>-64</sup>. That suffices to detect bugs, but the hash is not cryptographic. Each hash
  * depends on all earlier entries, so a difference persists.
  *
  * <p>Hashes are compared between servers and stored in snapshots, so the function must never change.

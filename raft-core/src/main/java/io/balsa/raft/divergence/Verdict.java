@@ -17,8 +17,8 @@ public sealed interface Verdict {
     record Agreed(long checkpoint) implements Verdict {}
 
     /**
-     * A quorum has the same hash, and some servers have another. Each is reported once, until it is forgotten or agrees
-     * again.
+     * A quorum has the same hash, and some servers have a different one. A diverged server is not reported again,
+     * unless the check has forgotten it or it has agreed in the meantime.
      *
      * @param minority the servers to quarantine; request the {@link HashSpan} of each
      * @param majority the servers with the quorum's hash; request the span of any one as the reference
@@ -32,7 +32,7 @@ public sealed interface Verdict {
 
     /**
      * A quorum has reported, but no quorum has the same hash. Some state machine is faulty, but it is not known which.
-     * A later report may still decide.
+     * A later report may still complete a quorum for one hash.
      *
      * @param hashes the hash of each server that has reported
      */

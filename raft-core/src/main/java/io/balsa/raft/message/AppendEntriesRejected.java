@@ -8,7 +8,8 @@ import io.balsa.raft.storage.LogPosition;
  *
  * @param rejectedIndex the request's previous index, or {@link #STALE_TERM}
  * @param hint the highest position at which the logs may still match: neither its index nor its term exceeds that of
- *     the request's previous position. It saves a round trip per entry (section 3.5). Zero with {@link #STALE_TERM}
+ *     the request's previous position. It saves a round trip per entry (section 3.5). It is zero if only the term is
+ *     rejected
  * @param lost whether the follower has lost acknowledged entries to corruption. The leader must stop counting the
  *     entries after the hint, and resend them
  */

@@ -51,8 +51,8 @@ public record ForwardedFailure(long term, NodeId from, NodeId to, ForwardId id, 
 
     /**
      * The failure for a command that the application's validator refused. Older releases would drop an unknown reason
-     * code, so this is sent as {@link Reason#TOO_LARGE}, which they also treat as final. A non-empty leader field,
-     * which they ignore for that code, distinguishes the two.
+     * code, so this is sent as {@link Reason#TOO_LARGE}, which they do not retry either. A non-empty leader field
+     * distinguishes it from a command that is really too large; older releases ignore that field for this code.
      */
     public static ForwardedFailure invalid(long term, NodeId from, NodeId to, ForwardId id) {
         return new ForwardedFailure(term, from, to, id, Reason.TOO_LARGE, Optional.of(from));

@@ -8,7 +8,7 @@ import java.util.Objects;
 /**
  * A proposal that a follower forwards to the leader. It is never resent, because it could then be committed twice.
  *
- * @param term the leader's term as the follower knows it; the proposal may be appended in no other
+ * @param term the leader's term as the follower knows it; the proposal may be appended only in this term
  * @param id identifies the proposal in the reply
  * @param kind {@link EntryKind#COMMAND} or {@link EntryKind#SESSION}
  * @param command the payload; must not be modified

@@ -7,7 +7,7 @@ import java.util.Objects;
 /**
  * The reply to a {@link HashRequest}: the sender's hashes of the entries leading up to a checkpoint.
  *
- * @param incarnation identifies the sender's state; see {@link HashReport}
+ * @param incarnation changes whenever the sender restarts or its state is replaced; see {@link HashReport}
  * @param span the encoded hashes; must not be modified
  */
 @SuppressWarnings("ArrayRecordComponent") // compared by content

@@ -4,9 +4,10 @@ import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.storage.LogPosition;
 
 /**
- * The messages with which a node asks a peer for its feature levels. The consensus core never sees them.
+ * The messages with which a node asks a peer for its feature levels, the versions of behavior that the peer supports.
+ * The consensus core never sees them.
  *
- * <p>A probe is a {@link PreVote} whose term is a nonce that no election reaches. A pre-vote changes no state and every
+ * <p>A probe is a {@link PreVote} whose term is a nonce, far above any real term. A pre-vote changes no state and every
  * release echoes its term, so even a release without feature levels replies. Later releases put their levels in the
  * reply's stamp, an optional prefix of the frame (see {@link MessageCodec#STAMPED}). The probes that are sent to all
  * peers with one nonce form a <em>survey</em>.

@@ -35,12 +35,13 @@ public final class MessageCodec {
     public static final int VERSION = 1;
 
     /**
-     * The first byte of a frame that has a <em>stamp</em> before its message. The stamp follows its length (u8), and is
-     * opaque to this codec. The runtime uses it for the sender's history id and feature levels.
+     * The first byte of a frame that has a <em>stamp</em> before its message. The stamp's length (u8) and the stamp
+     * follow. This codec does not interpret the stamp. The runtime uses it for the sender's feature levels and its
+     * history id, which identifies the bootstrap that its log comes from.
      */
     public static final byte STAMPED = 'S';
 
-    /** Far above any real term. A server that adopted a much higher one could overflow it. */
+    /** Higher terms are rejected: no real term comes close, and a server that adopted one could overflow its term. */
     private static final long MAX_TERM = 1L << 62;
 
     private static final byte[] NO_STAMP = {};
@@ -71,7 +72,7 @@ public final class MessageCodec {
         return encode(NO_STAMP, message);
     }
 
-    /** The same, with a stamp ahead of the message in the first buffer. */
+    /** Like {@link #encode(Message)}, with a stamp ahead of the message in the first buffer. */
     public static List<ByteBuffer> encode(byte[] stamp, Message message) {
         Encoder encoder = new Encoder(stamp);
         message.dispatch(encoder);

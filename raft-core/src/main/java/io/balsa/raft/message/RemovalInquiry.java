@@ -6,8 +6,9 @@ import io.balsa.raft.storage.LogPosition;
 /**
  * Asks a peer whether its committed membership still contains the sender (ADR 102).
  *
- * <p>An inquiry is a {@link PreVote} with an empty log, whose term is a nonce above all terms and below those of a {@link LevelProbe}.
- * It changes no state, and every release replies with the nonce and {@link PreVoteReply#removedAt}.
+ * <p>An inquiry is a {@link PreVote} with an empty log, whose term is a nonce. The nonce is above all real terms and
+ * below the nonces of a {@link LevelProbe}. An inquiry changes no state, and every release replies with the nonce and
+ * {@link PreVoteReply#removedAt}.
  */
 public final class RemovalInquiry {
 

@@ -3,7 +3,8 @@ package io.balsa.raft.message;
 import io.balsa.raft.cluster.NodeId;
 
 /**
- * A follower that does not know how many entries it lost asks where the leader's log ends. Older releases drop this message.
+ * Asks where the leader's log ends. A follower sends it if it does not know how many entries it lost to corruption.
+ * Older releases drop this message.
  *
  * @param id random, so that a reply to an earlier incarnation of the sender is not mistaken for a current one
  */

@@ -3,10 +3,12 @@ package io.balsa.raft.message;
 import io.balsa.raft.cluster.NodeId;
 
 /**
- * Reports that a server's state machine differs from the majority's. The leader sends it to that server, which
- * quarantines itself. The server sends it back in reply, and to every later leader.
+ * Reports that a server's state machine differs from the majority's. The leader sends it to that server, which then
+ * quarantines itself and stops serving. That server sends the same report back as its reply, and also sends it to every
+ * later leader.
  *
- * @param incarnation identifies the diverged state (see {@link HashReport}); the message applies to no other
+ * @param incarnation the server's {@link HashReport#incarnation} when it diverged; the message applies only to that
+ *     incarnation
  * @param server the diverged server
  * @param index the checkpoint at which the divergence was found
  * @param firstIndex a lower bound on the first entry with a different result

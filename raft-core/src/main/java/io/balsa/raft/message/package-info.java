@@ -14,10 +14,12 @@
  *       <td>Balsa's extension</td></tr>
  * </table>
  *
- * <p>Unlike in figure 3.1, a heartbeat is a separate message and not an empty AppendEntries. Its reply depends on no
- * persistent state, so reads, which wait for that reply, never wait for a disk.
+ * <p>Unlike in figure 3.1, a heartbeat is a separate message and not an empty AppendEntries. The reply to a heartbeat
+ * depends on no persistent state. Reads wait only for that reply, so they never wait for a disk.
  *
- * <p>The messages that wait for the disk implement {@link io.balsa.raft.message.AfterSync}.
+ * <p>The messages that wait for the disk implement {@link io.balsa.raft.message.AfterSync}. A <em>store id</em> is a
+ * random number that identifies a server's storage, and changes when its disk is wiped. A <em>run</em> is a batch of
+ * consecutive entries of one term and kind.
  */
 @org.jspecify.annotations.NullMarked
 package io.balsa.raft.message;

@@ -207,7 +207,7 @@ public final class EntryRun {
     /**
      * Sets the position and limit of {@code view} to the payload at {@code index}, to iterate without allocating.
      *
-     * @param view a result of this run's {@link #encoded}; keeps its byte order
+     * @param view a buffer that this run's {@link #encoded} returned; its byte order is not changed
      * @return {@code view}
      */
     public ByteBuffer showPayload(long index, ByteBuffer view) {
@@ -244,8 +244,8 @@ public final class EntryRun {
     }
 
     /**
-     * The entries {@code from} through {@code to}, inclusive. Returns this run, without copying, if the range covers
-     * it.
+     * The entries {@code from} through {@code to}, inclusive. If that is the whole run, this run is returned without
+     * copying.
      */
     public EntryRun slice(long from, long to) {
         if (from == firstIndex && to == lastIndex()) {

@@ -18,8 +18,9 @@ import java.util.stream.IntStream;
 import java.util.zip.CRC32C;
 
 /**
- * The table of contents of a file-set snapshot, whose stream is the manifest followed by the files in order. Only a storage
- * that keeps the files separately needs this class. Immutable; {@code docs/storage-format.md} specifies the encoding.
+ * The table of contents of a {@linkplain SnapshotFile file-set snapshot}. As a byte stream, such a snapshot is the
+ * manifest followed by the files in order. Only a storage that keeps the files separately needs this class. Immutable;
+ * {@code docs/storage-format.md} specifies the encoding.
  */
 public final class FileManifest {
 
@@ -32,7 +33,7 @@ public final class FileManifest {
     private static final long MAGIC = 0x424C5346_53455431L; // "BLSFSET1"
     private static final int HASH_BYTES = 32;
     private static final int MIN_BYTES = PREFIX_BYTES + Integer.BYTES;
-    private static final int MAX_BYTES = 32 << 20; // describes almost 2 TiB
+    private static final int MAX_BYTES = 32 << 20; // enough for the checksums of almost 2 TiB of files
     private static final int MAX_FILES = 1 << 16;
     private static final int BLOCK_SHIFT = Crc32c.shift(BLOCK_BYTES);
 
@@ -168,7 +169,7 @@ public final class FileManifest {
         return entries;
     }
 
-    /** The given metadata with the size and checksum of this file set's whole stream. Reads no file. */
+    /** Returns a copy of the metadata with the size and checksum of this file set's whole stream. Reads no file. */
     public SnapshotInfo describe(SnapshotInfo snapshot) {
         long size = sizeBytes;
         int checksum = Crc32c.of(encode());
@@ -223,7 +224,7 @@ public final class FileManifest {
             return (int) Math.min(BLOCK_BYTES, length - offset);
         }
 
-        /** Whether the remaining bytes, which are not consumed, are the block that begins at this offset. */
+        /** Whether the buffer has the size and checksum of the block at this offset. The buffer is not consumed. */
         public boolean matches(long offset, ByteBuffer block) {
             return block.remaining() == blockBytesAt(offset)
                     && Crc32c.of(block) == checksums[(int) (offset / BLOCK_BYTES)];

@@ -7,10 +7,10 @@ import java.util.Optional;
 import java.util.SortedSet;
 
 /**
- * Durable storage for all Raft groups of a host, with one sync for all of them.
+ * Durable storage for a <em>host</em>, a server that runs many Raft groups. One sync covers all groups.
  *
  * <p><b>Threads.</b> {@link #open} comes first and {@link #close} last. The host's log thread writes and syncs all
- * groups and calls {@link #collect}. Concurrently with it, a second thread opens and deletes groups, and any thread may
+ * groups and calls {@link #collect}. Meanwhile a second thread opens and deletes groups, and any thread may
  * close a group. Several threads read entries and use snapshots, as {@link Storage} describes.
  *
  * <p><b>Errors.</b> After a failed write or sync of shared files, every later write, sync and {@link #checkIntact} must throw.
@@ -33,9 +33,10 @@ public interface HostStorage extends AutoCloseable {
     Optional<Membership> initialMembership(int group);
 
     /**
-     * The storage of one group. Opening it creates the group if needed, and only one can be open for a group at a time.
-     * Its {@link Storage#sync} syncs all groups, and does no I/O if nothing was written since the previous sync. A
-     * deleted group reopens with an empty log and the new store id, but keeps its term and vote.
+     * The storage of one group. Opening it creates the group if needed, and a group can be open only once at a time.
+     * {@link Storage#sync} syncs all groups, and does no I/O if nothing was written since the previous sync. A deleted
+     * group reopens with an empty log and the store id that is passed to {@link Storage#open}, but keeps its term and
+     * vote.
      */
     Storage group(int group);
 
@@ -61,7 +62,10 @@ public interface HostStorage extends AutoCloseable {
      */
     boolean collect();
 
-    /** The groups whose old entries hold the most space, if the log is too large. The host snapshots and compacts them. */
+    /**
+     * The groups whose old entries take the most space; empty unless the shared log is too large. The host snapshots
+     * and compacts these groups.
+     */
     List<Integer> groupsToCompact();
 
     /**
@@ -71,7 +75,10 @@ public interface HostStorage extends AutoCloseable {
      */
     long scrub();
 
-    /** The groups whose {@link Storage#scrub} reports corruption. For all others it returns {@link Scrub#NEVER}. */
+    /**
+     * The groups whose {@link Storage#scrub} reports corruption. For any other group, that method returns
+     * {@link Scrub#NEVER}.
+     */
     SortedSet<Integer> corruptGroups();
 
     /** Like {@link Storage#checkIntact}, for all groups. An exception stops the host. */

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * never be started again under the same id.
  *
  * <p>Within a process, a server can restart on the same store: {@link #close} keeps the contents. {@link #loseUnsynced}
- * simulates a machine crash. The state that {@link #open} returned counts as synced.
+ * simulates a machine crash. Everything that {@link #open} has recovered counts as synced.
  *
  * <p>Memory use is unbounded without snapshots. The two newest snapshots are kept. Committed snapshots and received
  * chunks are durable at once.
@@ -35,7 +35,7 @@ public final class MemoryStorage implements Storage {
     private @Nullable NodeIdentity owner;
     private @Nullable Membership initialMembership;
     private OptionalLong storeToDiscard = OptionalLong.empty();
-    private LogPosition promised = LogPosition.ZERO;
+    private LogPosition promised = LogPosition.ZERO; // where the log ended before it was discarded; otherwise ZERO
     private boolean isOpen;
 
     /** Creates an empty store. The first {@link #open} sets its owner. */
@@ -206,7 +206,7 @@ public final class MemoryStorage implements Storage {
         return Optional.ofNullable(initialMembership);
     }
 
-    /** An empty store with this one's term and vote. */
+    /** The store that replaces this one when its group is deleted: it keeps only the term and vote. */
     synchronized MemoryStorage tombstone() {
         if (isOpen || owner == null) {
             throw new IllegalStateException("only a stored group that is closed can be deleted");

@@ -4,7 +4,7 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * The result of one {@link Storage#scrub} step.
+ * The result of one step of {@link Storage#scrub}, the background verification of stored data.
  *
  * @param pauseNanos how long to wait before the next step; {@link Long#MAX_VALUE} to stop scrubbing
  * @param damage any corruption found; reported at every step until the corrupt data is replaced or deleted
@@ -26,7 +26,7 @@ public record Scrub(long pauseNanos, Optional<Damage> damage) {
      *
      * @param finding a description for operators
      * @param lastIndex the index that a new snapshot must cover to make the corrupt entries obsolete. It is 0 if the
-     *     corrupt data is a snapshot; a newer snapshot, or another at the same position, then replaces it
+     *     corrupt data is a snapshot; that snapshot is then replaced by a newer one, or by another at the same position
      */
     public record Damage(String finding, long lastIndex) {
 

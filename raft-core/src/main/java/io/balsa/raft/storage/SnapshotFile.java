@@ -12,8 +12,8 @@ import java.util.regex.Pattern;
 /**
  * One file of a <em>file-set snapshot</em>: a snapshot that consists of named files instead of a single stream.
  *
- * <p>A name has 1 to 255 ASCII letters, digits and characters of {@code ._-+=}, does not end with a dot and is not a Windows
- * device name. The factories throw {@link IllegalArgumentException} for any other.
+ * <p>A name has 1 to 255 characters, each an ASCII letter, a digit or one of {@code ._-+=}. It must not end with a dot
+ * or be a Windows device name. The factories throw {@link IllegalArgumentException} for any other name.
  */
 public final class SnapshotFile {
 
@@ -32,7 +32,7 @@ public final class SnapshotFile {
     @FunctionalInterface
     public interface Blocks {
 
-        /** Takes a heap buffer that is valid during the call only. */
+        /** Receives the next block, in a heap buffer that is valid only during the call. */
         void accept(ByteBuffer block) throws IOException;
     }
 
@@ -64,7 +64,7 @@ public final class SnapshotFile {
         return new SnapshotFile(Objects.toString(file.getFileName(), ""), content, Optional.of(file));
     }
 
-    /** A file that may change after the capture is closed, so the storage copies it. */
+    /** A file that may change once the state machine's capture of the snapshot is closed, so the storage copies it. */
     public static SnapshotFile copied(Path file) {
         return copied(Objects.toString(file.getFileName(), ""), () -> Files.newInputStream(file));
     }

@@ -6,13 +6,13 @@ import java.util.Objects;
 /**
  * Snapshot metadata: the last included index and term, and the membership at that index (dissertation section 5.1).
  *
- * <p>Snapshots at the same position may differ in content. Those with equal metadata are identical, so one server can
- * finish a transfer that another began.
+ * <p>Two snapshots at the same position may differ in content. Snapshots with equal metadata are identical, so one
+ * server can finish a transfer that another began.
  *
  * @param last the position of the last entry it covers
  * @param membershipIndex the membership's log index; 0 for the initial membership
- * @param membership the membership as of {@code last}: never one that came later
- * @param sizeBytes its size
+ * @param membership the membership that was in effect at {@code last}, even if the log has a later one
+ * @param sizeBytes the snapshot's size
  * @param checksum CRC32C of all its bytes
  */
 public record SnapshotInfo(

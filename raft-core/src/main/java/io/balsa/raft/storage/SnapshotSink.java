@@ -13,7 +13,8 @@ public interface SnapshotSink extends AutoCloseable {
 
     /**
      * The offset of the next write. It starts above 0 when a transfer resumes. While a file set is received, a write
-     * may move it past content that the storage already has, or back if that content turns out to be corrupt.
+     * may move the offset past content that the storage already has. It may also move the offset back, if that content
+     * turns out to be corrupt.
      */
     long position();
 
@@ -26,11 +27,12 @@ public interface SnapshotSink extends AutoCloseable {
     void write(ByteBuffer bytes);
 
     /**
-     * Writes a file set as the whole content of a local snapshot; only {@link #commit} or {@link #close} may follow. The
-     * default writes its {@linkplain FileManifest stream}. A storage may link the files instead, if the snapshot reads back
-     * as that same stream.
+     * Writes a file set as the whole content of a local snapshot; only {@link #commit} or {@link #close} may follow.
+     * The default writes the {@linkplain FileManifest manifest} and then the files, as one stream. A storage may link
+     * the files instead, if the snapshot reads back as that same stream.
      *
-     * @throws IOException if the files are unreadable or invalid, or {@code progress} cancels; the sink can only be closed
+     * @throws IOException if the files are unreadable or invalid, or {@code progress} cancels; the sink can then only
+     *     be closed
      * @throws StorageException on failure
      */
     default void writeFiles(List<SnapshotFile> files, SnapshotFile.Progress progress) throws IOException {

@@ -14,14 +14,14 @@ public interface SnapshotSource extends AutoCloseable {
      * Reads from a position until the buffer is full or the snapshot ends.
      *
      * @return the number of bytes read; 0 at the end
-     * @throws StorageException if the bytes are unreadable or corrupt; none of them is returned
+     * @throws StorageException if the bytes are unreadable or corrupt; corrupt bytes are never returned
      */
     int read(long position, ByteBuffer into);
 
     /**
      * Makes {@code target} a hard link to the named file of a file-set snapshot, without verifying the file.
      *
-     * @return false, the default, if the caller must copy the file from the stream
+     * @return whether the link was made; if not, as by default, the caller must copy the file from the stream
      * @throws IOException on failure
      */
     default boolean link(String name, Path target) throws IOException {

@@ -13,7 +13,8 @@ import java.util.Optional;
  * <p><b>Threads.</b> The thread that starts the server calls {@code open} first. That call happens before the log
  * thread calls {@link #writeHardState}, {@link #append}, {@link #sync}, {@link #installSnapshot} and {@link #compact},
  * which never overlap. Other threads concurrently call {@link #read} and begin, receive and open snapshots.
- * {@code close} comes last, when no other call is running. All methods may block; the consensus thread calls none.
+ * {@code close} comes last, when no other call is running. All methods may block; the consensus thread never calls
+ * them.
  *
  * <p><b>Errors.</b> An exception from {@code open} prevents startup. One from {@code writeHardState}, {@code append} or
  * {@code sync} stops the server: a failed sync leaves the disk's contents unknown and is never retried. Only a
@@ -34,25 +35,25 @@ public interface Storage extends AutoCloseable {
     StoredState open(NodeIdentity identity, Membership initialMembership);
 
     /**
-     * Announces, before {@link #open}, that the state machine resumes from its own data at this index. If the log is intact
-     * and reaches the index, {@code open} may leave the verification of a snapshot at or below it to {@link #scrub}. The
-     * default does nothing.
+     * Announces, before {@link #open}, that the state machine resumes from its own data at this index. If the log is
+     * intact and reaches the index, {@code open} need not verify a snapshot at or below that index, and may leave that
+     * to {@link #scrub}. The default does nothing.
      */
     default void deferSnapshotVerification(long appliedIndex) {}
 
     /**
      * Asks the next {@link #open} to discard the log and all snapshots, because a snapshot may hold diverged state. The
-     * request is ignored unless the store has this id, has a snapshot, and is not the only voter's. Identity, term and
-     * vote are kept, and {@link StoredState#promised} reports where the log ended. The default does nothing.
+     * request is ignored if the store has another id or no snapshot, or if its server is the only voter. Identity, term
+     * and vote are kept, and {@link StoredState#promised} reports where the log ended. The default does nothing.
      */
     default void discardOnOpen(long storeId) {}
 
     /**
-     * Records that a leader has replicated again all entries that corruption destroyed, and that they are synced. Later
+     * Records that a leader has resent all entries that were lost to corruption, and that they are synced. Later
      * calls of {@link #open} then report the log's last entry as {@link StoredState#promised}. Called on the log
-     * thread, possibly more than once, and only if the promised index was {@link Long#MAX_VALUE}. Durable when the next
-     * {@link #sync} returns. The default does nothing, so the node repeats the repair after each restart until its log
-     * has an entry of a later term.
+     * thread, possibly more than once, and only after a loss of unknown extent, for which the index of {@code promised}
+     * was {@link Long#MAX_VALUE}. Durable when the next {@link #sync} returns. The default does nothing, so the node
+     * repeats the repair after each restart until its log has an entry of a later term.
      *
      * @throws StorageException on failure; the server stops
      */
@@ -72,7 +73,7 @@ public interface Storage extends AutoCloseable {
      *
      * @param run begins at most one past the last entry, and not below the first
      * @throws StorageFullException if the disk is full; nothing was written or truncated. Accepted writes must remain
-     *     syncable, so a storage that detects a full disk later must throw a different exception
+     *     syncable, so a storage that detects a full disk only after accepting a write must throw a different exception
      * @throws StorageException on failure
      */
     void append(EntryRun run);
@@ -91,8 +92,9 @@ public interface Storage extends AutoCloseable {
 
     /**
      * Checks that a restart would still find this store. Writes and syncs to an open file succeed even after its directory
-     * was deleted or replaced, so they do not reveal the loss. The node calls this about once a second, also when idle,
-     * after a snapshot has failed, and possibly while other methods run. It must be cheap and must not write. The default does nothing.
+     * was deleted or replaced, so they do not reveal the loss. The node calls this about once a second, even when idle,
+     * and also after a snapshot has failed. Other methods may be running at the same time. It must be cheap and must
+     * not write. The default does nothing.
      *
      * @throws StorageException if the store was deleted or replaced, or an earlier failure made it unusable; the server
      *     stops
@@ -115,7 +117,8 @@ public interface Storage extends AutoCloseable {
      * @param maxBytes reading stops once the runs reach this size; at least one entry is returned, unless the log now
      *     ends before {@code from}
      * @return runs without a gap, the first beginning at {@code from}, none reaching past {@code to}
-     * @throws StorageException if the entries are unreadable or corrupt, or a snapshot has replaced the first
+     * @throws StorageException if the entries are unreadable or corrupt, or a snapshot has replaced the entry at
+     *     {@code from}
      */
     List<EntryRun> read(long from, long to, int maxBytes);
 
@@ -134,7 +137,7 @@ public interface Storage extends AutoCloseable {
     SnapshotSink beginSnapshot(LogPosition last, long membershipIndex, Membership membership);
 
     /**
-     * Begins receiving a snapshot, or resumes a partial transfer of exactly this one. Deletes any other partial
+     * Begins receiving a snapshot, or resumes an interrupted transfer of the same snapshot. Deletes any other partial
      * snapshot. Threading is as for {@link #beginSnapshot}.
      *
      * @throws StorageException on failure
@@ -158,8 +161,8 @@ public interface Storage extends AutoCloseable {
      * returns, and no later than any entry appended afterwards.
      *
      * <p>{@link #open} must do the same with a snapshot that is ahead of the log or conflicts with it. If that
-     * snapshot's term exceeds the stored term, it becomes the current term with no vote: a vote in it would have been
-     * persisted.
+     * snapshot's term exceeds the stored term, it becomes the current term, with no vote. That is safe, because a vote
+     * in that term would have stored the term too.
      *
      * @throws StorageFullException if the disk is full; the log is unchanged
      * @throws StorageException on failure; the server stops
@@ -168,11 +171,11 @@ public interface Storage extends AutoCloseable {
     void installSnapshot(SnapshotInfo snapshot);
 
     /**
-     * Allows discarding entries through this index, which a snapshot covers. The store may keep any of them, but
-     * without a gap. Called on the log thread. Does nothing if they were already discarded.
+     * Allows discarding entries through this index, which a snapshot covers. The store may keep some or all of them, as
+     * long as the log has no gap. Called on the log thread. Does nothing if they were already discarded.
      *
      * @throws StorageException on failure; the server stops
-     * @throws IllegalArgumentException if no snapshot that was committed covers them, or the log does not have them
+     * @throws IllegalArgumentException if no committed snapshot covers the entries, or the log does not have them
      */
     void compact(long index);
 

@@ -21,7 +21,7 @@ final class LocalDelivery {
 
     private static final Logger LOG = LoggerFactory.getLogger(LocalDelivery.class);
 
-    /** How long closing waits for a receiver that blocks, in violation of its contract. */
+    /** How long closing waits for a receiver that violates its contract by blocking. */
     private static final long RETURN_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final ReentrantLock lock;

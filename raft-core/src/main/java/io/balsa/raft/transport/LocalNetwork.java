@@ -21,11 +21,12 @@ import org.jspecify.annotations.Nullable;
  * cluster name and node id; addresses are ignored.
  *
  * <p>Initially frames arrive at once and in order per link. Change that at any time with {@link #delay}, {@link #loss},
- * {@link #duplication}, {@link #partition}, {@link #cut} and {@link #heal}. Faults are seeded but thread scheduling is
- * not, so runs are not repeatable.
+ * {@link #duplication}, {@link #partition}, {@link #cut} and {@link #heal}. The faults are drawn from a seed, but runs
+ * are not repeatable, because thread scheduling varies.
  *
- * <p>Frames are dropped if their lane exceeds {@link #queueBytes} or the destination is absent. A server that sends to
- * an absent peer, or is linked to one that closes, gets {@code onUnreachable} and {@code onGone} once per absence.
+ * <p>Frames are dropped if their lane exceeds {@link #queueBytes} or the destination is absent. A server gets
+ * {@code onUnreachable} and {@code onGone} when it sends to an absent peer, or when one of its peers closes. These calls are
+ * repeated only after the peer has started again.
  *
  * <p><b>Threads.</b> Any thread may call these methods, including from a receiver. One daemon thread,
  * {@code raft-local-network}, calls all receivers, survives their exceptions, and runs while any transport is started.
@@ -204,7 +205,7 @@ public final class LocalNetwork implements AutoCloseable {
         });
     }
 
-    /** Counts a frame that a transport had to drop because it is not started or closed. */
+    /** Counts a frame that a transport had to drop because it has not been started. */
     void drop() {
         runLocked(() -> droppedFrames++);
     }

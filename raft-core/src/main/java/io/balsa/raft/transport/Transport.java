@@ -8,7 +8,8 @@ import java.util.Collection;
 import java.util.Optional;
 
 /**
- * Carries frames between servers: one way, best effort. Raft retransmits, so a transport never does.
+ * Carries frames between servers: one way, best effort. A transport never retransmits a frame, because Raft does that
+ * itself.
  *
  * <p><b>Threads.</b> {@link #bind}, {@link #start}, {@link #advertise}, {@link #members} and {@link #close} are called
  * by one thread at a time. {@link #send} and {@link #flush} are called concurrently and must not block: on overflow,
@@ -16,8 +17,8 @@ import java.util.Optional;
  * within {@link Receiver#onFrame}, so do not hold a lock that they need while calling the receiver.
  *
  * <p><b>Interrupts.</b> The thread that delivers a frame may run the node's consensus step, and so write to other
- * peers. An interrupt would close the connection being written to. Interrupt threads that call the {@link Receiver}
- * only at shutdown, including those of an application's HTTP server that hosts the transport.
+ * peers. An interrupt would close the connection being written to. So never interrupt a thread that calls the
+ * {@link Receiver}, except at shutdown. This includes the threads of an application's HTTP server that hosts the transport.
  *
  * <p>A transport that wraps another must delegate the default methods too. The testkit's {@code TransportConformance}
  * checks an implementation against this contract.
@@ -68,9 +69,10 @@ public interface Transport extends AutoCloseable {
     void start(NodeIdentity self, Receiver receiver);
 
     /**
-     * Sets the address at which peers reach this server. The transport passes it to the peers it sends to, so that they can
-     * reply even if they missed the membership change that added or moved this server. It must accept such an address only
-     * from the authenticated peer it belongs to; {@link AddressBook} does the bookkeeping.
+     * Sets the address at which peers reach this server. The transport passes the address to the peers that it sends
+     * to, so that they can reply even if they missed the membership change that added or moved this server. A transport
+     * must accept an advertised address only from the authenticated peer that owns it; {@link AddressBook} does the
+     * bookkeeping.
      *
      * <p>Called after {@link #start}, once the address is known and whenever it changes. Never throws for an unusable
      * address. The default does nothing, which suffices only for a transport that can reply to any sender by other means.
@@ -81,7 +83,7 @@ public interface Transport extends AutoCloseable {
      * Sets the peers and their addresses. Called after {@link #start} and on every membership change. Links to removed
      * peers close, and a changed address applies from the next connection. A peer that has {@linkplain #advertise
      * advertised} its address is reachable without being listed. An unusable address makes its member unreachable and
-     * never causes an exception: it may be in a stored membership.
+     * must not cause an exception, because the address may come from a stored membership.
      *
      * @param peers all members except this server
      */
@@ -128,13 +130,14 @@ public interface Transport extends AutoCloseable {
         void onUnreachable(NodeId peer);
 
         /**
-         * Reports that a peer's process is dead: its link closed and reconnecting was refused. Call it once per process
-         * of that peer, after {@link #onUnreachable} and after delivering all of that process's frames. If the peer was
-         * leader, the others may hold an election without waiting for a timeout, unless they hear from it again.
+         * Reports that a peer's process is dead: its link closed and reconnecting was refused. Call it once each time
+         * the peer dies, after {@link #onUnreachable} and after delivering all frames from the dead process. If the
+         * peer was leader, the others may hold an election without waiting for a timeout, unless they hear from it
+         * again.
          *
          * <p>Silence, a timeout, an unreachable address or an error reply is not evidence of death. A transport that
-         * cannot distinguish these must not call this. A false report is safe: a leader is replaced only if a majority
-         * votes for another.
+         * cannot distinguish those from a refused connection must not call this method. A false report is safe: a
+         * leader is replaced only if a majority votes for another.
          */
         default void onGone(NodeId peer) {}
     }

@@ -139,7 +139,7 @@ class MembershipEncodingTest {
     }
 
     @Test
-    @DisplayName("is rejected when its members do not ascend")
+    @DisplayName("is rejected when its members are not sorted by id")
     void refusesMembersOutOfOrder() {
         String second = "0000000000000002" + "01" + NO_STORE + "0001" + "62";
         String first = "0000000000000001" + "01" + NO_STORE + "0001" + "61";

@@ -40,7 +40,7 @@ class MembershipTest {
     }
 
     @Test
-    @DisplayName("counts the votes of both halves of a joint one")
+    @DisplayName("counts both new and outgoing voters as voters while it is joint")
     void bothHalvesVote() {
         Membership joint = new Membership(members(1, 2, 3), ids(2), ids(1), ids(3));
 
@@ -158,7 +158,7 @@ class MembershipTest {
     }
 
     @Test
-    @DisplayName("does not change when the collections it was made of change")
+    @DisplayName("copies the collections that it is given")
     void isACopy() {
         SortedSet<NodeId> voters = ids(1);
         Membership membership = new Membership(members(1), voters, ids(), ids());

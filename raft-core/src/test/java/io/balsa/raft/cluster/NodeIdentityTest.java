@@ -36,7 +36,7 @@ class NodeIdentityTest {
     }
 
     @Test
-    @DisplayName("is the same as another only if cluster, node and store are")
+    @DisplayName("equals another only if cluster, node and store id are equal")
     void equalsByItsParts() {
         NodeIdentity identity = new NodeIdentity("orders", NodeId.of(1), 255);
 

@@ -55,7 +55,7 @@ class CoreBoundsTest {
         return StoredState.empty(IDENTITY, THREE);
     }
 
-    /** Elects n1 by the vote of n2; its no-op is durable and acknowledged by n2. */
+    /** Elects n1 with the vote of n2, and commits its no-op. */
     private static void elect(RaftCore core) {
         core.step(new Input.TimePassed(3_000_000_000L));
         core.step(new Input.Persisted(core.takeReady().number()));
@@ -192,7 +192,7 @@ class CoreBoundsTest {
         System.gc();
 
         assertThat(appended.stream().filter(run -> run.get() != null).count())
-                .as("runs in memory, of which %d bytes are counted", recent.bytes())
+                .as("runs still in memory, while the cache counts %d bytes", recent.bytes())
                 .isLessThanOrEqualTo(2);
         assertThat(recent.isCached(1)).isFalse();
     }

@@ -18,7 +18,7 @@ class QuorumTest {
 
     private static final int SERVERS = 4;
 
-    /** Every choice of voters, outgoing voters (perhaps none) and learners among four servers. */
+    /** Every choice of voters, outgoing voters (possibly empty) and learners among four servers. */
     private static List<Membership> memberships() {
         List<Membership> all = new ArrayList<>();
         for (int voters = 1; voters < 1 << SERVERS; voters++) {
@@ -59,7 +59,7 @@ class QuorumTest {
     }
 
     @Test
-    @DisplayName("is a majority of each half, and learners do not count")
+    @DisplayName("is a majority of both the new and the outgoing voters, without learners")
     void isAMajorityOfEachHalf() {
         for (Membership membership : memberships()) {
             forEachSubset(passing -> assertThat(Quorum.reached(membership, id -> passing.contains(id.value())))
@@ -83,7 +83,7 @@ class QuorumTest {
     }
 
     @Test
-    @DisplayName("has reached the highest value that a majority of each half has reached")
+    @DisplayName("yields the highest value that a majority of each voter set has reached")
     void findsTheHighestValueReached() {
         long[] values = new long[SERVERS];
         for (Membership membership : memberships()) {

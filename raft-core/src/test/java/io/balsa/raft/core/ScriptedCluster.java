@@ -25,13 +25,13 @@ import java.util.function.Predicate;
  *
  * <pre>
  *   nodes 3                  starts servers 1 to 3 as voters
- *   learners 4               adds server 4 as a learner; before nodes
- *   no-prevote               disables PreVote; before nodes
- *   stores                   records each voter's store id in the membership; before nodes
- *   non-members 4            starts server 4 outside the membership; after nodes
- *   batch 1                  limits the bytes of entries in one message; before nodes
- *   history 2 1 1 3          gives server 2 entries of these terms; before any event
- *   term 2 5                 sets the stored term of server 2; before any event
+ *   learners 4               adds server 4 as a learner; must precede "nodes"
+ *   no-prevote               disables PreVote; must precede "nodes"
+ *   stores                   records each voter's store id in the membership; must precede "nodes"
+ *   non-members 4            starts server 4 outside the membership; must follow "nodes"
+ *   batch 1                  limits the bytes of entries in one message; must precede "nodes"
+ *   history 2 1 1 3          gives server 2 entries of these terms; must precede all events
+ *   term 2 5                 sets the stored term of server 2; must precede all events
  *   time 50ms, tick 2 50ms   advances the clock of all servers, or of one
  *   campaign 1               advances the clock of server 1 until it campaigns
  *   propose 1 x y            proposes the commands x and y to server 1
@@ -44,7 +44,7 @@ import java.util.function.Predicate;
  *   wipe 1                   like restart, but with an empty disk
  *   persist, persist 1       syncs the pending writes of all servers, or of one
  *   persist 1 2              syncs the oldest two pending writes of server 1
- *   slow 1                   server 1 syncs only on a persist that names it
+ *   slow 1                   server 1 syncs only on "persist 1", not on "persist"
  *   load 1                   completes the pending loads of server 1
  *   deliver, deliver 1->2    delivers all messages, or one link's; likewise drop and duplicate
  *   crash 1, restart 1       stops or restarts a server, which loses its unsynced writes
@@ -248,7 +248,10 @@ final class ScriptedCluster {
         }
     }
 
-    /** Applies an action to one server, or to all running ones, and collects their messages and notices. */
+    /**
+     * Applies an action to one server, or to all running servers if {@code id} is empty, and collects their messages
+     * and notices.
+     */
     private void each(String id, Consumer<TestServer> action) {
         servers.forEach((number, server) -> {
             if ((id.isEmpty() || id.equals(number.toString())) && !crashed.contains(number)) {
@@ -305,7 +308,7 @@ final class ScriptedCluster {
 
     private static long nanos(String word) {
         if (!word.endsWith("ms")) {
-            throw new IllegalArgumentException("a time in ms: " + word);
+            throw new IllegalArgumentException("expected a time in ms: " + word);
         }
         return 1_000_000 * Long.parseLong(word.substring(0, word.length() - 2));
     }

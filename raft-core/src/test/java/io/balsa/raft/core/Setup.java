@@ -67,7 +67,7 @@ public final class Setup {
         return new Setup(membership);
     }
 
-    /** Voters, outgoing voters and learners, by number. */
+    /** A membership with the voters, outgoing voters and learners of these ids. */
     public static Membership membership(Set<Long> voters, Set<Long> outgoing, Set<Long> learners) {
         SortedMap<NodeId, Member> members = new TreeMap<>();
         for (Set<Long> ids : List.of(voters, outgoing, learners)) {

@@ -65,7 +65,7 @@ public final class TestDisk {
         return storeId;
     }
 
-    /** Adds a taken or received snapshot of a log with this {@link #chainAt} value. It is durable immediately. */
+    /** Adds a snapshot, which is durable at once. {@code chainValue} is that of the log that it covers. */
     public void add(SnapshotInfo added, long chainValue) {
         snapshotChains.put(added.index(), chainValue);
         if (snapshot.isEmpty() || snapshot.get().index() < added.index()) {
@@ -196,7 +196,7 @@ public final class TestDisk {
         return entries.stream().map(LogEntry::term).toList();
     }
 
-    /** Reads runs up to a size limit, but at least one entry; none if they were compacted. */
+    /** Reads runs up to a size limit, but at least one entry; returns no runs if the entries were compacted. */
     public List<EntryRun> read(long from, long to, long maxBytes) {
         List<EntryRun> runs = new ArrayList<>();
         long bytes = 0;

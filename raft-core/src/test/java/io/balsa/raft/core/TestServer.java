@@ -283,8 +283,8 @@ public final class TestServer {
             List<EntryRun> runs = ready.committed();
             if (runs.get(runs.size() - 1).lastIndex() < ready.commitIndex()
                     || ready.commitIndex() == reportedCommitIndex) {
-                throw new AssertionError(
-                        runs + " are returned as committed for " + reportedCommitIndex + " to " + ready.commitIndex());
+                throw new AssertionError(runs + " are returned as committed, but the commit index moved from "
+                        + reportedCommitIndex + " to " + ready.commitIndex());
             }
         }
         reportedCommitIndex = ready.commitIndex();

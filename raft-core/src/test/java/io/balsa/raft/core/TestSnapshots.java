@@ -10,8 +10,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Generates and checks snapshot contents: the log's chain value, then bytes derived from it and from the snapshot's
- * checksum, so that a misplaced chunk is detected.
+ * Generates and checks snapshot contents. They begin with the log's chain value (see {@link TestDisk}). The other bytes
+ * depend on that value, their offset and the snapshot's checksum, so that a misplaced chunk is detected.
  */
 final class TestSnapshots {
 

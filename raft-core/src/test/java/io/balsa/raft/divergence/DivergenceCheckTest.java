@@ -91,7 +91,7 @@ class DivergenceCheckTest extends DivergenceFixture {
     }
 
     @Nested
-    @DisplayName("among more voters")
+    @DisplayName("in other memberships")
     class OfMore {
 
         @Test
@@ -107,7 +107,7 @@ class DivergenceCheckTest extends DivergenceFixture {
         }
 
         @Test
-        @DisplayName("identifies two of five in one verdict")
+        @DisplayName("identifies two diverged servers of five in one verdict")
         void identifiesTwoServers() {
             check = new DivergenceCheck(voters(1, 2, 3, 4, 5), INTERVAL);
             report(1, 8, 1);
@@ -119,7 +119,7 @@ class DivergenceCheckTest extends DivergenceFixture {
         }
 
         @Test
-        @DisplayName("cannot decide between two and two of four")
+        @DisplayName("cannot decide when four voters split two against two")
         void cannotDecideATie() {
             check = new DivergenceCheck(voters(1, 2, 3, 4), INTERVAL);
             report(1, 8, RIGHT);
@@ -131,7 +131,7 @@ class DivergenceCheckTest extends DivergenceFixture {
         }
 
         @Test
-        @DisplayName("decides between three and one of four")
+        @DisplayName("decides when four voters split three against one")
         void decidesThreeOfFour() {
             check = new DivergenceCheck(voters(1, 2, 3, 4), INTERVAL);
             report(1, 8, RIGHT);
@@ -142,7 +142,7 @@ class DivergenceCheckTest extends DivergenceFixture {
         }
 
         @Test
-        @DisplayName("needs a majority of both halves of a joint membership")
+        @DisplayName("needs a majority of both the new and the outgoing voters of a joint membership")
         void needsBothMajorities() {
             check = new DivergenceCheck(joint(), INTERVAL);
             report(3, 8, RIGHT);
@@ -262,7 +262,7 @@ class DivergenceCheckTest extends DivergenceFixture {
         }
 
         @Test
-        @DisplayName("clears it when it agrees again, even without a reset")
+        @DisplayName("no longer lists the server as diverged once it agrees again, even without a reset")
         void clearsAServerThatAgreesAgain() {
             divergeAt(8);
             agreeAt(16);
@@ -273,7 +273,7 @@ class DivergenceCheckTest extends DivergenceFixture {
         }
 
         @Test
-        @DisplayName("does not clear it for an older matching report")
+        @DisplayName("still lists the server as diverged after a matching report for an older checkpoint")
         void staysDiverged() {
             report(1, 8, RIGHT);
             report(2, 8, RIGHT);

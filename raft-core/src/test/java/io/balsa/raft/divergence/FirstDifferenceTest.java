@@ -41,7 +41,7 @@ class FirstDifferenceTest extends DivergenceFixture {
     }
 
     @Test
-    @DisplayName("as a range, when a window no longer includes that checkpoint")
+    @DisplayName("as a range, when a window no longer includes the last agreed checkpoint")
     void findsARange() {
         agreeAt(8);
         divergeAt(24);
@@ -76,7 +76,7 @@ class FirstDifferenceTest extends DivergenceFixture {
     }
 
     @Test
-    @DisplayName("never by comparing with a server that has not agreed itself")
+    @DisplayName("only by comparing with a server that agreed with the quorum")
     void comparesWithTheMajority() {
         check = new DivergenceCheck(voters(1, 2, 3, 4, 5), INTERVAL);
         report(1, 8, RIGHT);

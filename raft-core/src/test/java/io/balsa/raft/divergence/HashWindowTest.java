@@ -116,7 +116,7 @@ class HashWindowTest {
     }
 
     @Test
-    @DisplayName("stays unknown, and cannot be written, after a restore without hashes")
+    @DisplayName("has no hashes, and cannot be written, after a restore from a snapshot without hashes")
     void staysUnknown() {
         HashWindow window = HashWindow.unknownAfter(100, INTERVAL);
         for (int index = 101; index < 120; index++) {

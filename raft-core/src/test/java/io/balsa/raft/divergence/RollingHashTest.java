@@ -89,7 +89,7 @@ class RollingHashTest {
     }
 
     @Test
-    @DisplayName("never repeats over two long runs of equal entries that differ only in the first")
+    @DisplayName("never repeats a value over two long logs that differ only in the first result")
     void differencesPersist() {
         Set<Long> seen = new TreeSet<>();
         long one = RollingHash.START;

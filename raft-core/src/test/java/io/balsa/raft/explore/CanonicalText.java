@@ -56,7 +56,7 @@ final class CanonicalText {
     private final Origin origin;
     private final StringBuilder text = new StringBuilder();
     private final Map<Object, Integer> seen;
-    private boolean keysAreReadyNumbers; // within the log's queue of writes
+    private boolean keysAreReadyNumbers; // true while the log's queue of pending writes is serialized
 
     private CanonicalText(Renaming renaming, Origin origin, Map<Object, Integer> seen) {
         this.renaming = renaming;
@@ -105,7 +105,7 @@ final class CanonicalText {
         }
     }
 
-    /** Whether the value is constant within a scope, or is not explored. */
+    /** Whether the value is constant during an exploration, or belongs to a feature that is not explored. */
     private static boolean isIgnored(Object value) {
         return value instanceof Membership
                 || value instanceof CoreSettings
@@ -136,8 +136,8 @@ final class CanonicalText {
         if (!type.getName().startsWith("io.balsa.")) {
             throw new IllegalArgumentException("cannot serialize a " + type);
         }
-        // Write a repeated object only by name, because the parts of a core refer to each other. Records have no
-        // identity.
+        // The parts of a core refer to each other, so an object that was already written is written only as its class
+        // name. Records are values, and are always written in full.
         if (!type.isRecord() && seen.putIfAbsent(value, seen.size()) != null) {
             text.append('^').append(type.getSimpleName());
             return;

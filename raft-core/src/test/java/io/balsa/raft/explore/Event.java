@@ -31,7 +31,7 @@ final class Event {
         return event - PROPOSAL;
     }
 
-    /** The oldest few writes become durable, in one sync. */
+    /** This many of the oldest pending writes become durable, in one sync. */
     static int sync(int writes) {
         return SYNC + writes;
     }

@@ -12,8 +12,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Bounded exhaustive exploration: within a {@link Scope}, every order of messages, disk syncs, crashes, timers and
- * commands is tried, and every state that a cluster of real cores can reach is checked. A small scope gives certainty
- * where simulation gives probability.
+ * commands is tried, and every state that a cluster of real cores can reach is checked. Simulation samples large runs
+ * at random; exploration covers small ones completely.
  *
  * <p>A message may stay in flight forever, so any number of them may be lost; a write may wait for its sync forever.
  * Reads, membership changes, snapshots and times between timer deadlines are not explored. Old entries are read from
@@ -50,7 +50,7 @@ class ExplorationTest {
 
     @Tag("soak")
     @Test
-    @DisplayName("merges two states only if no event distinguishes them")
+    @DisplayName("treats two states as equal only if every event has the same effect on both")
     void mergesAreSound() {
         Scope scope = Scope.of("merges", 2)
                 .maxTerm(2)

@@ -58,7 +58,7 @@ final class Explorer {
     private List<int[]> nextFrontier = new ArrayList<>();
     private long transitions;
 
-    /** Runs until every state is visited, a violation is found, or the given number of states is exceeded. */
+    /** Creates an explorer that stops at the first violation, or once it has visited more than {@code maxStates}. */
     Explorer(Scope scope, long maxStates) {
         this.scope = scope;
         this.maxStates = maxStates;

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * The hashes of numbered items (server states, messages or histories) under every {@link Renaming}. The hash of a
- * cluster state is derived from the sums of the hashes of its items.
+ * The hashes of numbered items (server states, messages or histories) under every {@link Renaming}. For each renaming,
+ * the hashes of a cluster state's items are summed. The state's hash is derived from those sums.
  */
 final class Hashes {
 

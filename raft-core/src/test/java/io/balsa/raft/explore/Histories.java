@@ -5,7 +5,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Interns the global histories that no single server knows: the leader of each term, and the committed entries. */
+/**
+ * Numbers the distinct histories. A <em>history</em> holds the facts that the safety checks need and that no single
+ * server knows: the leader of each term, and the committed entries.
+ */
 final class Histories {
 
     /**

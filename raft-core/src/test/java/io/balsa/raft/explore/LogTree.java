@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * All logs that occur, stored as a tree. A log is identified by the number of its last entry's node, so two logs are
- * equal if their numbers are, and one is a prefix of another if it is an ancestor in the tree.
+ * All logs that occur, stored as a tree. A log is identified by the number of its last entry's node. Equal logs
+ * therefore have equal numbers, and the prefixes of a log are its ancestors in the tree.
  */
 final class LogTree {
 

@@ -21,7 +21,7 @@ final class LongTable {
         return slots[at] == FREE ? NONE : slots[at + 1];
     }
 
-    /** Adds a key if it is absent. */
+    /** Adds a key if it is absent, and returns whether it did. */
     boolean putIfAbsent(long key, long value) {
         long stored = nonZero(key);
         int at = slotOf(slots, stored);

@@ -114,7 +114,7 @@ final class Properties {
         return histories.numberOf(next);
     }
 
-    /** Every committed entry is on the disks of a quorum, from its commit onwards. */
+    /** Checks that every committed entry is on the disks of a quorum. */
     private void checkCommittedIsDurable(Histories.History historyId) {
         int count = 0;
         for (View view : views) {
@@ -126,7 +126,7 @@ final class Properties {
         }
     }
 
-    /** Entries that a follower acknowledges to the leader of a term are on its disk, and match the leader's. */
+    /** Checks that the entries that a follower acknowledges are on its disk, and match those of the term's leader. */
     void checkSent(int server, int message) {
         if (!checksAcknowledgements || !(messages.get(message) instanceof AppendEntriesAccepted accepted)) {
             return;

@@ -3,7 +3,10 @@ package io.balsa.raft.explore;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A permutation of the server ids: server {@code i} (counted from 1) becomes {@code names[i - 1]}. */
+/**
+ * A permutation of the server ids: server {@code i} (counted from 1) becomes {@code names[i - 1]}. Cluster states that
+ * differ only by such a permutation are explored once.
+ */
 final class Renaming {
 
     private final int[] names;

@@ -4,7 +4,7 @@ package io.balsa.raft.explore;
 enum RuntimeBehaviour {
     /** Follows the contract of {@link io.balsa.raft.core.Ready}. */
     SOUND,
-    /** Sends messages immediately that should wait for the sync. */
+    /** Does not hold back the messages that must wait for the sync. */
     SENDS_BEFORE_SYNC,
     /** Reports writes as durable as soon as they start. */
     REPORTS_DURABLE_TOO_EARLY,

@@ -120,7 +120,7 @@ final class Scope {
         return this;
     }
 
-    /** Disables the check of acknowledgements against the disk, to expose the consequences of a false one. */
+    /** Stops checking acknowledgements against the disk, so that the exploration finds what a false one leads to. */
     Scope withoutAcknowledgementCheck() {
         checksAcknowledgements = false;
         return this;

@@ -85,9 +85,9 @@ final class Scopes {
     }
 
     /**
-     * The logs of figure 3.7 (b), with three servers: the first has an entry of term 1 that no other server has, the
-     * second one of term 2, and the third none; all have seen term 2. In term 3 the first may win, and replicate its
-     * entry to a majority, where the second can still overwrite it in term 4.
+     * The logs of figure 3.7 (b), with three servers that are all in term 2. Server 1 has an entry of term 1, server 2
+     * has an entry of term 2 at the same index, and server 3 has an empty log. Server 1 may win term 3 and replicate
+     * its entry to a majority. Server 2 can still overwrite that entry in term 4.
      */
     private static Scope figure3_7() {
         return threeServers("figure 3.7")

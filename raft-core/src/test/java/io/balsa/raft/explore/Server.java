@@ -24,14 +24,15 @@ import java.util.random.RandomGenerator;
 
 /**
  * A core, its disk and a minimal runtime, driven one {@link Event} at a time. It checks the single-server invariants:
- * state is durable before a message reports it, and only the right entries are overwritten or applied.
+ * state is durable before a message reports it, committed entries are never overwritten, and the applied entries match
+ * the log.
  */
 final class Server {
 
     /** Removes randomness: all timeouts are equal, and the exploration chooses which one fires first. */
     private static final RandomGenerator CONSTANT_RANDOM = () -> Long.MAX_VALUE / 2;
 
-    /** All acknowledgements of a term, merged: the log that the server reported as durable. */
+    /** The longest log that the server has acknowledged in this term. */
     private record Acknowledged(long term, int log) {}
 
     private final NodeId self;
@@ -158,7 +159,8 @@ final class Server {
     }
 
     /**
-     * After a restart the core does not have the earlier entries in memory, so the runtime reads them from the disk.
+     * Checks the entries that a Ready reports as committed. They may begin after a gap: a restarted core does not have
+     * the earlier entries in memory, and the runtime reads those from the disk.
      */
     private void checkCommitted(Ready ready) {
         List<EntryRun> runs = ready.committed();
@@ -235,7 +237,7 @@ final class Server {
         durable.write(forgets ? new HardState(next.currentTerm(), Optional.empty()) : next);
     }
 
-    /** No message may report state that a crash could undo (section 3.8), however the core sends it. */
+    /** Checks that the message reports no state that a crash could undo (section 3.8), and sends it. */
     private void checkAndSend(Message message) {
         HardState onDisk = durable.hardState();
         boolean isDurable = !(message instanceof AfterSync) || message.term() <= onDisk.currentTerm();

@@ -68,7 +68,7 @@ final class ServerGraph {
         }
     }
 
-    /** Another path to a known state. */
+    /** A transition that led to a state that was already known, and was merged with it. */
     private record Merge(int parent, int event, int known) {}
 
     private static final int NO_PARENT = -1;
@@ -169,7 +169,10 @@ final class ServerGraph {
         return compared;
     }
 
-    /** Describes an effect. A failure counts as an effect, because the message may be impossible in this state. */
+    /**
+     * Describes the event's effect on the merged state. A violation counts as an effect and is not thrown, because the
+     * event may be a message that could never arrive in this state.
+     */
     private String effectOn(Merge merge, int event) {
         Server server = replay(merge.parent);
         server.handle(merge.event, messages);

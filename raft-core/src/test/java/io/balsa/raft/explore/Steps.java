@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A state is an array: the state of each server, the history, the budgets used, and then the sorted messages in
  * flight. A step that changes no server and sends nothing is skipped: it only consumes a message or a budget, so
- * everything reachable after it is also reachable without it. A reply whose term is below the durable term of its
- * receiver, and which has no effect now, is dropped. That it would have no effect later either is assumed, not
- * explored.
+ * everything reachable after it is also reachable without it. A reply is dropped if its term is below its receiver's
+ * durable term and it has no effect now. The exploration assumes, without checking, that such a reply would have no
+ * effect later either.
  */
 final class Steps {
 
@@ -35,6 +35,7 @@ final class Steps {
     private final Properties properties;
     private final ServerGraph[] graphs;
     private final long[] sums;
+    // The step that is being taken, kept to describe a violation.
     private int server;
     private int event;
     private boolean duplicated;
@@ -172,7 +173,7 @@ final class Steps {
         visitor.visit(reached, hash(reached));
     }
 
-    /** Whether a message is a reply from a term that its receiver has durably left, and has no effect there. */
+    /** Whether a message is a reply that has no effect, from a term below its receiver's durable term. */
     private boolean isObsoleteReply(int message, int[] state) {
         int receiver = (int) messages.get(message).to().value() - 1;
         int receiverState = state[receiver];

@@ -239,7 +239,7 @@ class MessageCodecTest {
         return corrupted;
     }
 
-    /** Whether the bytes are a message; any other exception than the one for malformed bytes fails the test. */
+    /** Whether the bytes decode and encode to the same bytes. Any unexpected exception fails the test. */
     private static boolean isMessage(byte[] bytes) {
         try {
             Message decoded = MessageCodec.decode(ByteBuffer.wrap(bytes));

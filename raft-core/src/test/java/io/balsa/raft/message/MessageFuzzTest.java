@@ -29,7 +29,6 @@ class MessageFuzzTest {
 
     private static final int BASE_BYTES = 32 << 10;
 
-    /** Boundary values. */
     private static final long[] NUMBERS = {
         0,
         1,

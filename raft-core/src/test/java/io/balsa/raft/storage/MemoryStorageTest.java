@@ -38,7 +38,7 @@ class MemoryStorageTest {
     }
 
     @Test
-    @DisplayName("reports the initial membership under both names")
+    @DisplayName("keeps its initial membership, and also reports it through the deprecated accessor")
     @SuppressWarnings("deprecation")
     void keepsInitialMembership() {
         memory.close();
@@ -172,7 +172,7 @@ class MemoryStorageTest {
     }
 
     @Test
-    @DisplayName("keeps the state that open returned in a crash, synced or not")
+    @DisplayName("treats everything that open recovered as synced")
     void keepsTheStateThatOpenReturned() {
         memory.append(run(1, 1, "a"));
         memory.writeHardState(VOTED);

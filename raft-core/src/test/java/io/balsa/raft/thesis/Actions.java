@@ -115,19 +115,19 @@ final class Actions {
         }
     }
 
-    /** The voters, by number. */
+    /** The ids of the voters. */
     static List<Long> voters(TestServer server) {
         return server.core().membership().voters().stream().map(NodeId::value).toList();
     }
 
-    /** The voters of the old configuration, by number. */
+    /** The ids of the outgoing voters, those of C_old. */
     static List<Long> outgoing(TestServer server) {
         return server.core().membership().outgoingVoters().stream()
                 .map(NodeId::value)
                 .toList();
     }
 
-    /** The learners, by number. */
+    /** The ids of the learners. */
     static List<Long> learners(TestServer server) {
         return server.core().membership().learners().stream().map(NodeId::value).toList();
     }

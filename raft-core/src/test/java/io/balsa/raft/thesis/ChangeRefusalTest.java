@@ -181,7 +181,7 @@ class ChangeRefusalTest {
     }
 
     @Test
-    @DisplayName("if it exceeds the member limit, even temporarily")
+    @DisplayName("if it exceeds the member limit, even only during the joint phase")
     void tooManyMembers() {
         Membership full = Setup.membership(
                 Set.of(1L),

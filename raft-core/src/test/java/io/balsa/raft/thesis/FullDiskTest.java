@@ -70,7 +70,7 @@ class FullDiskTest {
     }
 
     @Test
-    @DisplayName("offers leadership to each up-to-date voter in turn, because their free space is unknown")
+    @DisplayName("offers leadership to each up-to-date voter in turn, because any of them may have a full disk too")
     void transfersLeadership() {
         TestServer leader = Setup.cluster(3).leader(1);
         leader.sync();
@@ -88,11 +88,13 @@ class FullDiskTest {
         }
 
         assertThat(leader.takeSent(TimeoutNow.class)).extracting(TimeoutNow::to).containsExactly(TWO, THREE, TWO);
-        assertThat(leader.core().role()).as("until another server takes over").isEqualTo(RaftRole.LEADER);
+        assertThat(leader.core().role())
+                .as("the role, as long as no other server has taken over")
+                .isEqualTo(RaftRole.LEADER);
     }
 
     @Test
-    @DisplayName("sends a read to the leader if it cannot store the entries that the read needs")
+    @DisplayName("redirects a read to the leader if it cannot store the entries that the read needs")
     void refusesAReadThatItCannotServe() {
         TestServer follower = Setup.cluster(3).log(1, 1).currentTerm(1).server(2);
         follower.receive(new Heartbeat(1, ONE, TWO, 2, 1));
@@ -148,7 +150,7 @@ class FullDiskTest {
     }
 
     @Test
-    @DisplayName("still reports its log position, and stores a leader's no-op in the reserved space")
+    @DisplayName("still acknowledges the entries that it has, and stores a leader's no-op")
     void storesANoOp() {
         TestServer follower = Setup.cluster(3).server(2);
         follower.receive(append(1, LogPosition.ZERO, 0, run(1, 1, "x")));

@@ -24,8 +24,8 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /**
- * The cases in which a server need not wait for an election timeout, because it knows of no live leader to disrupt (ADR
- * 33). A leader is <em>gone</em> when the transport reports its process as dead.
+ * The cases in which a server need not wait for an election timeout, because there seems to be no live leader to
+ * disrupt (ADR 33). A leader is <em>gone</em> when the transport reports its process as dead.
  */
 @DisplayName("Beyond the dissertation: early elections when the leader is gone")
 class LostLeaderTest {
@@ -70,7 +70,7 @@ class LostLeaderTest {
     }
 
     @Test
-    @DisplayName("the pre-vote is delayed at random, so that followers that notice together do not collide")
+    @DisplayName("the pre-vote is delayed at random, so that followers that notice the loss together do not collide")
     void pausesFirst() {
         Set<Long> deadlines = new TreeSet<>();
 
@@ -130,7 +130,7 @@ class LostLeaderTest {
     }
 
     @Test
-    @DisplayName("a server that a majority rejected retries soon, because the others may notice later")
+    @DisplayName("a server that a majority rejected retries soon, because the others may notice the loss later")
     void retriesThePreVote() {
         TestServer server = followerOfADeadLeader(cluster());
         server.advanceTime(SOON);
@@ -299,7 +299,7 @@ class LostLeaderTest {
 
     // --- the votes were split ---
 
-    /** Server 2, to which both others have refused their votes in term 2. */
+    /** Server 2, after both other servers have refused to vote for it in term 2. */
     private static TestServer defeated(Setup setup) {
         TestServer server = setup.server(2);
         server.handle(new Input.Started());
@@ -328,7 +328,7 @@ class LostLeaderTest {
         assertThat(server.core().currentTerm()).isEqualTo(2);
     }
 
-    /** Server 2, which asks for votes in term 2, because the leader is gone and server 3 agreed. */
+    /** Server 2, which asks for votes in term 2, because the leader is gone and server 3 granted its pre-vote. */
     private static TestServer candidateAfterADeadLeader() {
         TestServer server = followerOfADeadLeader(cluster());
         server.advanceTime(SOON);

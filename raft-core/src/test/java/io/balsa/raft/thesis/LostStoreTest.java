@@ -50,7 +50,7 @@ class LostStoreTest {
         leader.receive(new AppendEntriesAccepted(leader.core().currentTerm(), THREE, leader.self(), index, store));
     }
 
-    /** Whether an acknowledgement of server 3 from this store, and the leader's own, commit an entry. */
+    /** Whether a new entry commits once the leader has synced it and server 3 has acknowledged it from this store. */
     private static boolean countsForCommit(TestServer leader, long store) {
         Setup.propose(leader, "x");
         leader.sync();
@@ -60,7 +60,7 @@ class LostStoreTest {
     }
 
     @Test
-    @DisplayName("counts towards a commit with its new store despite a late reply from the lost one")
+    @DisplayName("counts towards a commit with its new store, despite a late reply from the lost store")
     void theNewStoreCounts() {
         TestServer leader = leaderWithoutStoreIds();
         long round = nextRound(leader);
@@ -73,7 +73,7 @@ class LostStoreTest {
     }
 
     @Test
-    @DisplayName("does not count towards a commit with its lost store, even if that answered a later heartbeat")
+    @DisplayName("does not count towards a commit with its lost store, even if that store answered a later heartbeat")
     void theLostStoreDoesNotCountDespiteALaterRound() {
         TestServer leader = leaderWithoutStoreIds();
         long delayed = nextRound(leader);
@@ -159,7 +159,7 @@ class LostStoreTest {
 
     // --- promotion ---
 
-    /** The leader of three servers, of which the third was demoted to a learner with its new store id. */
+    /** A new leader. Its predecessor demoted server 3 to a learner, and recorded that server's new store id. */
     private static TestServer successor() {
         TestServer predecessor = Setup.cluster(3).stores().log(1, 1).leader(1);
         replyFromThree(predecessor, 1, NEW_STORE);
@@ -195,7 +195,7 @@ class LostStoreTest {
     }
 
     @Test
-    @DisplayName("is the only learner promoted automatically: one that an operator demoted or added stays a learner")
+    @DisplayName("is promoted automatically, unlike a learner that an operator demoted or added")
     void othersStayLearners() {
         TestServer leader = Setup.cluster(3).stores().log(1, 1).leader(1);
         change(leader, begin().demote(id(3)));

@@ -18,8 +18,8 @@ import io.balsa.raft.message.RequestVoteReply;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests when a repair ends. A follower had three entries and lost the last, with no record of how much it lost. Its
- * leader stays in term 2.
+ * Tests when a repair ends. A follower had three entries and lost the last one, but its storage does not know how many
+ * it lost. Its leader stays in term 2.
  */
 class RepairBoundTest {
 

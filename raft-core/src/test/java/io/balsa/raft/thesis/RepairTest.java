@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Test;
 @DisplayName("A server that has lost acknowledged entries to corruption")
 class RepairTest {
 
-    /** A server in term 2 that had entries 1 and 2 of term 1 and entry 3 of term 2, and lost them from an index on. */
+    /** A server in term 2 that had three entries, of terms 1, 1 and 2, and lost those from {@code fromIndex} on. */
     private static TestServer corrupted(long fromIndex) {
         TestServer server =
                 Setup.cluster(3).withoutPreVote().log(1, 1, 2).currentTerm(2).server(2);
@@ -132,7 +132,7 @@ class RepairTest {
         }
 
         @Test
-        @DisplayName("at the same point if it restarts during the repair")
+        @DisplayName("only when all lost entries are back, even if it restarts during the repair")
         void survivesARestart() {
             TestServer server = corrupted(2);
             server.receive(append(2, at(1, 1), 0, run(2, 1, "x")));
@@ -153,7 +153,7 @@ class RepairTest {
     class Reporting {
 
         @Test
-        @DisplayName("its remaining log, in rejections and heartbeat replies")
+        @DisplayName("where its log now ends, in response to AppendEntries and to heartbeats")
         void reportsItsRemainingLog() {
             TestServer server = corrupted(2);
 

@@ -27,7 +27,9 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
 /**
- * Withdrawing, overtaking and repeating membership changes. Requests are numbered from 1, in the order they are made.
+ * Withdrawing, overtaking and repeating membership changes. A change <em>overtakes</em> an earlier one if it is made
+ * while the earlier one still waits for its learner to catch up. Requests are numbered from 1, in the order they are
+ * made.
  */
 @DisplayName("A membership change")
 class RepeatedChangeTest {
@@ -91,7 +93,7 @@ class RepeatedChangeTest {
     class Waiting {
 
         @Test
-        @DisplayName("does not appear in the result of a request that was found in effect before it was made")
+        @DisplayName("does not alter the result of a request that was already in effect and only awaited confirmation")
         void overtakesAConfirmation() {
             startAndAwaitLearner(begin().addVoter(member(4)).alter(member(2).withPriority(1)));
             changeRepeatably(begin().alter(member(2)));
@@ -252,7 +254,7 @@ class RepeatedChangeTest {
         }
 
         @Test
-        @DisplayName("is superseded when another change overtakes it, if it is conditional")
+        @DisplayName("is superseded by a change that overtakes it, if it expects a certain membership index")
         void conditional() {
             startAndAwaitLearner(ADD.onlyIfAt(0));
 

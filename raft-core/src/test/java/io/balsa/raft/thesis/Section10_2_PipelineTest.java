@@ -86,7 +86,7 @@ class Section10_2_PipelineTest {
     }
 
     @Test
-    @DisplayName("limits the bytes in flight to one follower, to within one message")
+    @DisplayName("limits the bytes in flight to one follower; only the last message may exceed the limit")
     void boundsBytes() {
         TestServer leader = Setup.cluster(3).maxBatchBytes(1).inflight(100, 50).leader(1);
 
@@ -113,7 +113,7 @@ class Section10_2_PipelineTest {
     }
 
     @Test
-    @DisplayName("applies the same limit to old entries that it reads from the disk")
+    @DisplayName("also limits the entries in flight when it reads old ones from the disk")
     void boundsOldEntries() {
         TestServer leader = Setup.cluster(3)
                 .inflight(new SendWindow(100, 2, 1 << 20))
@@ -386,7 +386,7 @@ class Section10_2_PipelineTest {
     }
 
     @Test
-    @DisplayName("sends only heartbeats to a follower that needs compacted entries")
+    @DisplayName("sends no AppendEntries to a follower that needs compacted entries")
     void needsASnapshot() {
         TestServer leader = Setup.cluster(3).base(5, 1).log(1).newlyElected(1);
         leader.takeSent();

@@ -287,7 +287,7 @@ class Section3_5_ReplicationTest {
     }
 
     @Test
-    @DisplayName("a follower that waits for a slow disk still hears from its leader")
+    @DisplayName("a follower that drops entries because its disk is slow still resets its election timer")
     void aSlowDiskDoesNotHideTheLeader() {
         TestServer follower = Setup.cluster(3).cache(10).server(2);
         follower.receive(append(1, at(0, 0), 0, run(1, 1, "x")));

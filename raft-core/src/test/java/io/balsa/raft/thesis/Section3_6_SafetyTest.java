@@ -106,7 +106,7 @@ class Section3_6_SafetyTest {
         assertThat(follower.written().terms()).containsExactly(1L, 1L, 2L, 2L, 2L);
     }
 
-    /** Server 2 knows all of its five entries to be committed. */
+    /** Server 2, with five entries that it knows are committed. */
     private static TestServer committed() {
         TestServer follower = Setup.cluster(3).log(1, 1, 2, 2, 2).server(2);
         follower.receive(append(2, at(5, 2), 5));

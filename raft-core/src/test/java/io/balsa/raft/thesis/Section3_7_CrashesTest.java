@@ -47,7 +47,7 @@ class Section3_7_CrashesTest {
     }
 
     @Test
-    @DisplayName("a repeated AppendEntries whose reply was lost is idempotent")
+    @DisplayName("it appends nothing twice when an AppendEntries is repeated after its restart")
     void appendsOnce() {
         TestServer follower = Setup.cluster(3).server(2);
         AppendEntries request = append(1, at(0, 0), 0, run(1, 1, "x", "y"));

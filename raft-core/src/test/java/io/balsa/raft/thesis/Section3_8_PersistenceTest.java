@@ -106,7 +106,7 @@ class Section3_8_PersistenceTest {
     }
 
     @Test
-    @DisplayName("does not mistake the write of an earlier vote for the write of its vote for itself")
+    @DisplayName("does not count its own vote when only the write of an earlier election has completed")
     void countsItsOwnVoteWithItsOwnWrite() {
         TestServer server = Setup.cluster(3).withoutPreVote().server(2);
         server.advanceToDeadline();

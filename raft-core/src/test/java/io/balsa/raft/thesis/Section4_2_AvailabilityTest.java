@@ -81,7 +81,7 @@ class Section4_2_AvailabilityTest {
     }
 
     @Test
-    @DisplayName("does not promote a server whose last catch-up round took longer")
+    @DisplayName("does not promote a server whose last catch-up round took longer than an election timeout")
     void doesNotPromoteAfterALongRound() {
         TestServer leader = leaderWithLearner();
         change(leader, begin().addVoter(member(5)));
@@ -278,8 +278,7 @@ class Section4_2_AvailabilityTest {
     }
 
     @Test
-    @DisplayName("is reported to a removed server that campaigns without a pre-vote, by the servers that ignore "
-            + "its request")
+    @DisplayName("is reported to a removed server that campaigns without a pre-vote, by voters that ignore it")
     void aRemovedCandidateStopsCampaigning() {
         TestServer voter = Setup.of(ofVoters(1, 2)).server(2);
         voter.receive(
@@ -392,7 +391,7 @@ class Section4_2_AvailabilityTest {
     }
 
     @Test
-    @DisplayName("is no reason to reject a pre-vote, because the voter's membership may be outdated")
+    @DisplayName("does not make a voter reject a non-member's pre-vote, because its membership may be outdated")
     void grantsAPreVoteToANonMember() {
         TestServer voter = Setup.cluster(2).server(2);
 

@@ -207,7 +207,7 @@ class Section4_3_JointConsensusTest {
     }
 
     @Test
-    @DisplayName("lets a leader that is being removed lead until it ends")
+    @DisplayName("lets a leader that is being removed lead until C_new is committed")
     void aRemovedLeaderLeadsUntilTheEnd() {
         TestServer leader = leader();
         change(leader, begin().remove(id(1)).promote(id(4)));
@@ -225,7 +225,7 @@ class Section4_3_JointConsensusTest {
     }
 
     @Test
-    @DisplayName("keeps a demoted server a voter until it ends, and a learner afterwards")
+    @DisplayName("lets a demoted server vote during the joint phase, and makes it a learner afterwards")
     void demotes() {
         TestServer leader = leader();
         change(leader, begin().demote(id(2)).demote(id(3)));

@@ -190,7 +190,10 @@ class Section5_InstallSnapshotTest {
 
     // --- serving snapshots to other servers (section 5.2) ---
 
-    /** Its log has the snapshot's last entry by the time the last chunk is stored; its state machine may lag. */
+    /**
+     * A server that stored a snapshot without installing it, because the snapshot's last entry reached its log before
+     * the last chunk was stored.
+     */
     private static TestServer withEntriesAndSnapshot() {
         TestServer server = server(1, 1, 1, 1);
         receiveChunk(server, SNAPSHOT, 0, 4);

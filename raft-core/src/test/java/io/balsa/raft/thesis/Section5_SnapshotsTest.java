@@ -292,7 +292,7 @@ class Section5_SnapshotsTest {
     }
 
     @Test
-    @DisplayName("detects lost entries even if they have since been compacted")
+    @DisplayName("detects that a follower missed entries, even if they have since been compacted")
     void noticesLossBelowTheLog() {
         TestServer leader = leader(Setup.cluster(3).snapshots(0, 100, 0).inflight(1, 1_000));
         acknowledge(leader, 3, 4);

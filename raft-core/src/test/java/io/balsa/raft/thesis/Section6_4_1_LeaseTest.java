@@ -52,7 +52,7 @@ class Section6_4_1_LeaseTest {
         return sent.get(sent.size() - 1).round();
     }
 
-    /** Submits a read and returns its immediate notice, or none if the read waits for a heartbeat round. */
+    /** Submits a read and returns the resulting notices. There are none if the read waits for a heartbeat round. */
     private static List<Notice> read(TestServer leader) {
         leader.takeNotices();
         leader.handle(new Input.ReadRequested(5, true));
@@ -186,7 +186,9 @@ class Section6_4_1_LeaseTest {
         assertThat(readsAtOnce(leader)).isTrue();
 
         change(leader, begin().promote(id(4)));
-        assertThat(readsAtOnce(leader)).as("two of four").isFalse();
+        assertThat(readsAtOnce(leader))
+                .as("only two of four voters have confirmed the round")
+                .isFalse();
         replyToHeartbeat(leader, 4, round, 0);
 
         assertThat(readsAtOnce(leader)).isTrue();

@@ -90,7 +90,7 @@ class StalledDiskTest {
     }
 
     @Test
-    @DisplayName("the only voter keeps leading with a stalled disk, because no other server could")
+    @DisplayName("the only voter keeps leading with a stalled disk, because no other server could lead")
     void theOnlyVoterStays() {
         TestServer leader = Setup.cluster(1).maxSync(MAX_SYNC).leader(1);
         propose(leader, "x");

@@ -175,7 +175,10 @@ class SuccessorChoiceTest {
         assertThat(timeoutNowTargets()).containsOnly(3L);
     }
 
-    /** Node 3 keeps the leader's quorum alive for an election timeout, while the target performs the given action. */
+    /**
+     * Runs for an election timeout, during which the leader must keep accepting commands, and checks that the transfer
+     * is then refused. Node 3 keeps replying, so that the leader keeps its quorum.
+     */
     private void assertRefusedWithoutPause(Runnable target, ChangeRefusal reason) {
         for (int i = 0; i < 4; i++) {
             target.run();

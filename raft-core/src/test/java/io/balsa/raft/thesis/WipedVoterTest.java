@@ -230,7 +230,7 @@ class WipedVoterTest {
         assertThat(server.core().commitIndex()).isZero();
     }
 
-    // --- is detected and restored ---
+    // --- is demoted and promoted again ---
 
     @Test
     @DisplayName("is reported, and is demoted at the next heartbeat")
@@ -297,7 +297,7 @@ class WipedVoterTest {
     }
 
     @Test
-    @DisplayName("is restored even if the leader hears from its new store before its lost one")
+    @DisplayName("is promoted again even if a late reply from its lost store follows one from its new store")
     void isRestoredIfTheNewStoreRepliesFirst() {
         TestServer leader = Setup.cluster(3).stores().log(1, 1).newlyElected(1);
         acknowledgeWithStore(leader, 2, leader.core().lastIndex(), storeOf(2));

@@ -18,7 +18,7 @@ class LocalServerProbe implements Transport.Receiver {
     final List<NodeId> unreachable = new CopyOnWriteArrayList<>();
     final List<NodeId> gone = new CopyOnWriteArrayList<>();
 
-    /** Starts a server whose members are servers 1 to 4. */
+    /** Starts a server in a cluster of servers 1 to 4. */
     LocalServerProbe(LocalNetwork network, String cluster, long node) {
         transport = network.transport();
         transport.start(new NodeIdentity(cluster, NodeId.of(node), node), this);
