@@ -90,7 +90,7 @@ public record Membership(
         SortedMap<NodeId, Member> members = new TreeMap<>();
         SortedSet<NodeId> voting = put(members, voters);
         SortedSet<NodeId> learning = put(members, learners);
-        return new Membership(members, voting, none(), learning);
+        return new Membership(members, voting, Collections.emptySortedSet(), learning);
     }
 
     private static SortedSet<NodeId> put(SortedMap<NodeId, Member> members, Collection<Member> more) {
@@ -116,10 +116,6 @@ public record Membership(
         SortedSet<NodeId> sorted = new TreeSet<>();
         sorted.addAll(ids);
         return SharedCollections.share(Collections.unmodifiableSortedSet(sorted));
-    }
-
-    private static SortedSet<NodeId> none() {
-        return Collections.emptySortedSet();
     }
 
     /** Whether two sets of voters decide together (C_old,new). */

@@ -3,7 +3,6 @@ package io.balsa.raft.core;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Optional;
 import java.util.SortedSet;
@@ -62,12 +61,9 @@ final class StoreTracker {
     /** The next membership to append, if any: a demotion, a promotion or newly learned store ids, in that order. */
     Optional<Membership> nextMembership() {
         Membership membership = log.membership();
-        Optional<Membership> demoted = withLostStoreDemoted(membership);
-        if (demoted.isPresent()) {
-            return demoted;
-        }
-        Optional<Membership> promoted = withPromoted(membership);
-        return promoted.isPresent() ? promoted : withNewStores(membership);
+        return withLostStoreDemoted(membership)
+                .or(() -> withPromoted(membership))
+                .or(() -> withNewStores(membership));
     }
 
     /** Demotes a member that has lost its store, and records its new store id. */
@@ -110,20 +106,19 @@ final class StoreTracker {
 
     /** Waits briefly for all voters' store ids, so that a new cluster records them in one membership change. */
     private Optional<Membership> withNewStores(Membership membership) {
-        var unknown = new ArrayList<NodeId>();
+        int voters = membership.voters().size();
+        int recorded = 0;
+        int newlyKnown = 0;
         for (NodeId id : membership.voters()) {
-            if (membership.storeOf(id) == 0) {
-                unknown.add(id);
+            if (membership.storeOf(id) != 0) {
+                recorded++;
+            } else if (storeOf(id) != 0) {
+                newlyKnown++;
             }
         }
-        int voters = membership.voters().size();
-        int learned = 0;
-        for (NodeId id : unknown) {
-            learned += storeOf(id) != 0 ? 1 : 0;
-        }
-        int known = voters - unknown.size();
+        int known = recorded + newlyKnown;
         boolean waited = hasWaitedForStoreIds();
-        boolean due = learned > 0 && (known + learned == voters || (waited && known + learned > voters / 2));
+        boolean due = newlyKnown > 0 && (known == voters || (waited && known > voters / 2));
         return due ? Optional.of(withKnownStores(membership)) : Optional.empty();
     }
 }

@@ -7,7 +7,6 @@ import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.message.Message;
 import io.balsa.raft.storage.HardState;
 import io.balsa.raft.storage.LogPosition;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -204,10 +203,7 @@ final class ScriptedCluster {
     }
 
     private void propose(String[] args) {
-        List<byte[]> commands = Arrays.stream(args)
-                .skip(1)
-                .map(word -> word.getBytes(StandardCharsets.UTF_8))
-                .toList();
+        List<byte[]> commands = Setup.utf8(Arrays.copyOfRange(args, 1, args.length));
         each(args[0], server -> server.handle(new Input.Proposed(1, commands)));
     }
 

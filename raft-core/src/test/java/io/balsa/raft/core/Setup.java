@@ -282,22 +282,18 @@ public final class Setup {
 
     /** Proposes the commands in one batch. */
     public static void propose(TestServer leader, String... commands) {
-        leader.handle(new Input.Proposed(
-                7,
-                Arrays.stream(commands)
-                        .map(text -> text.getBytes(StandardCharsets.UTF_8))
-                        .toList()));
+        leader.handle(new Input.Proposed(7, utf8(commands)));
     }
 
     /** Commands as a run of entries. */
     public static EntryRun run(long firstIndex, long term, String... commands) {
-        return EntryRun.of(
-                firstIndex,
-                term,
-                EntryKind.COMMAND,
-                Arrays.stream(commands)
-                        .map(text -> text.getBytes(StandardCharsets.UTF_8))
-                        .toList());
+        return EntryRun.of(firstIndex, term, EntryKind.COMMAND, utf8(commands));
+    }
+
+    static List<byte[]> utf8(String... texts) {
+        return Arrays.stream(texts)
+                .map(text -> text.getBytes(StandardCharsets.UTF_8))
+                .toList();
     }
 
     /** AppendEntries from server 1 to server 2. */

@@ -177,9 +177,7 @@ public final class TestServer {
         for (int i = 0; i < batch.size(); i++) {
             long overwrittenFrom = firstWritten(batch.subList(i + 1, batch.size()));
             for (AfterSync message : batch.get(i).messagesAfterSync()) {
-                boolean overwritten =
-                        message instanceof AppendEntriesAccepted accepted && accepted.matchIndex() >= overwrittenFrom;
-                if (!overwritten && message.term() >= durable.hardState().currentTerm()) {
+                if (isStillValid(message, overwrittenFrom, durable)) {
                     sendDurable(message);
                 }
             }
@@ -187,7 +185,15 @@ public final class TestServer {
         handle(new Input.Persisted(batch.get(batch.size() - 1).number()));
     }
 
-    private static long firstWritten(List<Ready> readies) {
+    /** Whether a message that waited for a sync may still be sent: see {@link Ready}. */
+    public static boolean isStillValid(AfterSync message, long overwrittenFrom, TestDisk durable) {
+        boolean overwritten =
+                message instanceof AppendEntriesAccepted accepted && accepted.matchIndex() >= overwrittenFrom;
+        return !overwritten && message.term() >= durable.hardState().currentTerm();
+    }
+
+    /** The lowest index that these Readies write; {@link Long#MAX_VALUE} if they have no entries. */
+    public static long firstWritten(List<Ready> readies) {
         long first = Long.MAX_VALUE;
         for (Ready ready : readies) {
             for (EntryRun run : ready.entries()) {
@@ -248,18 +254,24 @@ public final class TestServer {
 
     // --- invariants ---
 
-    private void sendDurable(AfterSync message) {
+    /** Whether the state that a message reports is on its sender's disk. */
+    public static boolean isDurable(AfterSync message, TestDisk durable) {
         HardState onDisk = durable.hardState();
-        boolean isDurable = message.term() <= onDisk.currentTerm();
         if (message instanceof RequestVoteReply reply && reply.granted()) {
-            isDurable = onDisk.equals(new HardState(reply.term(), Optional.of(reply.to())));
-        } else if (message instanceof RequestVote request) {
-            isDurable = onDisk.equals(new HardState(request.term(), Optional.of(self)));
-        } else if (message instanceof AppendEntriesAccepted accepted) {
-            isDurable = isDurable && accepted.matchIndex() <= durable.lastIndex();
+            return onDisk.equals(new HardState(reply.term(), Optional.of(reply.to())));
         }
-        if (!isDurable) {
-            throw new AssertionError(message + " is sent but the disk has " + onDisk + ", " + durable.terms());
+        if (message instanceof RequestVote request) {
+            return onDisk.equals(new HardState(request.term(), Optional.of(request.from())));
+        }
+        return message.term() <= onDisk.currentTerm()
+                && (!(message instanceof AppendEntriesAccepted accepted)
+                        || accepted.matchIndex() <= durable.lastIndex());
+    }
+
+    private void sendDurable(AfterSync message) {
+        if (!isDurable(message, durable)) {
+            throw new AssertionError(
+                    message + " is sent but the disk has " + durable.hardState() + ", " + durable.terms());
         }
         sent.add(message);
     }

@@ -7,11 +7,10 @@ import io.balsa.raft.core.Load;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.core.Ready;
 import io.balsa.raft.core.TestDisk;
+import io.balsa.raft.core.TestServer;
 import io.balsa.raft.message.AfterSync;
 import io.balsa.raft.message.AppendEntriesAccepted;
 import io.balsa.raft.message.Message;
-import io.balsa.raft.message.RequestVote;
-import io.balsa.raft.message.RequestVoteReply;
 import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.HardState;
 import java.nio.charset.StandardCharsets;
@@ -198,28 +197,14 @@ final class Server {
                     + acknowledged.term + " and overwrites it with " + logs.text(logs.of(durable)));
         }
         for (int i = 0; i < batch.size() && scope.behaviour() != RuntimeBehaviour.SENDS_BEFORE_SYNC; i++) {
-            long overwrittenFrom = firstIndexOf(batch.subList(i + 1, batch.size()));
+            long overwrittenFrom = TestServer.firstWritten(batch.subList(i + 1, batch.size()));
             for (AfterSync message : batch.get(i).messagesAfterSync()) {
-                if (isStillValid(message, overwrittenFrom)) {
+                if (TestServer.isStillValid(message, overwrittenFrom, durable)) {
                     checkAndSend(message);
                 }
             }
         }
         step(new Input.Persisted(batch.get(batch.size() - 1).number()));
-    }
-
-    private boolean isStillValid(AfterSync message, long overwrittenFrom) {
-        boolean overwritten =
-                message instanceof AppendEntriesAccepted accepted && accepted.matchIndex() >= overwrittenFrom;
-        return !overwritten && message.term() >= durable.hardState().currentTerm();
-    }
-
-    private static long firstIndexOf(List<Ready> readies) {
-        return readies.stream()
-                .flatMap(ready -> ready.entries().stream())
-                .mapToLong(EntryRun::firstIndex)
-                .min()
-                .orElse(Long.MAX_VALUE);
     }
 
     private void persist(HardState next) {
@@ -240,13 +225,8 @@ final class Server {
     /** Checks that the message reports no state that a crash could undo (section 3.8), and sends it. */
     private void checkAndSend(Message message) {
         HardState onDisk = durable.hardState();
-        boolean isDurable = !(message instanceof AfterSync) || message.term() <= onDisk.currentTerm();
-        if (message instanceof RequestVoteReply reply && reply.granted()) {
-            isDurable = onDisk.equals(new HardState(reply.term(), Optional.of(reply.to())));
-        } else if (message instanceof RequestVote request) {
-            isDurable = onDisk.equals(new HardState(request.term(), Optional.of(self)));
-        } else if (message instanceof AppendEntriesAccepted accepted) {
-            isDurable = isDurable && accepted.matchIndex() <= durable.lastIndex();
+        boolean isDurable = !(message instanceof AfterSync afterSync) || TestServer.isDurable(afterSync, durable);
+        if (message instanceof AppendEntriesAccepted accepted) {
             recordAcknowledgement(accepted);
         }
         if (!isDurable && scope.checksAcknowledgements()) {

@@ -52,6 +52,16 @@ class Section5_SnapshotsTest {
         return leader;
     }
 
+    /** Like {@link #sendingSnapshot}, but the leader has since taken a newer snapshot, at index 6. */
+    private static TestServer sendingOutdatedSnapshot() {
+        TestServer leader = sendingSnapshot();
+        propose(leader, "x", "y");
+        acknowledge(leader, 2, 6);
+        leader.sync();
+        leader.takeSnapshot(6, 10);
+        return leader;
+    }
+
     /** Server 3 reports that it has this many bytes. */
     private static void reportOffset(TestServer leader, long bytes) {
         leader.receive(new InstallSnapshotReply(2, THREE, ONE, SNAPSHOT, bytes));
@@ -193,12 +203,7 @@ class Section5_SnapshotsTest {
     @Test
     @DisplayName("keeps the entries after a snapshot that is being transferred")
     void keepsLaterEntries() {
-        TestServer leader = sendingSnapshot();
-        propose(leader, "x", "y");
-        acknowledge(leader, 2, 6);
-        leader.sync();
-
-        leader.takeSnapshot(6, 10);
+        TestServer leader = sendingOutdatedSnapshot();
 
         assertThat(leader.core().baseIndex()).isEqualTo(4);
     }
@@ -206,11 +211,7 @@ class Section5_SnapshotsTest {
     @Test
     @DisplayName("retains entries for a silent follower only until their space is needed")
     void freesSpaceHeldForASilentFollower() {
-        TestServer leader = sendingSnapshot();
-        propose(leader, "x", "y");
-        acknowledge(leader, 2, 6);
-        leader.sync();
-        leader.takeSnapshot(6, 10);
+        TestServer leader = sendingOutdatedSnapshot();
 
         advanceWithQuorum(leader, 2 * ELECTION_TIMEOUT);
         long withSpace = leader.core().baseIndex();
@@ -225,11 +226,7 @@ class Section5_SnapshotsTest {
     @Test
     @DisplayName("stops retaining entries for a follower that makes no progress")
     void releasesEntriesOfAStuckFollower() {
-        TestServer leader = sendingSnapshot();
-        propose(leader, "x", "y");
-        acknowledge(leader, 2, 6);
-        leader.sync();
-        leader.takeSnapshot(6, 10);
+        TestServer leader = sendingOutdatedSnapshot();
 
         advanceWithQuorum(leader, 20 * ELECTION_TIMEOUT);
 
@@ -276,11 +273,7 @@ class Section5_SnapshotsTest {
     @Test
     @DisplayName("sends its newest snapshot to a follower that has installed an older one too late")
     void sendsANewerOneAfterAnOlderOne() {
-        TestServer leader = sendingSnapshot();
-        propose(leader, "x", "y");
-        acknowledge(leader, 2, 6);
-        leader.sync();
-        leader.takeSnapshot(6, 10);
+        TestServer leader = sendingOutdatedSnapshot();
         advanceWithQuorum(leader, 20 * ELECTION_TIMEOUT);
         leader.takeSent();
 
