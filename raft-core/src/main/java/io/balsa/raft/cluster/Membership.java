@@ -148,10 +148,10 @@ public record Membership(
     /** The number of distinct voter priorities above the given server's, capped at {@code most}. */
     public int prioritiesAbove(NodeId id, int most) {
         Member self = members.get(id);
-        int highest = self == null ? Member.MAX_PRIORITY : self.priority();
+        int ownPriority = self == null ? Member.MAX_PRIORITY : self.priority();
         BitSet above = new BitSet();
         for (Member member : members.values()) {
-            if (member.priority() > highest && voters.contains(member.id())) {
+            if (member.priority() > ownPriority && voters.contains(member.id())) {
                 above.set(member.priority());
             }
         }

@@ -35,7 +35,7 @@ final class Candidacy {
     private long regularDeadlineNanos;
     private @Nullable NodeId deadLeader; // reported dead, and not heard from since
 
-    private @Nullable Membership rankedIn; // priorityDelays was computed from it
+    private @Nullable Membership cachedMembership; // priorityDelays was computed from it
     private int priorityDelays;
 
     Candidacy(RaftCore core) {
@@ -82,7 +82,7 @@ final class Candidacy {
      * membership either, the index is compared with its last committed membership, because the latest one may never
      * commit.
      */
-    boolean isRemovedBy(long membershipIndex) {
+    boolean provesVoterRemoval(long membershipIndex) {
         boolean isVoterNow = log.membership().isVoter(core.self());
         long minIndex =
                 isVoterNow ? log.membershipIndex() : committedMembership().index();
@@ -95,7 +95,7 @@ final class Candidacy {
      * membership in its log has been superseded or overwritten. If both are the same membership, the server was removed
      * unless an uncommitted membership adds it again.
      */
-    boolean isObsoleteBy(long membershipIndex) {
+    boolean provesRemoval(long membershipIndex) {
         long committedIndex = committedMembership().index();
         return membershipIndex > committedIndex
                 || (membershipIndex == committedIndex
@@ -300,9 +300,9 @@ final class Candidacy {
     /** Cached, because every message from the leader draws a deadline. */
     @SuppressWarnings("ReferenceEquality") // an unchanged membership is the same object
     private int priorityDelays() {
-        if (rankedIn != log.membership()) {
-            rankedIn = log.membership();
-            priorityDelays = rankedIn.prioritiesAbove(core.self(), MAX_PRIORITY_DELAYS);
+        if (cachedMembership != log.membership()) {
+            cachedMembership = log.membership();
+            priorityDelays = cachedMembership.prioritiesAbove(core.self(), MAX_PRIORITY_DELAYS);
         }
         return priorityDelays;
     }

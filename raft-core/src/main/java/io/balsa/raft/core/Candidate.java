@@ -9,14 +9,14 @@ import io.balsa.raft.message.RequestVoteReply;
 final class Candidate extends Campaigner {
 
     private final boolean transfer;
-    private final long ownVoteNumber; // the Ready that persists the candidate's own vote
+    private final long ownVoteReadyNumber; // the Ready that persists the candidate's own vote
     private boolean ownVoteDurable;
 
     /** Starts an election after a timeout or, with {@code transfer}, at the leader's request. */
     Candidate(RaftCore core, boolean transfer) {
         super(core);
         this.transfer = transfer;
-        ownVoteNumber = core.nextNumber();
+        ownVoteReadyNumber = core.nextReadyNumber();
     }
 
     @Override
@@ -38,7 +38,7 @@ final class Candidate extends Campaigner {
     /** The candidate's own vote counts only once it is durable, like any other (section 3.8). */
     @Override
     void onPersisted(long number) {
-        if (number >= ownVoteNumber) {
+        if (number >= ownVoteReadyNumber) {
             ownVoteDurable = true;
             count(core.self(), true);
         }
@@ -58,7 +58,7 @@ final class Candidate extends Campaigner {
 
     @Override
     public void onRequestVoteReply(RequestVoteReply reply) {
-        if (core.candidacy().isRemovedBy(reply.removedAt())) {
+        if (core.candidacy().provesVoterRemoval(reply.removedAt())) {
             core.candidacy().onRemoved();
         } else if (!hasLostStore(reply)) {
             count(reply.from(), reply.granted());

@@ -70,7 +70,7 @@ final class ChangedMembership {
                 .filter(MembershipChange.Add.class::isInstance)
                 .map(PendingChange::serverOf)
                 .toList();
-        boolean anyAddedHasVote = added.stream().anyMatch(id -> hasVote(before, id));
+        boolean anyAddedIsVoter = added.stream().anyMatch(id -> isVoterOrWiped(before, id));
         boolean allAddedAreMembers = added.stream().allMatch(before::contains);
         ChangedMembership changed = new ChangedMembership(before);
         for (MembershipChange.Step step : change.steps()) {
@@ -78,17 +78,17 @@ final class ChangedMembership {
             if (!(step instanceof MembershipChange.Remove)) {
                 changed.applyUnlessDone(step, id);
             } else if (changed.members.containsKey(id)) {
-                require(!anyAddedHasVote, ChangeRefusal.ALREADY_A_MEMBER);
+                require(!anyAddedIsVoter, ChangeRefusal.ALREADY_A_MEMBER);
                 changed.apply(step);
             } else {
-                require(anyAddedHasVote || (allAddedAreMembers && wasMember.test(id)), ChangeRefusal.NOT_A_MEMBER);
+                require(anyAddedIsVoter || (allAddedAreMembers && wasMember.test(id)), ChangeRefusal.NOT_A_MEMBER);
             }
         }
         return changed.result();
     }
 
     /** A learner with a recorded store id is a voter that lost its disk. The leader restores its vote automatically. */
-    private static boolean hasVote(Membership membership, NodeId id) {
+    private static boolean isVoterOrWiped(Membership membership, NodeId id) {
         return membership.isVoter(id) || membership.storeOf(id) != 0;
     }
 
@@ -96,7 +96,7 @@ final class ChangedMembership {
         Member existing = members.get(id);
         if (existing != null && step instanceof MembershipChange.Add add) {
             boolean matches =
-                    existing.address().equals(add.member().address()) && (add.asVoter() || !hasVote(before, id));
+                    existing.address().equals(add.member().address()) && (add.asVoter() || !isVoterOrWiped(before, id));
             require(matches, ChangeRefusal.ALREADY_A_MEMBER);
             int priority = add.member().priority();
             members.put(id, priority == 0 ? existing : existing.withPriority(priority));

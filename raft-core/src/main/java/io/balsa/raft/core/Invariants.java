@@ -30,13 +30,13 @@ final class Invariants {
 
     /** Returns true, for use in an {@code assert}, or throws {@link SafetyViolation}. */
     boolean hold() {
-        holdInAnyState();
-        holdBetweenStates();
+        checkState();
+        checkTransition();
         remember();
         return true;
     }
 
-    private void holdInAnyState() {
+    private void checkState() {
         check(log.baseIndex() <= log.commitIndex(), "the commit index is below the log's base");
         check(log.commitIndex() <= log.lastIndex(), "the commit index is past the end of the log");
         check(log.durableIndex() <= log.lastIndex(), "the durable index is past the end of the log");
@@ -54,7 +54,7 @@ final class Invariants {
         }
     }
 
-    private void holdBetweenStates() {
+    private void checkTransition() {
         check(core.currentTerm() >= term, "the term decreased");
         check(log.commitIndex() >= commitIndex, "the commit index decreased");
         if (core.currentTerm() == term) {

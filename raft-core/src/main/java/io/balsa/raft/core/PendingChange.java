@@ -33,7 +33,7 @@ final class PendingChange {
     private final Membership base;
     private final Membership requested;
     private Membership target;
-    private long targetIndex; // the index of the membership that the target was computed from
+    private long targetBasisIndex; // the index of the membership that the target was computed from
 
     /** The leader's log must already list the new voters as learners. */
     PendingChange(Input.ChangeRequested input, RaftLog log, Membership requested, long deadlineNanos) {
@@ -42,7 +42,7 @@ final class PendingChange {
         this.requested = requested;
         base = log.membership();
         target = requested;
-        targetIndex = log.membershipIndex();
+        targetBasisIndex = log.membershipIndex();
     }
 
     /**
@@ -51,14 +51,14 @@ final class PendingChange {
      * @throws ChangedMembership.Refused if a change that overtook this one rules it out
      */
     Membership target(RaftLog log) throws ChangedMembership.Refused {
-        if (targetIndex != log.membershipIndex()) {
+        if (targetBasisIndex != log.membershipIndex()) {
             if (input.change().expectedIndex().isPresent()) {
                 ChangedMembership.requireSameExceptStores(base, log.membership());
             }
             List<MembershipChange.Step> steps =
                     foundInEffect == null ? input.change().steps() : List.of();
             target = ChangedMembership.rebased(base, requested, awaited, steps, log.membership());
-            targetIndex = log.membershipIndex();
+            targetBasisIndex = log.membershipIndex();
         }
         return target;
     }

@@ -42,7 +42,7 @@ final class PreCandidate extends Campaigner {
      */
     @Override
     public void onPreVoteReply(PreVoteReply reply) {
-        if (core.candidacy().isRemovedBy(reply.removedAt())) {
+        if (core.candidacy().provesVoterRemoval(reply.removedAt())) {
             core.candidacy().onRemoved();
         } else if (reply.requestTerm() == core.currentTerm()) { // ignore replies from earlier terms
             count(reply.from(), reply.granted());

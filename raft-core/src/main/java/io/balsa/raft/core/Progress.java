@@ -200,12 +200,12 @@ final class Progress {
         return silenceReported;
     }
 
-    void silenceReported(boolean reported) {
+    void setSilenceReported(boolean reported) {
         silenceReported = reported;
     }
 
     /** Marks the follower as removed. Replication continues, so that it learns of the removal. */
-    void markRemoved() {
+    void markLeaving() {
         leaving = true;
         hasStopTime = false;
     }

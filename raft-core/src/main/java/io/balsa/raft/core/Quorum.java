@@ -28,9 +28,9 @@ final class Quorum {
 
     /** The highest value that a quorum has reached. For match indexes, that is the highest index stored on a quorum. */
     static long highestReached(Membership membership, ToLongFunction<NodeId> valueOf) {
-        long incoming = majorityReached(membership.voters(), valueOf);
+        long incoming = highestReachedByMajority(membership.voters(), valueOf);
         return membership.isJoint()
-                ? Math.min(incoming, majorityReached(membership.outgoingVoters(), valueOf))
+                ? Math.min(incoming, highestReachedByMajority(membership.outgoingVoters(), valueOf))
                 : incoming;
     }
 
@@ -42,7 +42,7 @@ final class Quorum {
         return count > voters.size() / 2;
     }
 
-    private static long majorityReached(SortedSet<NodeId> voters, ToLongFunction<NodeId> valueOf) {
+    private static long highestReachedByMajority(SortedSet<NodeId> voters, ToLongFunction<NodeId> valueOf) {
         long[] values = new long[voters.size()];
         int i = 0;
         for (NodeId voter : voters) {

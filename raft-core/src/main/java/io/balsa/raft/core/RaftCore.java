@@ -45,7 +45,7 @@ public final class RaftCore implements Input.Handler {
     private boolean quiescent;
     private boolean crowded;
     private long nowNanos;
-    private long lastNumber;
+    private long lastReadyNumber;
 
     /** Creates a follower from its stored state. {@code random} supplies election timeouts and unique request ids. */
     public RaftCore(NodeId self, CoreSettings settings, StoredState stored, RandomGenerator random, long nowNanos) {
@@ -123,20 +123,20 @@ public final class RaftCore implements Input.Handler {
     public Ready takeReady() {
         role.flush();
         snapshots.compact(role);
-        long number = ++lastNumber;
+        long number = ++lastReadyNumber;
         Optional<HardState> toWrite = hardStateUnwritten ? Optional.of(hardState) : Optional.empty();
         hardStateUnwritten = false;
-        boolean silent = outbox.isEmpty(); // skipping an empty outbox saves the garbage collector work
+        boolean outboxEmpty = outbox.isEmpty(); // skipping an empty outbox saves the garbage collector work
         Ready ready = new Ready(
                 number,
-                silent ? List.of() : outbox.takeMessages(),
+                outboxEmpty ? List.of() : outbox.takeMessages(),
                 new Ready.Metadata(toWrite, log.takeRepairEnd()),
                 log.takeUnwritten(number),
-                silent ? List.of() : outbox.takeMessagesAfterSync(currentTerm()),
-                silent ? List.of() : outbox.takeLoads(),
+                outboxEmpty ? List.of() : outbox.takeMessagesAfterSync(currentTerm()),
+                outboxEmpty ? List.of() : outbox.takeLoads(),
                 snapshots.takeWork(number),
                 log.takeCommitted(),
-                silent ? List.of() : outbox.takeNotices(),
+                outboxEmpty ? List.of() : outbox.takeNotices(),
                 new Ready.Status(role(), currentTerm(), leader(), log.commitIndex(), log.lastIndex()));
         disk.onReadyTaken(ready, nowNanos);
         evictIfHosted();
@@ -229,8 +229,8 @@ public final class RaftCore implements Input.Handler {
     }
 
     /** Whether this {@link PreVoteReply#removedAt} proves that this server has been removed. */
-    public boolean isObsoleteBy(long removedAt) {
-        return candidacy.isObsoleteBy(removedAt);
+    public boolean provesRemoval(long removedAt) {
+        return candidacy.provesRemoval(removedAt);
     }
 
     /** Whether the disk has space and completes its writes in time. */
@@ -473,8 +473,8 @@ public final class RaftCore implements Input.Handler {
     }
 
     /** The number of the next Ready, which will carry the current step's writes. */
-    long nextNumber() {
-        return lastNumber + 1;
+    long nextReadyNumber() {
+        return lastReadyNumber + 1;
     }
 
     void send(Message message) {

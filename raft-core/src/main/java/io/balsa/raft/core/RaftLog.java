@@ -216,13 +216,13 @@ final class RaftLog {
 
     /** The index of the run's first entry that the log lacks, or one past the run's end if it lacks none. */
     private long firstMissing(EntryRun run) {
-        long present = Math.min(run.lastIndex(), lastIndex());
+        long overlapEnd = Math.min(run.lastIndex(), lastIndex());
         long index = Math.max(run.firstIndex(), baseIndex() + 1);
         // Terms never decrease along a log, so a match at both ends is a match throughout.
-        if (index <= present && termAt(index) == run.term() && termAt(present) == run.term()) {
-            return present + 1;
+        if (index <= overlapEnd && termAt(index) == run.term() && termAt(overlapEnd) == run.term()) {
+            return overlapEnd + 1;
         }
-        while (index <= present && termAt(index) == run.term()) {
+        while (index <= overlapEnd && termAt(index) == run.term()) {
             index++;
         }
         return index;

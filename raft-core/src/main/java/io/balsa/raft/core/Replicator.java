@@ -51,7 +51,7 @@ final class Replicator {
         }
         for (Progress follower : followers.values()) {
             if (!membership.contains(follower.id()) && !follower.isLeaving()) {
-                follower.markRemoved();
+                follower.markLeaving();
             }
         }
     }
@@ -304,7 +304,7 @@ final class Replicator {
             long silence = core.nowNanos() - follower.lastHeardNanos();
             boolean silent = silence >= core.settings().options().silenceNanos();
             if (silent != follower.isSilenceReported() && !follower.isLeaving()) {
-                follower.silenceReported(silent);
+                follower.setSilenceReported(silent);
                 core.emit(new Notice.PeerSilence(follower.id(), silent, silence));
             }
         }

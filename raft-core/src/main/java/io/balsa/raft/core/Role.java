@@ -170,9 +170,9 @@ abstract sealed class Role implements Message.Handler permits Follower, Campaign
     @Override
     public void onRequestVote(RequestVote request) {
         boolean voteAvailable = core.votedFor().map(request.from()::equals).orElse(true);
-        boolean bound = core.candidacy().isBoundByLease() && !request.transfer();
+        boolean protectsLeader = core.candidacy().isBoundByLease() && !request.transfer();
         boolean granted = voteAvailable
-                && !bound
+                && !protectsLeader
                 && !log.isUnderRepair()
                 && request.last().isAtLeastAsUpToDateAs(log.last());
         if (granted) {
@@ -189,9 +189,9 @@ abstract sealed class Role implements Message.Handler permits Follower, Campaign
      * still gets a reply that reports its removal, or it would campaign forever.
      */
     private boolean ignores(RequestVote request) {
-        boolean bound = (core.settings().checkQuorum() && hasLiveLeader())
+        boolean protectsLeader = (core.settings().checkQuorum() && hasLiveLeader())
                 || core.candidacy().isBoundByLease();
-        boolean ignored = bound && !request.transfer();
+        boolean ignored = protectsLeader && !request.transfer();
         long removedAt = ignored ? removedAt(request.from()) : 0;
         if (removedAt > 0) {
             core.send(new RequestVoteReply(

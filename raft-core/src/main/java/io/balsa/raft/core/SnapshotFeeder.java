@@ -64,8 +64,8 @@ final class SnapshotFeeder {
         core.send(new InstallSnapshot(
                 core.currentTerm(), core.self(), follower.id(), transfer.snapshot(), transfer.offset(), data));
         long rate = core.settings().options().snapshotBytesPerSecond();
-        long costNanos = rate == 0 ? 0 : (long) (data.size() * 1e9 / rate);
-        transfer.sent(core.nowNanos(), costNanos, core.settings().electionTimeoutNanos());
+        long throttleNanos = rate == 0 ? 0 : (long) (data.size() * 1e9 / rate);
+        transfer.sent(core.nowNanos(), throttleNanos, core.settings().electionTimeoutNanos());
     }
 
     void onReply(Progress follower, InstallSnapshotReply reply) {
@@ -99,11 +99,11 @@ final class SnapshotFeeder {
         for (Progress follower : followers) {
             SnapshotTransfer transfer = follower.transfer();
             boolean silent = core.nowNanos() - follower.lastHeardNanos() >= timeout;
-            long floor = silent ? core.snapshots().urgentIndex() : 0;
+            long urgentIndex = silent ? core.snapshots().urgentIndex() : 0;
             if (transfer != null && core.nowNanos() - transfer.lastProgressNanos() < maxStallNanos) {
-                to = Math.min(to, Math.max(floor, transfer.snapshot().index()));
+                to = Math.min(to, Math.max(urgentIndex, transfer.snapshot().index()));
             } else if (follower.isCatchingUpAfterSnapshot(core.log().lastIndex(), core.nowNanos(), maxStallNanos)) {
-                to = Math.min(to, Math.max(floor, follower.matchIndex()));
+                to = Math.min(to, Math.max(urgentIndex, follower.matchIndex()));
             }
         }
         return to;

@@ -74,12 +74,12 @@ final class SnapshotTransfer {
     /**
      * Records a sent chunk.
      *
-     * @param costNanos the time that its bytes take at the rate limit
+     * @param throttleNanos the time that its bytes take at the rate limit
      */
-    void sent(long nowNanos, long costNanos, long resendAfterNanos) {
+    void sent(long nowNanos, long throttleNanos, long resendAfterNanos) {
         awaitsChunk = false;
-        notBeforeNanos = nowNanos + costNanos;
-        dueNanos = nowNanos + Math.max(costNanos, resendAfterNanos);
+        notBeforeNanos = nowNanos + throttleNanos;
+        dueNanos = nowNanos + Math.max(throttleNanos, resendAfterNanos);
     }
 
     /** Records how many bytes the follower reports having. */

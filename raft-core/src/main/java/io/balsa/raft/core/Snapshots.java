@@ -57,9 +57,10 @@ final class Snapshots {
      * urgent.
      */
     void compact(Role role) {
-        long covered = Math.max(log.restorableIndex() - trailingEntries, Math.min(log.restorableIndex(), urgentIndex));
-        if (covered > log.baseIndex()) {
-            log.compactTo(role.compactableTo(covered));
+        long compactIndex =
+                Math.max(log.restorableIndex() - trailingEntries, Math.min(log.restorableIndex(), urgentIndex));
+        if (compactIndex > log.baseIndex()) {
+            log.compactTo(role.compactableTo(compactIndex));
         }
     }
 

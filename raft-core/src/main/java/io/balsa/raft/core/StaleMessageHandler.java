@@ -85,7 +85,7 @@ final class StaleMessageHandler implements Message.Handler {
     /** The vote is stale, but the reply may still report that this candidate was removed. */
     @Override
     public void onRequestVoteReply(RequestVoteReply reply) {
-        if (core.role() == RaftRole.CANDIDATE && core.candidacy().isRemovedBy(reply.removedAt())) {
+        if (core.role() == RaftRole.CANDIDATE && core.candidacy().provesVoterRemoval(reply.removedAt())) {
             core.candidacy().onRemoved();
         }
     }

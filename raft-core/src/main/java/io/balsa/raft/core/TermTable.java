@@ -17,7 +17,7 @@ final class TermTable {
     // Copied from the base and the last row, so that most queries need not dereference those objects.
     private long baseIndex;
     private long lastTerm;
-    private long lastTermFrom;
+    private long lastTermFirstIndex;
 
     TermTable(LogPosition base, LogPosition last, List<LogPosition> starts) {
         this.base = base;
@@ -40,7 +40,7 @@ final class TermTable {
         LogPosition lastStart = starts.isEmpty() ? base : starts.get(starts.size() - 1);
         baseIndex = base.index();
         lastTerm = lastStart.term();
-        lastTermFrom = lastStart.index();
+        lastTermFirstIndex = lastStart.index();
     }
 
     LogPosition lastPosition() {
@@ -59,7 +59,7 @@ final class TermTable {
     /** The term of the entry at an index that is {@linkplain #covers covered}. */
     long termAt(long index) {
         assert covers(index) : index + " is not within " + base + " to " + lastIndex;
-        if (index >= lastTermFrom) {
+        if (index >= lastTermFirstIndex) {
             return lastTerm;
         }
         return index == base.index() ? base.term() : starts.get(rowOf(index)).term();

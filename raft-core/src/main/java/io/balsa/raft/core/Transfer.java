@@ -105,22 +105,20 @@ final class Transfer {
     /**
      * Advances the transfer. TimeoutNow is sent once the successor has the whole log, and resent with each heartbeat.
      */
-    void advance(boolean heartbeat) {
+    void advance(boolean resend) {
         if (search != null && successor != null && ranking.readiness(successor) == Readiness.UNABLE) {
             failHandOver(search, ChangeRefusal.NO_SUCCESSOR);
         }
         if (search != null && successor == null) {
-            find(search).ifPresent(this::beginHandOver);
+            findSuccessor(search).ifPresent(this::beginHandOver);
         }
-        if (successor != null
-                && (!timeoutNowSent || heartbeat)
-                && replicator.matchIndex(successor) == log.lastIndex()) {
+        if (successor != null && (!timeoutNowSent || resend) && replicator.matchIndex(successor) == log.lastIndex()) {
             sendTimeoutNow(successor);
             timeoutNowSent = true;
         }
     }
 
-    private Optional<NodeId> find(Search current) {
+    private Optional<NodeId> findSuccessor(Search current) {
         if (current.target.isPresent()) {
             return current.target.filter(id -> qualifies(id, current) && ranking.readiness(id) == Readiness.READY);
         }
@@ -214,10 +212,10 @@ final class Transfer {
         if (!core.disk().isFull() || isInProgress()) {
             return;
         }
-        List<NodeId> complete = withWholeLog();
-        List<NodeId> eligible = complete.stream()
+        List<NodeId> upToDate = withWholeLog();
+        List<NodeId> eligible = upToDate.stream()
                 .filter(id -> ranking.readiness(id).canServe())
-                .filter(id -> ranking.readiness(id) == ranking.readiness(complete.get(0)))
+                .filter(id -> ranking.readiness(id) == ranking.readiness(upToDate.get(0)))
                 .sorted()
                 .toList();
         if (!eligible.isEmpty()) {

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * diverged server is quarantined, and later reports could reverse the result. Learners are checked, but do not count
  * toward the quorum.
  *
- * <p>Only the last {@value #MAX_OPEN} checkpoints are kept, so a lagging server is compared once it has caught up. That
+ * <p>Only the last {@value #MAX_CHECKPOINTS} checkpoints are kept, so a lagging server is compared once it has caught up. That
  * misses nothing, because a difference persists in all later hashes.
  *
  * <p>Not thread-safe.
@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 public final class DivergenceCheck {
 
     /** The number of checkpoints whose reports are kept. */
-    public static final int MAX_OPEN = 8;
+    public static final int MAX_CHECKPOINTS = 8;
 
     /** The reports of a checkpoint. */
     private static final class Reports {
@@ -41,12 +41,12 @@ public final class DivergenceCheck {
 
     /** A server that was found to have diverged. */
     private static final class DivergedServer {
-        private long differsAt;
+        private long firstMismatch;
         private @Nullable HashSpan span;
         private boolean isLocated; // its first differing entry has been searched for
 
-        DivergedServer(long differsAt) {
-            this.differsAt = differsAt;
+        DivergedServer(long firstMismatch) {
+            this.firstMismatch = firstMismatch;
         }
     }
 
@@ -101,7 +101,7 @@ public final class DivergenceCheck {
         if (before != null && before == hash.getAsLong()) {
             return Optional.empty();
         }
-        if (recentReports.size() > MAX_OPEN) {
+        if (recentReports.size() > MAX_CHECKPOINTS) {
             discardedUpTo = recentReports.pollFirstEntry().getKey();
         }
         return checkpoint <= discardedUpTo ? Optional.empty() : decide(checkpoint, reports);
@@ -110,16 +110,16 @@ public final class DivergenceCheck {
     private Optional<Verdict> decide(long checkpoint, Reports reports) {
         Long quorumHash = hashOfQuorum(reports.hashes);
         if (quorumHash == null) {
-            boolean enough = isQuorum(reports.hashes.keySet());
-            return enough ? Optional.of(new Verdict.Undecidable(checkpoint, reports.hashes)) : Optional.empty();
+            boolean quorumReported = isQuorum(reports.hashes.keySet());
+            return quorumReported ? Optional.of(new Verdict.Undecidable(checkpoint, reports.hashes)) : Optional.empty();
         }
         SortedSet<NodeId> majority = new TreeSet<>();
         SortedSet<NodeId> newlyDiverged = new TreeSet<>();
         reports.hashes.forEach((server, hash) -> {
             if (hash.equals(quorumHash)) {
                 majority.add(server);
-                agrees(server, checkpoint);
-            } else if (differs(server, checkpoint)) {
+                recordMatch(server, checkpoint);
+            } else if (recordMismatch(server, checkpoint)) {
                 newlyDiverged.add(server);
             }
         });
@@ -131,16 +131,16 @@ public final class DivergenceCheck {
         return newlyDecided ? Optional.of(new Verdict.Agreed(checkpoint)) : Optional.empty();
     }
 
-    private void agrees(NodeId server, long checkpoint) {
+    private void recordMatch(NodeId server, long checkpoint) {
         equalUpTo.merge(server, checkpoint, Math::max);
         DivergedServer diverged = divergedServers.get(server);
-        if (diverged != null && diverged.differsAt < checkpoint) {
+        if (diverged != null && diverged.firstMismatch < checkpoint) {
             divergedServers.remove(server); // its state was replaced: otherwise its hash could not match again
         }
     }
 
     /** Records a mismatch, and returns whether the server has newly diverged. */
-    private boolean differs(NodeId server, long checkpoint) {
+    private boolean recordMismatch(NodeId server, long checkpoint) {
         if (equalUpTo(server) >= checkpoint) {
             return false; // a late report from before its state was replaced
         }
@@ -149,7 +149,7 @@ public final class DivergenceCheck {
             divergedServers.put(server, new DivergedServer(checkpoint));
             return true;
         }
-        diverged.differsAt = Math.min(diverged.differsAt, checkpoint);
+        diverged.firstMismatch = Math.min(diverged.firstMismatch, checkpoint);
         return false;
     }
 
@@ -202,13 +202,13 @@ public final class DivergenceCheck {
         if (divergedSpan == null || referenceSpan == null || referenceServer == null || diverged.isLocated) {
             return Optional.empty();
         }
-        if (equalUpTo(referenceServer) < diverged.differsAt) {
+        if (equalUpTo(referenceServer) < diverged.firstMismatch) {
             return Optional.empty(); // the reference is not verified up to that checkpoint
         }
         diverged.isLocated = true;
         diverged.span = null;
         return referenceSpan
-                .firstDifference(divergedSpan, equalUpTo(server), diverged.differsAt)
+                .firstDifference(divergedSpan, equalUpTo(server), diverged.firstMismatch)
                 .map(indexes -> new FirstDifference(server, indexes));
     }
 

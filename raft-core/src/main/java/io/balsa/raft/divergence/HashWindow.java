@@ -136,8 +136,8 @@ public final class HashWindow {
 
     /** The hash up to and including the entry at {@code index}; empty if unknown or outside the window. */
     public OptionalLong hashAt(long index) {
-        boolean has = index <= lastIndex && index > lastIndex - count;
-        return has ? OptionalLong.of(ring[slotOf(index)]) : OptionalLong.empty();
+        boolean inWindow = index <= lastIndex && index > lastIndex - count;
+        return inWindow ? OptionalLong.of(ring[slotOf(index)]) : OptionalLong.empty();
     }
 
     /** A copy of the window's hashes, which cover at most two intervals. */
@@ -200,9 +200,9 @@ public final class HashWindow {
         return window;
     }
 
-    private static void check(boolean holds, String otherwise) throws IOException {
+    private static void check(boolean holds, String message) throws IOException {
         if (!holds) {
-            throw new IOException(otherwise);
+            throw new IOException(message);
         }
     }
 }

@@ -24,7 +24,7 @@ public final class RollingHash {
 
     private static final long PRIME_1 = 0x9e3779b185ebca87L; // of xxHash
     private static final long PRIME_2 = 0xc2b2ae3d27d4eb4fL;
-    private static final int BITS = 31;
+    private static final int ROTATION_BITS = 31;
     private static final int STRIPE_BYTES = 4 * Long.BYTES;
 
     private RollingHash() {}
@@ -79,7 +79,7 @@ public final class RollingHash {
     }
 
     private static long mix(long hash, long word) {
-        return Long.rotateLeft((hash ^ word) * PRIME_1, BITS) + PRIME_2; // the addition keeps 0 from staying 0
+        return Long.rotateLeft((hash ^ word) * PRIME_1, ROTATION_BITS) + PRIME_2; // the addition keeps 0 from staying 0
     }
 
     /** Makes each output bit depend on each input bit, as xxHash's finalizer does. */

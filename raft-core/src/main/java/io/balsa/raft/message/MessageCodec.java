@@ -163,7 +163,7 @@ public final class MessageCodec {
                 throw new MalformedMessageException(
                         "a run of " + length + " bytes, but only " + in.remaining() + " remain");
             }
-            runs.add(checked(EntryRun.decode(in.slice(in.position(), length))));
+            runs.add(withValidMemberships(EntryRun.decode(in.slice(in.position(), length))));
             in.position(in.position() + length);
         }
         return new AppendEntries(
@@ -196,7 +196,7 @@ public final class MessageCodec {
     }
 
     /** Validates membership entries here, because they take effect as soon as they are appended. */
-    private static EntryRun checked(EntryRun run) {
+    private static EntryRun withValidMemberships(EntryRun run) {
         for (long index = run.firstIndex(); run.kind() == EntryKind.MEMBERSHIP && index <= run.lastIndex(); index++) {
             Membership.decode(run.copyOfPayload(index));
         }
@@ -258,18 +258,18 @@ public final class MessageCodec {
             return (byte) (value ? 1 : 0);
         }
 
-        private void done(ByteBuffer out) {
+        private void setOnlyPart(ByteBuffer out) {
             parts = List.of(out.flip());
         }
 
         @Override
         public void onPreVote(PreVote request) {
-            done(put(header(PRE_VOTE, request, POSITION_BYTES), request.last()));
+            setOnlyPart(put(header(PRE_VOTE, request, POSITION_BYTES), request.last()));
         }
 
         @Override
         public void onPreVoteReply(PreVoteReply reply) {
-            done(header(PRE_VOTE_REPLY, reply, 2 * Long.BYTES + 1)
+            setOnlyPart(header(PRE_VOTE_REPLY, reply, 2 * Long.BYTES + 1)
                     .putLong(reply.requestTerm())
                     .put(flag(reply.granted()))
                     .putLong(reply.removedAt()));
@@ -277,13 +277,13 @@ public final class MessageCodec {
 
         @Override
         public void onRequestVote(RequestVote request) {
-            done(put(header(REQUEST_VOTE, request, POSITION_BYTES + 1), request.last())
+            setOnlyPart(put(header(REQUEST_VOTE, request, POSITION_BYTES + 1), request.last())
                     .put(flag(request.transfer())));
         }
 
         @Override
         public void onRequestVoteReply(RequestVoteReply reply) {
-            done(header(REQUEST_VOTE_REPLY, reply, 1 + 2 * Long.BYTES)
+            setOnlyPart(header(REQUEST_VOTE_REPLY, reply, 1 + 2 * Long.BYTES)
                     .put(flag(reply.granted()))
                     .putLong(reply.storeId())
                     .putLong(reply.removedAt()));
@@ -307,7 +307,7 @@ public final class MessageCodec {
 
         @Override
         public void onAppendEntriesAccepted(AppendEntriesAccepted reply) {
-            done(header(APPEND_ENTRIES_ACCEPTED, reply, 2 * Long.BYTES)
+            setOnlyPart(header(APPEND_ENTRIES_ACCEPTED, reply, 2 * Long.BYTES)
                     .putLong(reply.matchIndex())
                     .putLong(reply.storeId()));
         }
@@ -315,19 +315,19 @@ public final class MessageCodec {
         @Override
         public void onAppendEntriesRejected(AppendEntriesRejected reply) {
             ByteBuffer out = header(APPEND_ENTRIES_REJECTED, reply, Long.BYTES + POSITION_BYTES + Byte.BYTES);
-            done(put(out.putLong(reply.rejectedIndex()), reply.hint()).put(flag(reply.lost())));
+            setOnlyPart(put(out.putLong(reply.rejectedIndex()), reply.hint()).put(flag(reply.lost())));
         }
 
         @Override
         public void onHeartbeat(Heartbeat request) {
-            done(header(HEARTBEAT, request, 2 * Long.BYTES)
+            setOnlyPart(header(HEARTBEAT, request, 2 * Long.BYTES)
                     .putLong(request.leaderCommit())
                     .putLong(request.round()));
         }
 
         @Override
         public void onHeartbeatReply(HeartbeatReply reply) {
-            done(header(HEARTBEAT_REPLY, reply, 3 * Long.BYTES)
+            setOnlyPart(header(HEARTBEAT_REPLY, reply, 3 * Long.BYTES)
                     .putLong(reply.round())
                     .putLong(reply.storeId())
                     .putLong(reply.leasePromiseNanos()));
@@ -335,12 +335,14 @@ public final class MessageCodec {
 
         @Override
         public void onReadRequest(ReadRequest request) {
-            done(header(READ_REQUEST, request, Long.BYTES).putLong(request.id()));
+            setOnlyPart(header(READ_REQUEST, request, Long.BYTES).putLong(request.id()));
         }
 
         @Override
         public void onReadReply(ReadReply reply) {
-            done(header(READ_REPLY, reply, 2 * Long.BYTES).putLong(reply.id()).putLong(reply.index()));
+            setOnlyPart(header(READ_REPLY, reply, 2 * Long.BYTES)
+                    .putLong(reply.id())
+                    .putLong(reply.index()));
         }
 
         /** The data are not copied. */
@@ -360,22 +362,24 @@ public final class MessageCodec {
         @Override
         public void onInstallSnapshotReply(InstallSnapshotReply reply) {
             ByteBuffer out = header(INSTALL_SNAPSHOT_REPLY, reply, POSITION_BYTES + Long.BYTES);
-            done(put(out, reply.snapshot()).putLong(reply.received()));
+            setOnlyPart(put(out, reply.snapshot()).putLong(reply.received()));
         }
 
         @Override
         public void onTimeoutNow(TimeoutNow request) {
-            done(header(TIMEOUT_NOW, request, 0));
+            setOnlyPart(header(TIMEOUT_NOW, request, 0));
         }
 
         @Override
         public void onRepairRequest(RepairRequest request) {
-            done(header(REPAIR_REQUEST, request, Long.BYTES).putLong(request.id()));
+            setOnlyPart(header(REPAIR_REQUEST, request, Long.BYTES).putLong(request.id()));
         }
 
         @Override
         public void onRepairReply(RepairReply reply) {
-            done(header(REPAIR_REPLY, reply, 2 * Long.BYTES).putLong(reply.id()).putLong(reply.lastIndex()));
+            setOnlyPart(header(REPAIR_REPLY, reply, 2 * Long.BYTES)
+                    .putLong(reply.id())
+                    .putLong(reply.lastIndex()));
         }
 
         @Override

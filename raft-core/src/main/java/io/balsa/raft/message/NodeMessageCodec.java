@@ -35,7 +35,7 @@ final class NodeMessageCodec {
             case FORWARDED_RESULT -> new ForwardedResult(term, from, to, id(in), MessageCodec.position(in), bytes(in));
             case FORWARDED_FAILURE ->
                 new ForwardedFailure(
-                        term, from, to, id(in), ForwardedFailure.Reason.ofCode(in.get()), server(in.getLong()));
+                        term, from, to, id(in), ForwardedFailure.Reason.ofCode(in.get()), optionalNodeId(in.getLong()));
             case HASH_REPORT ->
                 new HashReport(term, from, to, MessageCodec.notNegative(in.getLong()), in.getLong(), in.getLong());
             case HASH_REQUEST -> new HashRequest(term, from, to, MessageCodec.notNegative(in.getLong()));
@@ -49,7 +49,7 @@ final class NodeMessageCodec {
         return new ForwardId(in.getLong(), in.getLong());
     }
 
-    private static Optional<NodeId> server(long id) {
+    private static Optional<NodeId> optionalNodeId(long id) {
         return id == 0 ? Optional.empty() : Optional.of(NodeId.of(id));
     }
 

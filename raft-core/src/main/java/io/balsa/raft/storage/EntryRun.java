@@ -33,7 +33,7 @@ public final class EntryRun {
     /** The most entries a run can have. */
     public static final int MAX_COUNT = (1 << 24) - 1;
 
-    private static final int CHECKED_FROM = Integer.BYTES;
+    private static final int CHECKSUMMED_FROM = Integer.BYTES;
     /** The offset of the length field in the encoding. */
     public static final int LENGTH_AT = 4;
 
@@ -136,10 +136,10 @@ public final class EntryRun {
     private static int crcOf(ByteBuffer run) {
         CRC32C crc = new CRC32C();
         if (run.hasArray()) {
-            crc.update(run.array(), run.arrayOffset() + CHECKED_FROM, run.limit() - CHECKED_FROM);
+            crc.update(run.array(), run.arrayOffset() + CHECKSUMMED_FROM, run.limit() - CHECKSUMMED_FROM);
         } else {
             ByteBuffer checked = run.duplicate();
-            checked.position(CHECKED_FROM);
+            checked.position(CHECKSUMMED_FROM);
             checked.limit(run.limit());
             crc.update(checked);
         }

@@ -75,12 +75,12 @@ final class MemorySnapshots {
 
         private final SnapshotInfo info;
         private final ByteArrayOutputStream bytes;
-        private final boolean received;
+        private final boolean isReceived;
 
-        Sink(SnapshotInfo info, ByteArrayOutputStream bytes, boolean received) {
+        Sink(SnapshotInfo info, ByteArrayOutputStream bytes, boolean isReceived) {
             this.info = info;
             this.bytes = bytes;
-            this.received = received;
+            this.isReceived = isReceived;
         }
 
         @Override
@@ -94,7 +94,7 @@ final class MemorySnapshots {
         public void write(ByteBuffer chunk) {
             synchronized (MemorySnapshots.this) {
                 requireOpen();
-                if (received && bytes.size() + (long) chunk.remaining() > info.sizeBytes()) {
+                if (isReceived && bytes.size() + (long) chunk.remaining() > info.sizeBytes()) {
                     throw corruptTransfer("received more bytes than announced");
                 }
                 byte[] copy = new byte[chunk.remaining()];
@@ -114,10 +114,10 @@ final class MemorySnapshots {
                         info.membership(),
                         whole.length,
                         Crc32c.of(ByteBuffer.wrap(whole)));
-                if (received && !written.equals(info)) {
+                if (isReceived && !written.equals(info)) {
                     throw corruptTransfer("size or checksum mismatch");
                 }
-                if (received) {
+                if (isReceived) {
                     partial = null;
                 }
                 openSink = null;

@@ -35,7 +35,7 @@ public final class MemoryStorage implements Storage {
     private @Nullable NodeIdentity owner;
     private @Nullable Membership initialMembership;
     private OptionalLong storeToDiscard = OptionalLong.empty();
-    private LogPosition promised = LogPosition.ZERO; // where the log ended before it was discarded; otherwise ZERO
+    private LogPosition repairTarget = LogPosition.ZERO; // where the log ended before it was discarded; otherwise ZERO
     private boolean isOpen;
 
     /** Creates an empty store. The first {@link #open} sets its owner. */
@@ -62,11 +62,11 @@ public final class MemoryStorage implements Storage {
         isOpen = true;
         snapshots.newest().ifPresent(this::finishInstalling);
         sync();
-        if (written.last().isAtLeastAsUpToDateAs(promised)) {
-            promised = LogPosition.ZERO;
+        if (written.last().isAtLeastAsUpToDateAs(repairTarget)) {
+            repairTarget = LogPosition.ZERO;
         }
         if (storeToDiscard.equals(OptionalLong.of(storedOwner.storeId()))) {
-            snapshots.newest().ifPresent(newest -> discard(newest, storedOwner));
+            snapshots.newest().ifPresent(newest -> discardUnlessOnlyVoter(newest, storedOwner));
         }
         storeToDiscard = OptionalLong.empty();
         return new StoredState(
@@ -78,7 +78,7 @@ public final class MemoryStorage implements Storage {
                 written.termStarts(),
                 written.memberships(),
                 snapshots.newest(),
-                lastPromised());
+                lastAcknowledged());
     }
 
     @Override
@@ -86,21 +86,21 @@ public final class MemoryStorage implements Storage {
         storeToDiscard = OptionalLong.of(storeId);
     }
 
-    private void discard(SnapshotInfo newest, NodeIdentity self) {
+    private void discardUnlessOnlyVoter(SnapshotInfo newest, NodeIdentity self) {
         List<LogEntry> logged = written.memberships();
         Membership membership = logged.isEmpty()
                 ? newest.membership()
                 : Membership.decode(logged.get(logged.size() - 1).data());
         if (!membership.voters().stream().allMatch(self.node()::equals)) {
-            promised = lastPromised();
+            repairTarget = lastAcknowledged();
             written = new MemoryLog();
             synced = new MemoryLog();
             snapshots.clear();
         }
     }
 
-    private LogPosition lastPromised() {
-        return promised.equals(LogPosition.ZERO) ? written.last() : promised;
+    private LogPosition lastAcknowledged() {
+        return repairTarget.equals(LogPosition.ZERO) ? written.last() : repairTarget;
     }
 
     private void finishInstalling(SnapshotInfo newest) {

@@ -96,7 +96,7 @@ public final class SnapshotFile {
     public FileManifest.Entry scan(Blocks blocks) throws IOException {
         FileManifest.Hasher hasher = new FileManifest.Hasher();
         try (InputStream in = open()) {
-            for (byte[] block = next(in); block.length > 0; block = next(in)) {
+            for (byte[] block = readBlock(in); block.length > 0; block = readBlock(in)) {
                 hasher.update(ByteBuffer.wrap(block));
                 blocks.accept(ByteBuffer.wrap(block));
             }
@@ -113,7 +113,7 @@ public final class SnapshotFile {
         }
     }
 
-    private byte[] next(InputStream in) throws IOException {
+    private byte[] readBlock(InputStream in) throws IOException {
         try {
             return in.readNBytes(FileManifest.BLOCK_BYTES);
         } catch (RuntimeException e) {

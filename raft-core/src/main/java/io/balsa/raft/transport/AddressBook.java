@@ -27,26 +27,26 @@ public final class AddressBook {
     /** How many peers outside the membership are remembered. */
     public static final int MAX_NON_MEMBERS = 64;
 
-    private final Map<NodeId, String> listed = new HashMap<>();
+    private final Map<NodeId, String> membershipAddresses = new HashMap<>();
     private final Map<NodeId, String> advertised = new LinkedHashMap<>(); // least recently heard first
-    private final Set<NodeId> listedAddressFailed = new HashSet<>();
+    private final Set<NodeId> membershipAddressFailed = new HashSet<>();
 
     /** Creates an empty address book. */
     public AddressBook() {}
 
     /** Replaces the addresses from the membership, as given to {@link Transport#members}. */
     public synchronized void members(Collection<Member> peers) {
-        Map<NodeId, String> before = new HashMap<>(listed);
-        listed.clear();
-        peers.forEach(peer -> listed.put(peer.id(), peer.address()));
-        listedAddressFailed.removeIf(peer -> !Objects.equals(before.get(peer), listed.get(peer)));
+        Map<NodeId, String> before = new HashMap<>(membershipAddresses);
+        membershipAddresses.clear();
+        peers.forEach(peer -> membershipAddresses.put(peer.id(), peer.address()));
+        membershipAddressFailed.removeIf(peer -> !Objects.equals(before.get(peer), membershipAddresses.get(peer)));
         evictNonMembers();
     }
 
     /** Records the address that a peer advertises for itself. The caller must have authenticated the peer. */
     public synchronized void learn(NodeId peer, String address) {
         if (!address.equals(advertised.remove(peer))) {
-            listedAddressFailed.remove(peer); // the membership's address may work again, so try it first
+            membershipAddressFailed.remove(peer); // the membership's address may work again, so try it first
         }
         advertised.put(peer, address);
         evictNonMembers();
@@ -54,8 +54,8 @@ public final class AddressBook {
 
     /** Returns the address to dial next, or empty if the peer is unknown. */
     public synchronized Optional<String> addressOf(NodeId peer) {
-        String address = listed.get(peer);
-        if (address == null || listedAddressFailed.contains(peer)) {
+        String address = membershipAddresses.get(peer);
+        if (address == null || membershipAddressFailed.contains(peer)) {
             return Optional.ofNullable(advertised.getOrDefault(peer, address));
         }
         return Optional.of(address);
@@ -63,23 +63,25 @@ public final class AddressBook {
 
     /** Records that the peer could not be reached at this address. */
     public synchronized void failed(NodeId peer, String address) {
-        if (address.equals(listed.get(peer))) {
-            listedAddressFailed.add(peer);
+        if (address.equals(membershipAddresses.get(peer))) {
+            membershipAddressFailed.add(peer);
         } else if (address.equals(advertised.get(peer))) {
-            listedAddressFailed.remove(peer);
+            membershipAddressFailed.remove(peer);
         }
     }
 
     /** Whether the last call of {@link #members} named this peer. */
     public synchronized boolean isMember(NodeId peer) {
-        return listed.containsKey(peer);
+        return membershipAddresses.containsKey(peer);
     }
 
     private void evictNonMembers() {
         if (advertised.size() > MAX_NON_MEMBERS) {
-            List<NodeId> others =
+            List<NodeId> nonMembers =
                     advertised.keySet().stream().filter(peer -> !isMember(peer)).toList();
-            others.subList(0, Math.max(0, others.size() - MAX_NON_MEMBERS)).forEach(advertised::remove);
+            nonMembers
+                    .subList(0, Math.max(0, nonMembers.size() - MAX_NON_MEMBERS))
+                    .forEach(advertised::remove);
         }
     }
 }

@@ -25,20 +25,20 @@ final class LocalDelivery {
     private static final long RETURN_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final ReentrantLock lock;
-    private final Condition changed;
-    private final Condition returned;
+    private final Condition queueChanged;
+    private final Condition receiverReturned;
     private final Predicate<LocalEvent> isDeliverable;
     private final PriorityQueue<LocalEvent> queue = new PriorityQueue<>();
     private final Thread thread;
-    private @Nullable LocalServer delivering;
+    private @Nullable LocalServer currentRecipient;
     private long sequence;
     private volatile boolean ended; // written with the lock held
 
     /** Creates the thread. {@code isDeliverable} is called with the lock held for each event that is due. */
     LocalDelivery(ReentrantLock lock, Predicate<LocalEvent> isDeliverable) {
         this.lock = lock;
-        this.changed = lock.newCondition();
-        this.returned = lock.newCondition();
+        this.queueChanged = lock.newCondition();
+        this.receiverReturned = lock.newCondition();
         this.isDeliverable = isDeliverable;
         this.thread = new Thread(this::run, "raft-local-network");
         thread.setDaemon(true);
@@ -52,7 +52,7 @@ final class LocalDelivery {
         LocalEvent event = new LocalEvent(System.nanoTime() + delayNanos, sequence++, to, peer, frame);
         queue.add(event);
         if (queue.element().sequence() == event.sequence()) {
-            changed.signal();
+            queueChanged.signal();
         }
     }
 
@@ -65,7 +65,7 @@ final class LocalDelivery {
     /** Ends the thread once the current receiver call has returned. */
     void end() {
         ended = true;
-        changed.signal();
+        queueChanged.signal();
     }
 
     /**
@@ -97,8 +97,8 @@ final class LocalDelivery {
     private boolean awaitReturn(LocalServer server, long deadline) throws InterruptedException {
         lock.lock();
         try {
-            while (delivering == server && deadline - System.nanoTime() > 0) {
-                returned.awaitNanos(deadline - System.nanoTime());
+            while (currentRecipient == server && deadline - System.nanoTime() > 0) {
+                receiverReturned.awaitNanos(deadline - System.nanoTime());
             }
             return ended;
         } finally {
@@ -126,16 +126,16 @@ final class LocalDelivery {
     private Optional<LocalEvent> take() {
         lock.lock();
         try {
-            delivering = null;
-            returned.signalAll();
+            currentRecipient = null;
+            receiverReturned.signalAll();
             while (!ended) {
                 LocalEvent first = queue.peek();
                 if (first == null) {
-                    changed.await();
+                    queueChanged.await();
                 } else if (first.dueNanos() - System.nanoTime() > 0) {
-                    changed.awaitNanos(first.dueNanos() - System.nanoTime());
+                    queueChanged.awaitNanos(first.dueNanos() - System.nanoTime());
                 } else if (isDeliverable.test(queue.remove())) {
-                    delivering = first.to();
+                    currentRecipient = first.to();
                     return Optional.of(first);
                 }
             }

@@ -10,13 +10,13 @@ import java.util.random.RandomGenerator;
 /** The current faults of a {@link LocalNetwork}, and the random draws for each frame. Guarded by the network's lock. */
 final class LocalFaults {
 
-    private static final int NO_GROUP = -1;
+    private static final int UNLISTED_SIDE = -1;
 
     private record Link(NodeId from, NodeId to) {}
 
     private final RandomGenerator random;
     private final Set<Link> cutLinks = new HashSet<>();
-    private Map<NodeId, Integer> groupOf = new HashMap<>();
+    private Map<NodeId, Integer> sideOf = new HashMap<>();
     private long minDelayNanos;
     private long maxDelayNanos;
     private double loss;
@@ -39,8 +39,8 @@ final class LocalFaults {
         duplication = probability;
     }
 
-    void partition(Map<NodeId, Integer> groupOf) {
-        this.groupOf = groupOf;
+    void partition(Map<NodeId, Integer> sideOf) {
+        this.sideOf = sideOf;
     }
 
     void cut(NodeId from, NodeId to) {
@@ -48,16 +48,16 @@ final class LocalFaults {
     }
 
     void heal() {
-        groupOf = new HashMap<>();
+        sideOf = new HashMap<>();
         cutLinks.clear();
     }
 
     boolean isCut(NodeId from, NodeId to) {
-        return cutLinks.contains(new Link(from, to)) || groupOf(from) != groupOf(to);
+        return cutLinks.contains(new Link(from, to)) || sideOf(from) != sideOf(to);
     }
 
-    private int groupOf(NodeId node) {
-        return groupOf.getOrDefault(node, NO_GROUP);
+    private int sideOf(NodeId node) {
+        return sideOf.getOrDefault(node, UNLISTED_SIDE);
     }
 
     /** How many copies of a frame arrive: 0 if it is lost, 2 if it is duplicated. */

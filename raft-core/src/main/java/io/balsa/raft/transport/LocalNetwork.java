@@ -181,7 +181,7 @@ public final class LocalNetwork implements AutoCloseable {
     }
 
     void members(LocalServer server, Collection<Member> peers) {
-        runLocked(() -> server.peers(peers));
+        runLocked(() -> server.setMembers(peers));
     }
 
     void send(LocalServer from, NodeId to, Frame frame) {
@@ -206,7 +206,7 @@ public final class LocalNetwork implements AutoCloseable {
     }
 
     /** Counts a frame that a transport had to drop because it has not been started. */
-    void drop() {
+    void countDroppedFrame() {
         runLocked(() -> droppedFrames++);
     }
 

@@ -46,7 +46,7 @@ final class LocalServer {
         return delivery;
     }
 
-    void peers(Collection<Member> peers) {
+    void setMembers(Collection<Member> peers) {
         addresses.members(peers);
         unreachable.removeIf(peer -> !addresses.isMember(peer));
     }

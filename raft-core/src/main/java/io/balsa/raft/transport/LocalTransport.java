@@ -50,7 +50,7 @@ final class LocalTransport implements Transport {
     public void send(NodeId to, Frame frame) {
         LocalServer started = server;
         if (started == null) {
-            network.drop();
+            network.countDroppedFrame();
         } else {
             network.send(started, to, frame);
         }

@@ -22,7 +22,7 @@ class MemberTest {
 
     @Test
     @DisplayName("may have an address of 1024 characters")
-    void takesTheLongestAddress() {
+    void acceptsTheLongestAddress() {
         String longest = "a".repeat(Member.MAX_ADDRESS_LENGTH);
 
         assertThat(Member.of(1, longest).address()).isEqualTo(longest);

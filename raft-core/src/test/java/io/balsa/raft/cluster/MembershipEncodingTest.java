@@ -33,7 +33,7 @@ class MembershipEncodingTest {
             "07" + "fffffffffffffffe", // priority 7, store -2
             "0002" + "c3a4"); // address "ä"
 
-    private static final String NO_STORE = "00" + "0000000000000000";
+    private static final String NO_PRIORITY_OR_STORE = "00" + "0000000000000000";
 
     private static final String GOLDEN_HEX = String.join("", GOLDEN);
 
@@ -80,14 +80,14 @@ class MembershipEncodingTest {
 
     @Test
     @DisplayName("is rejected with a trailing byte")
-    void refusesAByteTooMany() {
+    void refusesATrailingByte() {
         assertRejected(GOLDEN_HEX + "00", "1 trailing bytes after a membership");
     }
 
     @Test
     @DisplayName("is rejected with an unknown format version")
     void refusesAnUnknownFormat() {
-        assertRejected(golden(0, "03"), "not a membership: format 3, 2 members");
+        assertRejected(goldenWith(0, "03"), "not a membership: format 3, 2 members");
     }
 
     @Test
@@ -99,50 +99,50 @@ class MembershipEncodingTest {
     @Test
     @DisplayName("is rejected with too many members, before any allocation")
     void refusesTooManyMembers() {
-        assertRejected(golden(1, "7fffffff"), "not a membership: format 2, 2147483647 members");
+        assertRejected(goldenWith(1, "7fffffff"), "not a membership: format 2, 2147483647 members");
     }
 
     @Test
     @DisplayName("is rejected when a node has the id 0")
     void refusesTheIdZero() {
-        assertRejected(golden(2, "0000000000000000"), "a node id is a positive number");
+        assertRejected(goldenWith(2, "0000000000000000"), "a node id is a positive number");
     }
 
     @Test
     @DisplayName("is rejected when a member has no role")
     void refusesNoRole() {
-        assertRejected(golden(3, "00"), "roles are assigned to [n2] but members are [n1, n2]");
+        assertRejected(goldenWith(3, "00"), "roles are assigned to [n2] but members are [n1, n2]");
     }
 
     @Test
     @DisplayName("is rejected when a member has an unknown role")
     void refusesAnUnknownRole() {
-        assertRejected(golden(3, "0e"), "non-canonical encoding of membership");
+        assertRejected(goldenWith(3, "0e"), "non-canonical encoding of membership");
     }
 
     @Test
     @DisplayName("is rejected when an address is blank")
     void refusesABlankAddress() {
-        assertRejected(golden(5, "0001" + "20"), "the address of n1");
+        assertRejected(goldenWith(5, "0001" + "20"), "the address of n1");
     }
 
     @Test
     @DisplayName("is rejected when an address is not UTF-8")
     void refusesBrokenUtf8() {
-        assertRejected(golden(9, "0002" + "c3ff"), "non-canonical encoding of membership");
+        assertRejected(goldenWith(9, "0002" + "c3ff"), "non-canonical encoding of membership");
     }
 
     @Test
     @DisplayName("is rejected when it names a member twice")
     void refusesAMemberNamedTwice() {
-        assertRejected(golden(6, "0000000000000001"), "");
+        assertRejected(goldenWith(6, "0000000000000001"), "");
     }
 
     @Test
     @DisplayName("is rejected when its members are not sorted by id")
     void refusesMembersOutOfOrder() {
-        String second = "0000000000000002" + "01" + NO_STORE + "0001" + "62";
-        String first = "0000000000000001" + "01" + NO_STORE + "0001" + "61";
+        String second = "0000000000000002" + "01" + NO_PRIORITY_OR_STORE + "0001" + "62";
+        String first = "0000000000000001" + "01" + NO_PRIORITY_OR_STORE + "0001" + "61";
 
         assertRejected("02" + "00000002" + second + first, "non-canonical encoding of membership");
     }
@@ -197,7 +197,7 @@ class MembershipEncodingTest {
     }
 
     /** The golden bytes with one part replaced. */
-    private static String golden(int part, String replacement) {
+    private static String goldenWith(int part, String replacement) {
         List<String> parts = new ArrayList<>(GOLDEN);
         parts.set(part, replacement);
         return String.join("", parts);

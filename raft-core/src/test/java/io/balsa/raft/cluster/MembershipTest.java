@@ -41,7 +41,7 @@ class MembershipTest {
 
     @Test
     @DisplayName("counts both new and outgoing voters as voters while it is joint")
-    void bothHalvesVote() {
+    void newAndOutgoingVotersVote() {
         Membership joint = new Membership(members(1, 2, 3), ids(2), ids(1), ids(3));
 
         assertThat(List.of(1L, 2L, 3L, 4L))

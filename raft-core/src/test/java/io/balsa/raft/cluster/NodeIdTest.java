@@ -25,7 +25,7 @@ class NodeIdTest {
 
     @Test
     @DisplayName("may be Long.MAX_VALUE")
-    void takesTheLargestNumber() {
+    void acceptsTheLargestNumber() {
         assertThat(NodeId.of(Long.MAX_VALUE).value()).isEqualTo(Long.MAX_VALUE);
     }
 

@@ -20,7 +20,7 @@ class NodeIdentityTest {
                 "eu-west_1.orders",
                 "0123456789012345678901234567890123456789012345678901234567890123"
             })
-    void takesAName(String cluster) {
+    void acceptsAValidName(String cluster) {
         assertThat(new NodeIdentity(cluster, NodeId.of(1), 0).cluster()).isEqualTo(cluster);
     }
 

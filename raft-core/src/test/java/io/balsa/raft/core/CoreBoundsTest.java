@@ -146,7 +146,7 @@ class CoreBoundsTest {
     }
 
     @Test
-    void aFollowerWithTheLargestCacheTakesEntries() {
+    void aFollowerWithAnUnlimitedCacheAcceptsEntries() {
         RaftCore core = core(settings(KIB, 1 << 20, Long.MAX_VALUE), empty());
 
         EntryRun run = EntryRun.of(1, 1, EntryKind.NO_OP, List.of(new byte[0]));

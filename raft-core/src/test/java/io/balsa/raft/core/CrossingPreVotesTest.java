@@ -27,7 +27,9 @@ final class CrossingPreVotesTest {
     void twoSurvivorsThatTimeOutTogetherElectALeaderInOneTerm(int firstPriority, int winner) {
         List<Member> members = List.of(
                 Member.of(1, "a").withPriority(firstPriority), Member.of(2, "b").withPriority(5), Member.of(3, "c"));
-        List<RaftCore> survivors = List.of(timedOut(members.get(0), members), timedOut(members.get(1), members));
+        List<RaftCore> survivors = List.of(
+                serverAfterElectionTimeout(members.get(0), members),
+                serverAfterElectionTimeout(members.get(1), members));
 
         while (survivors.stream().anyMatch(RaftCore::hasReady)) {
             exchange(survivors);
@@ -39,7 +41,7 @@ final class CrossingPreVotesTest {
         });
     }
 
-    private static RaftCore timedOut(Member self, List<Member> members) {
+    private static RaftCore serverAfterElectionTimeout(Member self, List<Member> members) {
         StoredState stored =
                 new MemoryStorage().open(new NodeIdentity("test", self.id(), 1), Membership.ofVoters(members));
         RaftCore core = new RaftCore(self.id(), SETTINGS, stored, new SplittableRandom(1), 0);

@@ -40,7 +40,7 @@ class GoldenTest {
         Path file = FOLDER.resolve(name);
         List<String> expected = Files.readAllLines(file);
 
-        List<String> actual = perform(expected);
+        List<String> actual = runScript(expected);
 
         if (Boolean.getBoolean("golden.rewrite")) {
             Files.write(file, actual);
@@ -50,14 +50,14 @@ class GoldenTest {
     }
 
     /** Runs a script and returns it with the actual output. Blank lines separate its blocks. */
-    private static List<String> perform(List<String> expected) {
+    private static List<String> runScript(List<String> expected) {
         ScriptedCluster cluster = new ScriptedCluster();
         List<String> actual = new ArrayList<>();
         List<String> output = new ArrayList<>();
         boolean inOutput = false;
         for (String line : expected) {
             if (line.isBlank()) {
-                endOfBlock(actual, output);
+                flushOutput(actual, output);
                 inOutput = false;
                 actual.add(line);
             } else if (line.equals(DIVIDER)) {
@@ -69,11 +69,11 @@ class GoldenTest {
                 }
             }
         }
-        endOfBlock(actual, output);
+        flushOutput(actual, output);
         return actual;
     }
 
-    private static void endOfBlock(List<String> actual, List<String> output) {
+    private static void flushOutput(List<String> actual, List<String> output) {
         if (!output.isEmpty()) {
             actual.add(DIVIDER);
             actual.addAll(output);

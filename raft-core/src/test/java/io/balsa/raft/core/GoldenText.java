@@ -50,7 +50,7 @@ final class GoldenText implements Message.Handler, Notice.Handler {
 
     static String status(TestServer server) {
         RaftCore core = server.core();
-        return server.self() + " " + name(core) + " of term " + core.currentTerm() + ", vote "
+        return server.self() + " " + roleName(core) + " of term " + core.currentTerm() + ", vote "
                 + core.votedFor().map(Object::toString).orElse("-") + ", leader "
                 + core.leader().map(Object::toString).orElse("-") + ", commit " + core.commitIndex() + ", last "
                 + core.lastIndex() + "/" + core.termAt(core.lastIndex()) + ", durable " + core.durableIndex();
@@ -85,11 +85,12 @@ final class GoldenText implements Message.Handler, Notice.Handler {
 
     private static String entry(LogEntry entry) {
         String command = new String(entry.data(), StandardCharsets.UTF_8);
-        String content = entry.kind() == EntryKind.MEMBERSHIP ? names(Membership.decode(entry.data())) : command;
+        String content =
+                entry.kind() == EntryKind.MEMBERSHIP ? formatMembership(Membership.decode(entry.data())) : command;
         return entry.term() + ":" + (entry.kind() == EntryKind.NO_OP ? "-" : content);
     }
 
-    private static String name(RaftCore core) {
+    private static String roleName(RaftCore core) {
         return switch (core.role()) {
             case LEARNER -> "learner";
             case FOLLOWER -> "follower";
@@ -126,11 +127,11 @@ final class GoldenText implements Message.Handler, Notice.Handler {
 
     @Override
     public void onAppendEntries(AppendEntries request) {
-        List<String> terms = new ArrayList<>();
+        List<String> entries = new ArrayList<>();
         for (EntryRun run : request.runs()) {
-            run.entries().forEach(entry -> terms.add(entry(entry)));
+            run.entries().forEach(entry -> entries.add(entry(entry)));
         }
-        text = "AppendEntries prev=" + request.previous() + " " + terms + " commit=" + request.leaderCommit();
+        text = "AppendEntries prev=" + request.previous() + " " + entries + " commit=" + request.leaderCommit();
     }
 
     @Override
@@ -222,11 +223,11 @@ final class GoldenText implements Message.Handler, Notice.Handler {
 
     @Override
     public void onMembershipChanged(Notice.MembershipChanged notice) {
-        text = "uses membership " + names(notice.membership()) + " at " + notice.index();
+        text = "uses membership " + formatMembership(notice.membership()) + " at " + notice.index();
     }
 
     /** The voters, then any outgoing voters and learners. */
-    private static String names(Membership membership) {
+    private static String formatMembership(Membership membership) {
         return membership.voters()
                 + (membership.isJoint() ? " outgoing=" + membership.outgoingVoters() : "")
                 + (membership.learners().isEmpty() ? "" : " learners=" + membership.learners());
@@ -239,7 +240,7 @@ final class GoldenText implements Message.Handler, Notice.Handler {
 
     @Override
     public void onChangeDone(Notice.ChangeDone notice) {
-        text = "completes change " + notice.request() + ": " + names(notice.membership());
+        text = "completes change " + notice.request() + ": " + formatMembership(notice.membership());
     }
 
     @Override

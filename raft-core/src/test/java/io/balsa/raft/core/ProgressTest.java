@@ -60,10 +60,10 @@ class ProgressTest {
         Progress follower = replicating(4);
 
         follower.onSent(5, 10);
-        boolean withOne = follower.isPaused(WINDOW);
+        boolean pausedAfterOneMessage = follower.isPaused(WINDOW);
         follower.onSent(6, 10);
 
-        assertThat(withOne).isFalse();
+        assertThat(pausedAfterOneMessage).isFalse();
         assertThat(follower.isPaused(WINDOW)).isTrue();
         follower.onAccepted(5);
         assertThat(follower.isPaused(WINDOW)).isFalse();
@@ -81,7 +81,7 @@ class ProgressTest {
 
     @Test
     @DisplayName("probes from the hinted index after a rejection")
-    void probesAgain() {
+    void probesFromTheHintAfterARejection() {
         Progress follower = replicating(4);
         follower.onSent(9, 10);
 
@@ -95,16 +95,16 @@ class ProgressTest {
 
     @Test
     @DisplayName("backs up by at least one entry, but never below the match index")
-    void goesBackWithinBounds() {
-        Progress above = probing(9);
-        Progress below = replicating(4);
-        below.onSent(9, 10);
+    void backsUpWithinBounds() {
+        Progress hintTooHigh = probing(9);
+        Progress hintTooLow = replicating(4);
+        hintTooLow.onSent(9, 10);
 
-        above.onRejected(8, 20);
-        below.onRejected(9, 1);
+        hintTooHigh.onRejected(8, 20);
+        hintTooLow.onRejected(9, 1);
 
-        assertThat(above.nextIndex()).isEqualTo(8);
-        assertThat(below.nextIndex()).isEqualTo(5);
+        assertThat(hintTooHigh.nextIndex()).isEqualTo(8);
+        assertThat(hintTooLow.nextIndex()).isEqualTo(5);
     }
 
     @Test
@@ -146,7 +146,7 @@ class ProgressTest {
 
     @Test
     @DisplayName("pauses during a snapshot transfer, and probes afterwards")
-    void needsASnapshot() {
+    void pausesDuringASnapshotTransfer() {
         Progress follower = probing(3);
 
         follower.becomeSnapshot(SNAPSHOT, 0);
@@ -161,7 +161,7 @@ class ProgressTest {
 
     @Test
     @DisplayName("never lowers the confirmed round")
-    void confirmsRounds() {
+    void neverLowersTheConfirmedRound() {
         Progress follower = probing(3);
 
         follower.confirm(7, false);

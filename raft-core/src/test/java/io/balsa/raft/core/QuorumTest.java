@@ -40,16 +40,16 @@ class QuorumTest {
         return ids;
     }
 
-    private static boolean naive(Membership membership, Set<Long> passing) {
-        List<Set<NodeId>> halves = membership.outgoingVoters().isEmpty()
+    private static boolean naiveIsQuorum(Membership membership, Set<Long> passing) {
+        List<Set<NodeId>> voterSets = membership.outgoingVoters().isEmpty()
                 ? List.of(membership.voters())
                 : List.of(membership.voters(), membership.outgoingVoters());
-        return halves.stream()
-                .allMatch(half -> 2
-                                * half.stream()
+        return voterSets.stream()
+                .allMatch(voterSet -> 2
+                                * voterSet.stream()
                                         .filter(id -> passing.contains(id.value()))
                                         .count()
-                        > half.size());
+                        > voterSet.size());
     }
 
     private static void forEachSubset(Consumer<Set<Long>> check) {
@@ -60,24 +60,24 @@ class QuorumTest {
 
     @Test
     @DisplayName("is a majority of both the new and the outgoing voters, without learners")
-    void isAMajorityOfEachHalf() {
+    void isAMajorityOfEachVoterSet() {
         for (Membership membership : memberships()) {
             forEachSubset(passing -> assertThat(Quorum.reached(membership, id -> passing.contains(id.value())))
                     .as("%s of %s", passing, membership)
-                    .isEqualTo(naive(membership, passing)));
+                    .isEqualTo(naiveIsQuorum(membership, passing)));
         }
     }
 
     @Test
     @DisplayName("is impossible when the remaining voters do not form one")
-    void isImpossible() {
+    void isImpossibleWhenTooManyVotersFail() {
         for (Membership membership : memberships()) {
             forEachSubset(failing -> {
                 Set<Long> others = new HashSet<>(ids(-1));
                 others.removeAll(failing);
                 assertThat(Quorum.impossible(membership, id -> failing.contains(id.value())))
                         .as("%s of %s", failing, membership)
-                        .isEqualTo(!naive(membership, others));
+                        .isEqualTo(!naiveIsQuorum(membership, others));
             });
         }
     }
@@ -87,8 +87,8 @@ class QuorumTest {
     void findsTheHighestValueReached() {
         long[] values = new long[SERVERS];
         for (Membership membership : memberships()) {
-            for (int code = 0; code < 81; code++) {
-                for (int i = 0, rest = code; i < SERVERS; i++, rest /= 3) {
+            for (int combination = 0; combination < 81; combination++) {
+                for (int i = 0, rest = combination; i < SERVERS; i++, rest /= 3) {
                     values[i] = rest % 3 - 1L;
                 }
                 assertThat(Quorum.highestReached(membership, id -> values[(int) id.value() - 1]))
@@ -105,7 +105,7 @@ class QuorumTest {
                     passing.add(i + 1L);
                 }
             }
-            if (naive(membership, passing)) {
+            if (naiveIsQuorum(membership, passing)) {
                 return value;
             }
         }

@@ -27,7 +27,8 @@ class RaftLogTest {
     }
 
     /** Entries from a later leader that continue a prefix of {@code model}. */
-    private static List<EntryRun> request(Random random, List<LogEntry> model, LogPosition base, long term) {
+    private static List<EntryRun> randomLeaderEntries(
+            Random random, List<LogEntry> model, LogPosition base, long term) {
         int keep = random.nextInt(model.size() + 1);
         int from = random.nextInt(keep + 1);
         List<EntryRun> runs = new ArrayList<>();
@@ -71,7 +72,7 @@ class RaftLogTest {
             TestDisk disk = new TestDisk(base);
 
             for (long term = 1, number = 1; term < 60; term++) {
-                List<EntryRun> runs = request(random, model, base, term);
+                List<EntryRun> runs = randomLeaderEntries(random, model, base, term);
                 log.merge(runs);
                 naiveMerge(model, base, runs);
                 if (random.nextBoolean()) {
@@ -104,11 +105,11 @@ class RaftLogTest {
         RaftLog log = emptyLog(LogPosition.ZERO);
         log.append(Setup.run(1, 1, "a", "b", "c"));
 
-        long nothing = log.merge(List.of(Setup.run(1, 1, "a", "b")));
-        long deleted = log.merge(List.of(Setup.run(2, 2, "x")));
+        long withoutConflict = log.merge(List.of(Setup.run(1, 1, "a", "b")));
+        long withConflict = log.merge(List.of(Setup.run(2, 2, "x")));
 
-        assertThat(nothing).isEqualTo(Long.MAX_VALUE);
-        assertThat(deleted).isEqualTo(2);
+        assertThat(withoutConflict).isEqualTo(Long.MAX_VALUE);
+        assertThat(withConflict).isEqualTo(2);
     }
 
     @Test
@@ -121,10 +122,10 @@ class RaftLogTest {
         log.takeUnwritten(2);
 
         log.onPersisted(1);
-        long afterTheFirst = log.durableIndex();
+        long durableAfterFirstWrite = log.durableIndex();
         log.onPersisted(2);
 
-        assertThat(afterTheFirst).isEqualTo(1);
+        assertThat(durableAfterFirstWrite).isEqualTo(1);
         assertThat(log.durableIndex()).isEqualTo(4);
     }
 

@@ -78,25 +78,27 @@ final class ScriptedCluster {
             case "learners" -> learners.addAll(numbers(args));
             case "no-prevote" -> preVote = false;
             case "batch" -> batchBytes = Integer.parseInt(args[0]);
-            case "load" -> each(args[0], TestServer::completeLoads);
-            case "history" -> history(args);
-            case "term" -> term(Long.parseLong(args[0]), Long.parseLong(args[1]));
-            case "time" -> each("", server -> server.advanceTime(nanos(args[0])));
-            case "tick" -> each(args[0], server -> server.advanceTime(nanos(args[1])));
-            case "campaign" -> each(args[0], ScriptedCluster::untilElection);
+            case "load" -> onServers(args[0], TestServer::completeLoads);
+            case "history" -> setLog(args);
+            case "term" -> setTerm(Long.parseLong(args[0]), Long.parseLong(args[1]));
+            case "time" -> onServers("", server -> server.advanceTime(nanos(args[0])));
+            case "tick" -> onServers(args[0], server -> server.advanceTime(nanos(args[1])));
+            case "campaign" -> onServers(args[0], ScriptedCluster::advanceUntilCampaign);
             case "propose" -> propose(args);
             case "stores" -> stores = true;
-            case "non-members" -> numbers(args).forEach(this::nonMember);
+            case "non-members" -> numbers(args).forEach(this::startNonMember);
             case "change" -> change(args);
             case "transfer" -> {
                 NodeId target = NodeId.of(Long.parseLong(args[1]));
-                each(args[0], server -> server.handle(new Input.TransferRequested(++lastRequest, Optional.of(target))));
+                onServers(
+                        args[0],
+                        server -> server.handle(new Input.TransferRequested(++lastRequest, Optional.of(target))));
             }
             case "snapshot" ->
-                each(args[0], server -> server.takeSnapshot(Long.parseLong(args[1]), Long.parseLong(args[2])));
-            case "store" -> each(args[0], TestServer::storeChunks);
+                onServers(args[0], server -> server.takeSnapshot(Long.parseLong(args[1]), Long.parseLong(args[2])));
+            case "store" -> onServers(args[0], TestServer::storeChunks);
             case "wipe" -> wipe(Long.parseLong(args[0]));
-            case "read" -> each(args[0], server -> server.handle(new Input.ReadRequested(++lastRead)));
+            case "read" -> onServers(args[0], server -> server.handle(new Input.ReadRequested(++lastRead)));
             case "persist" -> persist(args);
             case "slow" -> slow.addAll(numbers(args));
             case "deliver" -> deliver(args);
@@ -129,10 +131,10 @@ final class ScriptedCluster {
             voters.add(id);
         }
         Membership membership = Setup.membership(voters, Set.of(), learners);
-        membership.members().keySet().forEach(id -> put(id, membership, new TestDisk(LogPosition.ZERO)));
+        membership.members().keySet().forEach(id -> startServer(id, membership, new TestDisk(LogPosition.ZERO)));
     }
 
-    private void put(NodeId id, Membership membership, TestDisk disk) {
+    private void startServer(NodeId id, Membership membership, TestDisk disk) {
         Setup setup = Setup.of(membership).maxBatchBytes(batchBytes).snapshots(0, 100, 0);
         setup = preVote ? setup : setup.withoutPreVote();
         if (stores && disk.storeId() == 0) {
@@ -142,8 +144,8 @@ final class ScriptedCluster {
         servers.put(id.value(), new TestServer(id, setup.settings(), initialMembership, disk, id.value()));
     }
 
-    private void nonMember(long id) {
-        put(NodeId.of(id), server(servers.firstKey()).initialMembership(), new TestDisk(LogPosition.ZERO));
+    private void startNonMember(long id) {
+        startServer(NodeId.of(id), server(servers.firstKey()).initialMembership(), new TestDisk(LogPosition.ZERO));
     }
 
     private void change(String[] args) {
@@ -161,7 +163,7 @@ final class ScriptedCluster {
             };
         }
         MembershipChange wanted = change;
-        each(args[0], server -> server.handle(new Input.ChangeRequested(++lastRequest, wanted)));
+        onServers(args[0], server -> server.handle(new Input.ChangeRequested(++lastRequest, wanted)));
     }
 
     private void wipe(long id) {
@@ -169,7 +171,7 @@ final class ScriptedCluster {
         server(id).restartWiped(++lastStore, id + 1_000);
     }
 
-    private void history(String[] args) {
+    private void setLog(String[] args) {
         TestServer server = server(Long.parseLong(args[0]));
         TestDisk disk = new TestDisk(LogPosition.ZERO);
         for (int i = 1; i < args.length; i++) {
@@ -177,19 +179,19 @@ final class ScriptedCluster {
             disk.write(Setup.run(i, term, term + "." + i));
             disk.write(new HardState(term, Optional.empty()));
         }
-        put(server.self(), server.core().membership(), disk);
+        startServer(server.self(), server.core().membership(), disk);
     }
 
-    private void term(long id, long term) {
+    private void setTerm(long id, long term) {
         TestServer server = server(id);
         TestDisk disk = server.durable().copy();
         disk.write(new HardState(term, Optional.empty()));
-        put(server.self(), server.core().membership(), disk);
+        startServer(server.self(), server.core().membership(), disk);
     }
 
     // --- events ---
 
-    private static void untilElection(TestServer server) {
+    private static void advanceUntilCampaign(TestServer server) {
         long term = server.core().currentTerm();
         boolean campaigns = false;
         for (int i = 0; i < 100 && !campaigns; i++) {
@@ -204,7 +206,7 @@ final class ScriptedCluster {
 
     private void propose(String[] args) {
         List<byte[]> commands = Setup.utf8(Arrays.copyOfRange(args, 1, args.length));
-        each(args[0], server -> server.handle(new Input.Proposed(1, commands)));
+        onServers(args[0], server -> server.handle(new Input.Proposed(1, commands)));
     }
 
     private void deliver(String[] args) {
@@ -213,7 +215,7 @@ final class ScriptedCluster {
                 record("lost " + GoldenText.of(message));
             } else {
                 record(GoldenText.of(message));
-                each("" + message.to().value(), server -> server.receive(message));
+                onServers("" + message.to().value(), server -> server.receive(message));
             }
         }
     }
@@ -221,9 +223,9 @@ final class ScriptedCluster {
     private void persist(String[] args) {
         switch (args.length) {
             case 0 ->
-                each("", server -> server.sync(slow.contains(server.self().value()) ? 0 : server.pendingWrites()));
-            case 1 -> each(args[0], TestServer::sync);
-            default -> each(args[0], server -> server.sync(Integer.parseInt(args[1])));
+                onServers("", server -> server.sync(slow.contains(server.self().value()) ? 0 : server.pendingWrites()));
+            case 1 -> onServers(args[0], TestServer::sync);
+            default -> onServers(args[0], server -> server.sync(Integer.parseInt(args[1])));
         }
     }
 
@@ -238,8 +240,8 @@ final class ScriptedCluster {
         while (busy) {
             deliver(new String[0]);
             persist(new String[0]);
-            each("", TestServer::completeLoads);
-            each("", TestServer::storeChunks);
+            onServers("", TestServer::completeLoads);
+            onServers("", TestServer::storeChunks);
             busy = !network.isEmpty();
         }
     }
@@ -248,7 +250,7 @@ final class ScriptedCluster {
      * Applies an action to one server, or to all running servers if {@code id} is empty, and collects their messages
      * and notices.
      */
-    private void each(String id, Consumer<TestServer> action) {
+    private void onServers(String id, Consumer<TestServer> action) {
         servers.forEach((number, server) -> {
             if ((id.isEmpty() || id.equals(number.toString())) && !crashed.contains(number)) {
                 long committed = server.reportedCommitIndex();

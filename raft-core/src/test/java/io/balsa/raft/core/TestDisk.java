@@ -140,7 +140,7 @@ public final class TestDisk {
     }
 
     /** Loses the entries from this index on to corruption, and records where the log ended. */
-    public void lose(long fromIndex) {
+    public void corruptFrom(long fromIndex) {
         LogPosition last = last();
         repairTarget = Optional.of(repairTarget
                 .filter(before -> before.isAtLeastAsUpToDateAs(last))
@@ -152,9 +152,9 @@ public final class TestDisk {
         memberships.removeIf(entry -> entry.index() >= fromIndex);
     }
 
-    /** Like {@link #lose}, but without a record of where the log ended. */
-    public void loseUnknown(long fromIndex) {
-        lose(fromIndex);
+    /** Like {@link #corruptFrom}, but without a record of where the log ended. */
+    public void corruptWithUnknownEnd(long fromIndex) {
+        corruptFrom(fromIndex);
         repairTarget = Optional.of(new LogPosition(Long.MAX_VALUE, hardState.currentTerm()));
     }
 

@@ -119,13 +119,13 @@ public final class TestServer {
 
     /** Restarts after losing the entries from this index on to corruption. */
     public void restartCorrupted(long fromIndex, long seed) {
-        durable.lose(fromIndex);
+        durable.corruptFrom(fromIndex);
         restart(seed);
     }
 
     /** Like {@link #restartCorrupted}, but without a record of where the log ended. */
     public void restartWithUnknownLoss(long fromIndex, long seed) {
-        durable.loseUnknown(fromIndex);
+        durable.corruptWithUnknownEnd(fromIndex);
         restart(seed);
     }
 
@@ -144,7 +144,7 @@ public final class TestServer {
             if (ready.mustSync() || !unsynced.isEmpty()) {
                 unsynced.add(ready);
             } else {
-                ready.messagesAfterSync().forEach(this::sendDurable);
+                ready.messagesAfterSync().forEach(this::checkDurableAndSend);
             }
         }
     }
@@ -175,10 +175,10 @@ public final class TestServer {
         }
         batch.forEach(ready -> write(ready, durable));
         for (int i = 0; i < batch.size(); i++) {
-            long overwrittenFrom = firstWritten(batch.subList(i + 1, batch.size()));
+            long overwrittenFrom = lowestIndexWritten(batch.subList(i + 1, batch.size()));
             for (AfterSync message : batch.get(i).messagesAfterSync()) {
                 if (isStillValid(message, overwrittenFrom, durable)) {
-                    sendDurable(message);
+                    checkDurableAndSend(message);
                 }
             }
         }
@@ -193,7 +193,7 @@ public final class TestServer {
     }
 
     /** The lowest index that these Readies write; {@link Long#MAX_VALUE} if they have no entries. */
-    public static long firstWritten(List<Ready> readies) {
+    public static long lowestIndexWritten(List<Ready> readies) {
         long first = Long.MAX_VALUE;
         for (Ready ready : readies) {
             for (EntryRun run : ready.entries()) {
@@ -268,7 +268,7 @@ public final class TestServer {
                         || accepted.matchIndex() <= durable.lastIndex());
     }
 
-    private void sendDurable(AfterSync message) {
+    private void checkDurableAndSend(AfterSync message) {
         if (!isDurable(message, durable)) {
             throw new AssertionError(
                     message + " is sent but the disk has " + durable.hardState() + ", " + durable.terms());

@@ -15,7 +15,7 @@ class DivergenceCheckTest extends DivergenceFixture {
 
     @Nested
     @DisplayName("among three voters")
-    class OfThree {
+    class ThreeVoters {
 
         @Test
         @DisplayName("gives no verdict after one report")
@@ -92,7 +92,7 @@ class DivergenceCheckTest extends DivergenceFixture {
 
     @Nested
     @DisplayName("in other memberships")
-    class OfMore {
+    class OtherMemberships {
 
         @Test
         @DisplayName("waits for three equal hashes of five, because two of three reports are not a quorum")
@@ -165,7 +165,7 @@ class DivergenceCheckTest extends DivergenceFixture {
 
         @Test
         @DisplayName("trusts a single voter")
-        void trustsOne() {
+        void trustsASingleVoter() {
             check = new DivergenceCheck(voters(1), INTERVAL);
 
             assertThat(report(1, 8, RIGHT)).hasValue(new Verdict.Agreed(8));

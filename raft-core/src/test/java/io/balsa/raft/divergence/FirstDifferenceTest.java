@@ -103,7 +103,7 @@ class FirstDifferenceTest extends DivergenceFixture {
 
     @Test
     @DisplayName("never from a window received before the divergence was found")
-    void keepsNoWindows() {
+    void ignoresAWindowFromBeforeTheDivergence() {
         agreeAt(8);
         sendSpan(1, span(1, 8, NEVER));
         divergeAt(16);

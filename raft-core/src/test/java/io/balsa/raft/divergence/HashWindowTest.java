@@ -64,7 +64,7 @@ class HashWindowTest {
 
     @Test
     @DisplayName("has a checkpoint at each multiple of the interval, and none at the start")
-    void knowsCheckpoints() {
+    void hasACheckpointAtEachMultipleOfTheInterval() {
         assertThat(IntStream.rangeClosed(0, 12)
                         .filter(entries -> windowAfter(entries).isAtCheckpoint()))
                 .containsExactly(4, 8, 12);
@@ -75,7 +75,7 @@ class HashWindowTest {
     @ValueSource(ints = {0, 1, 4, 7, 8, 9, 50})
     void survivesASnapshot(int entries) throws IOException {
         HashWindow original = windowAfter(entries);
-        HashWindow restored = read(written(original), INTERVAL);
+        HashWindow restored = read(encode(original), INTERVAL);
         assertThat(restored.span()).isEqualTo(original.span());
         assertThat(restored.lastHash()).isEqualTo(original.lastHash());
 
@@ -85,7 +85,7 @@ class HashWindowTest {
         }
 
         assertThat(restored.span()).isEqualTo(original.span());
-        assertThat(written(restored)).isEqualTo(written(original));
+        assertThat(encode(restored)).isEqualTo(encode(original));
     }
 
     @Test
@@ -102,10 +102,10 @@ class HashWindowTest {
 
     @Test
     @DisplayName("keeps only the newest hashes of a snapshot that was written with a larger interval")
-    void readsAnotherSize() throws IOException {
+    void readsASnapshotWithALargerInterval() throws IOException {
         HashWindow large = windowAfter(10);
 
-        HashWindow small = read(written(large), 2);
+        HashWindow small = read(encode(large), 2);
 
         assertThat(small.span())
                 .isEqualTo(HashSpan.of(
@@ -138,7 +138,7 @@ class HashWindowTest {
         String first = hex(window.hashAt(1).getAsLong());
         String second = hex(window.hashAt(2).getAsLong());
 
-        assertThat(HexFormat.of().formatHex(written(window)))
+        assertThat(HexFormat.of().formatHex(encode(window)))
                 .isEqualTo("01" + hex(2) + second + "00000002" + first + second);
     }
 
@@ -163,7 +163,7 @@ class HashWindowTest {
     @Test
     @DisplayName("is rejected when truncated")
     void refusesTruncatedBytes() throws IOException {
-        byte[] whole = written(windowAfter(3));
+        byte[] whole = encode(windowAfter(3));
 
         for (int length = 0; length < whole.length; length++) {
             byte[] cut = Arrays.copyOf(whole, length);
@@ -195,7 +195,7 @@ class HashWindowTest {
         return HexFormat.of().toHexDigits(number);
     }
 
-    private static byte[] written(HashWindow window) throws IOException {
+    private static byte[] encode(HashWindow window) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         window.writeTo(new DataOutputStream(bytes));
         return bytes.toByteArray();

@@ -33,7 +33,7 @@ final class CanonicalText {
     /** Heartbeat rounds matter only for reads, which are not explored. */
     private static final Set<String> IGNORED_FIELDS = Set.of("round", "confirmedRound");
 
-    private static final Set<String> READY_NUMBERS = Set.of("lastNumber", "number", "ownVoteNumber");
+    private static final Set<String> READY_NUMBERS = Set.of("lastReadyNumber", "number", "ownVoteReadyNumber");
 
     private static final ClassValue<List<Field>> FIELDS = new ClassValue<>() {
         @Override

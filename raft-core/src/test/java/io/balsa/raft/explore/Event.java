@@ -10,7 +10,7 @@ final class Event {
     /** The server loses its unsynced writes and restarts. */
     static final int CRASH = 3;
     /** The runtime processes the Ready that the last inputs produced. */
-    static final int WORK = 4;
+    static final int PROCESS_READY = 4;
 
     private static final int PROPOSAL = 16;
     private static final int SYNC = 32;
@@ -71,7 +71,7 @@ final class Event {
             case TIMEOUT -> "times out";
             case SILENCE -> "hears nothing for an election timeout";
             case CRASH -> "crashes and restarts";
-            case WORK -> "processes its Ready";
+            case PROCESS_READY -> "processes its Ready";
             default -> throw new IllegalArgumentException("unknown event: " + event);
         };
     }

@@ -44,7 +44,7 @@ final class Explorer {
                     + serverStates + " server states, " + messages + " messages, up to " + mostLeaders + " leaders and "
                     + mostCommitted + " committed entries"
                     + (isComplete ? ", complete" : "")
-                    + violation.map(traceTo -> "\n" + traceTo).orElse("");
+                    + violation.map(trace -> "\n" + trace).orElse("");
         }
     }
 
@@ -74,7 +74,7 @@ final class Explorer {
             for (int[] state : frontier) {
                 long hash = steps.hash(state);
                 try {
-                    steps.from(state, (next, nextHash) -> reach(next, nextHash, hash));
+                    steps.forEachSuccessor(state, (next, nextHash) -> visit(next, nextHash, hash));
                 } catch (Violation violation) {
                     return result(depth + 1, Optional.of(traceTo(hash)));
                 }
@@ -106,7 +106,7 @@ final class Explorer {
         return steps.confirmMerges();
     }
 
-    private void reach(int[] next, long hash, long from) {
+    private void visit(int[] next, long hash, long from) {
         transitions++;
         if (visited.putIfAbsent(hash, from)) {
             nextFrontier.add(next);
@@ -126,7 +126,7 @@ final class Explorer {
             state = follow(state, path.pop(), lines);
         }
         try {
-            steps.from(state, (next, hash) -> {});
+            steps.forEachSuccessor(state, (next, hash) -> {});
         } catch (Violation violation) {
             lines.add(steps.describeLastStep());
             lines.add("=> " + violation.getMessage());
@@ -136,7 +136,7 @@ final class Explorer {
 
     private int[] follow(int[] state, long wanted, List<String> lines) {
         List<int[]> found = new ArrayList<>();
-        steps.from(state, (next, hash) -> {
+        steps.forEachSuccessor(state, (next, hash) -> {
             if (found.isEmpty() && hash == wanted) {
                 found.add(next);
                 lines.add(steps.describeLastStep() + "; now " + steps.describeLastServer(next));

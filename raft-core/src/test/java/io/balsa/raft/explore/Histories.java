@@ -16,9 +16,9 @@ final class Histories {
      *
      * @param leaders the leader of each term, from term 1 on; 0 if the term had none
      * @param committedLogId the {@link LogTree} id of the log up to the highest index that was ever committed
-     * @param committedIn for each committed entry, the term of the leader that committed it
+     * @param commitTerms for each committed entry, the term of the leader that committed it
      */
-    record History(List<Integer> leaders, int committedLogId, List<Long> committedIn) {
+    record History(List<Integer> leaders, int committedLogId, List<Long> commitTerms) {
 
         int leaderOf(long term) {
             return leaders.size() < term ? 0 : leaders.get((int) term - 1);
@@ -30,11 +30,11 @@ final class Histories {
                 next.add(0);
             }
             next.set((int) term - 1, server);
-            return new History(next, committedLogId, committedIn);
+            return new History(next, committedLogId, commitTerms);
         }
 
         History withCommitted(int log, int length, long term) {
-            List<Long> next = new ArrayList<>(committedIn);
+            List<Long> next = new ArrayList<>(commitTerms);
             while (next.size() < length) {
                 next.add(term);
             }
@@ -45,11 +45,11 @@ final class Histories {
     private final List<History> histories = new ArrayList<>();
     private final Map<History, Integer> numbers = new HashMap<>();
     private final LogTree logs;
-    private final Hashes hashes;
+    private final ItemHashes hashes;
 
     Histories(LogTree logs, List<Renaming> renamings) {
         this.logs = logs;
-        hashes = new Hashes(renamings);
+        hashes = new ItemHashes(renamings);
         numberOf(new History(List.of(), LogTree.EMPTY, List.of()));
     }
 
@@ -60,7 +60,7 @@ final class Histories {
     /** The highest number of committed entries in any history. */
     int mostCommitted() {
         return histories.stream()
-                .mapToInt(history -> history.committedIn.size())
+                .mapToInt(history -> history.commitTerms.size())
                 .max()
                 .orElse(0);
     }
@@ -75,7 +75,7 @@ final class Histories {
     }
 
     /** The hashes of all histories. */
-    Hashes hashes() {
+    ItemHashes hashes() {
         return hashes;
     }
 
@@ -93,6 +93,6 @@ final class Histories {
         List<Long> leaders = history.leaders.stream()
                 .map(leader -> leader == 0 ? 0 : renaming.of(leader))
                 .toList();
-        return "led by " + leaders + ", committed " + logs.text(history.committedLogId) + " in " + history.committedIn;
+        return "led by " + leaders + ", committed " + logs.text(history.committedLogId) + " in " + history.commitTerms;
     }
 }

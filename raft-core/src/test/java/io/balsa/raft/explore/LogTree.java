@@ -75,7 +75,7 @@ final class LogTree {
     }
 
     /** "If two logs contain an entry with the same index and term, then the logs are identical up to it" (figure 3.2). */
-    boolean match(int one, int other) {
+    boolean satisfyLogMatching(int one, int other) {
         int shorter = Math.min(length(one), length(other));
         int left = upTo(one, shorter);
         int right = upTo(other, shorter);

@@ -16,12 +16,12 @@ import java.util.Map;
 final class Messages {
 
     private final List<Message> messages = new ArrayList<>();
-    private final Hashes hashes;
+    private final ItemHashes hashes;
     private final BitSet replies = new BitSet();
     private final Map<Message, Integer> numbers = new HashMap<>();
 
     Messages(List<Renaming> renamings) {
-        hashes = new Hashes(renamings);
+        hashes = new ItemHashes(renamings);
     }
 
     int size() {
@@ -33,7 +33,7 @@ final class Messages {
     }
 
     /** The hashes of all messages. */
-    Hashes hashes() {
+    ItemHashes hashes() {
         return hashes;
     }
 

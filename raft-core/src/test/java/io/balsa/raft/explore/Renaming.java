@@ -20,7 +20,7 @@ final class Renaming {
     }
 
     /** The identity permutation. */
-    static Renaming none(int servers) {
+    static Renaming identity(int servers) {
         int[] names = new int[servers];
         for (int i = 0; i < servers; i++) {
             names[i] = i + 1;
@@ -31,7 +31,7 @@ final class Renaming {
     /** All permutations, starting with the identity. */
     static List<Renaming> all(int servers) {
         List<Renaming> found = new ArrayList<>();
-        permute(none(servers).names, 0, found);
+        permute(identity(servers).names, 0, found);
         return found;
     }
 

@@ -44,8 +44,8 @@ final class Server {
     private RaftCore core;
     private long now;
     private long appliedIndex;
-    private long lastNumber;
-    private int inputsSinceWork;
+    private long lastReadyNumber;
+    private int inputsSinceReady;
     private Acknowledged acknowledged = new Acknowledged(0, LogTree.EMPTY);
 
     Server(int number, Scope scope, LogTree logs) {
@@ -66,16 +66,16 @@ final class Server {
     void handle(int event, Messages messages) {
         switch (event) {
             case Event.CRASH -> restart();
-            case Event.WORK -> work();
+            case Event.PROCESS_READY -> processReadies();
             default -> {
                 if (Event.isSync(event)) {
                     sync(Event.writesOf(event));
                 } else {
                     step(inputOf(event, messages));
                 }
-                inputsSinceWork++;
-                if (inputsSinceWork >= scope.inputsPerReady()) {
-                    work();
+                inputsSinceReady++;
+                if (inputsSinceReady >= scope.inputsPerReady()) {
+                    processReadies();
                 }
             }
         }
@@ -97,8 +97,8 @@ final class Server {
     private void step(Input input) {
         long committed = core.commitIndex();
         core.step(input);
-        boolean counted = core.commitIndex() > committed && core.role() == RaftRole.LEADER;
-        if (counted && core.termAt(core.commitIndex()) != core.currentTerm()) {
+        boolean leaderCommitted = core.commitIndex() > committed && core.role() == RaftRole.LEADER;
+        if (leaderCommitted && core.termAt(core.commitIndex()) != core.currentTerm()) {
             throw new Violation("S8: " + self + " leads term " + core.currentTerm() + " and commits "
                     + core.commitIndex() + " of term " + core.termAt(core.commitIndex()));
         }
@@ -108,18 +108,18 @@ final class Server {
         unsynced.clear();
         written = durable.copy();
         appliedIndex = durable.baseIndex();
-        lastNumber = 0;
-        inputsSinceWork = 0;
+        lastReadyNumber = 0;
+        inputsSinceReady = 0;
         core = newCore();
     }
 
     // --- the simulated runtime ---
 
-    private void work() {
-        inputsSinceWork = 0;
+    private void processReadies() {
+        inputsSinceReady = 0;
         while (core.hasReady()) {
             Ready ready = core.takeReady();
-            lastNumber = ready.number();
+            lastReadyNumber = ready.number();
             ready.messages().forEach(this::checkAndSend);
             ready.hardState().ifPresent(written::write);
             ready.entries().forEach(this::write);
@@ -167,11 +167,11 @@ final class Server {
                 ? ready.commitIndex() + 1
                 : Math.max(appliedIndex + 1, runs.get(0).firstIndex());
         for (EntryRun run : runs) {
-            boolean follows = run.firstIndex() <= next;
-            for (; follows && next <= Math.min(run.lastIndex(), ready.commitIndex()); next++) {
-                follows = run.entry(next).equals(written.entry(next));
+            boolean matchesLog = run.firstIndex() <= next;
+            for (; matchesLog && next <= Math.min(run.lastIndex(), ready.commitIndex()); next++) {
+                matchesLog = run.entry(next).equals(written.entry(next));
             }
-            if (!follows) {
+            if (!matchesLog) {
                 throw new Violation(
                         "S5: " + self + " applies " + run + " as " + next + " but has " + logs.text(logs.of(written)));
             }
@@ -197,7 +197,7 @@ final class Server {
                     + acknowledged.term + " and overwrites it with " + logs.text(logs.of(durable)));
         }
         for (int i = 0; i < batch.size() && scope.behaviour() != RuntimeBehaviour.SENDS_BEFORE_SYNC; i++) {
-            long overwrittenFrom = TestServer.firstWritten(batch.subList(i + 1, batch.size()));
+            long overwrittenFrom = TestServer.lowestIndexWritten(batch.subList(i + 1, batch.size()));
             for (AfterSync message : batch.get(i).messagesAfterSync()) {
                 if (TestServer.isStillValid(message, overwrittenFrom, durable)) {
                     checkAndSend(message);
@@ -238,8 +238,9 @@ final class Server {
 
     private void recordAcknowledgement(AppendEntriesAccepted accepted) {
         int log = logs.upTo(logs.of(durable), accepted.matchIndex());
-        boolean more = accepted.term() > acknowledged.term || logs.length(log) > logs.length(acknowledged.log);
-        if (accepted.term() >= acknowledged.term && more) {
+        boolean extendsEarlier =
+                accepted.term() > acknowledged.term || logs.length(log) > logs.length(acknowledged.log);
+        if (accepted.term() >= acknowledged.term && extendsEarlier) {
             acknowledged = new Acknowledged(accepted.term(), log);
         }
     }
@@ -264,14 +265,14 @@ final class Server {
     }
 
     /** Whether inputs were stepped whose Ready has not been processed yet. */
-    boolean hasWork() {
-        return inputsSinceWork > 0;
+    boolean hasUnprocessedInputs() {
+        return inputsSinceReady > 0;
     }
 
     /** Whether the minimum election timeout can pass before the server's own timer fires. */
     boolean canLoseLeaderContact() {
-        boolean early = core.nextDeadlineNanos() - now > scope.settings().electionTimeoutNanos();
-        return scope.usesPreVote() && (early || core.role() == RaftRole.LEADER);
+        boolean timerIsLater = core.nextDeadlineNanos() - now > scope.settings().electionTimeoutNanos();
+        return scope.usesPreVote() && (timerIsLater || core.role() == RaftRole.LEADER);
     }
 
     /** Returns the messages sent since the last call. */
@@ -286,7 +287,7 @@ final class Server {
         Ready oldest = unsynced.peek();
         CanonicalText.Origin origin = new CanonicalText.Origin(
                 now,
-                oldest == null ? lastNumber + 1 : oldest.number(),
+                oldest == null ? lastReadyNumber + 1 : oldest.number(),
                 scope.settings().electionTimeoutNanos(),
                 !scope.usesPreVote());
         StringBuilder text = new StringBuilder(CanonicalText.of(core, renaming, origin));
@@ -297,7 +298,7 @@ final class Server {
                     .append(CanonicalText.of(ready.entries(), renaming));
             text.append(CanonicalText.of(ready.messagesAfterSync(), renaming));
         }
-        text.append(inputsSinceWork).append(' ').append(appliedIndex);
+        text.append(inputsSinceReady).append(' ').append(appliedIndex);
         boolean inCurrentTerm = acknowledged.term == durable.hardState().currentTerm();
         return text.append(inCurrentTerm ? logs.text(acknowledged.log) : "").toString();
     }

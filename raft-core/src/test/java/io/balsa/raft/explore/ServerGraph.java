@@ -42,7 +42,7 @@ final class ServerGraph {
         }
     }
 
-    /** The part of a server's state that {@link Properties} checks; logs are numbers in the {@link LogTree}. */
+    /** The part of a server's state that {@link SafetyChecks} checks; logs are numbers in the {@link LogTree}. */
     record View(RaftRole role, long term, long commit, int written, int durable, long durableTerm) {
         boolean leads() {
             return role == RaftRole.LEADER;
@@ -78,7 +78,7 @@ final class ServerGraph {
     private final LogTree logs;
     private final Messages messages;
     private final Renaming identity;
-    private final Hashes hashes;
+    private final ItemHashes hashes;
     private final List<State> states = new ArrayList<>();
     private final Map<String, Integer> numbers = new HashMap<>();
     private final List<Transition> transitions = new ArrayList<>();
@@ -91,7 +91,7 @@ final class ServerGraph {
         this.logs = logs;
         this.messages = messages;
         identity = renamings.get(0);
-        hashes = new Hashes(renamings);
+        hashes = new ItemHashes(renamings);
         numberOf(new Server(number, scope, logs), NO_PARENT, 0);
     }
 
@@ -109,7 +109,7 @@ final class ServerGraph {
     }
 
     /** The hashes of all states. */
-    Hashes hashes() {
+    ItemHashes hashes() {
         return hashes;
     }
 
@@ -238,8 +238,8 @@ final class ServerGraph {
         for (int writes = 1; writes <= server.pendingWrites(); writes++) {
             events.add(Event.sync(writes));
         }
-        if (server.hasWork()) {
-            events.add(Event.WORK);
+        if (server.hasUnprocessedInputs()) {
+            events.add(Event.PROCESS_READY);
         }
         boolean leads = server.core().role() == RaftRole.LEADER;
         if (leads || server.core().currentTerm() < scope.maxTerm()) {

@@ -28,11 +28,14 @@ final class Steps {
 
     private final Scope scope;
     private final int servers;
+    private final int historyAt;
+    private final int budgetsAt;
+    private final int messagesAt;
     private final LogTree logs = new LogTree();
     private final List<Renaming> renamings;
     private final Messages messages;
     private final Histories histories;
-    private final Properties properties;
+    private final SafetyChecks properties;
     private final ServerGraph[] graphs;
     private final long[] sums;
     // The step that is being taken, kept to describe a violation.
@@ -43,10 +46,13 @@ final class Steps {
     Steps(Scope scope) {
         this.scope = scope;
         servers = scope.servers();
-        renamings = scope.isSymmetric() ? Renaming.all(servers) : List.of(Renaming.none(servers));
+        historyAt = servers;
+        budgetsAt = servers + 1;
+        messagesAt = servers + 2;
+        renamings = scope.isSymmetric() ? Renaming.all(servers) : List.of(Renaming.identity(servers));
         messages = new Messages(renamings);
         histories = new Histories(logs, renamings);
-        properties = new Properties(scope, logs, histories, messages);
+        properties = new SafetyChecks(scope, logs, histories, messages);
         graphs = new ServerGraph[servers];
         for (int i = 0; i < servers; i++) {
             graphs[i] = new ServerGraph(i + 1, scope, logs, messages, renamings);
@@ -56,7 +62,7 @@ final class Steps {
 
     /** The initial state. */
     int[] start() {
-        return new int[servers + 2];
+        return new int[messagesAt];
     }
 
     /** The number of distinct single-server states. */
@@ -89,7 +95,7 @@ final class Steps {
      *
      * @throws Violation if a step breaks an invariant
      */
-    void from(int[] state, Visitor visitor) {
+    void forEachSuccessor(int[] state, Visitor visitor) {
         for (int i = 0; i < servers; i++) {
             properties.set(i, graphs[i].view(state[i]));
         }
@@ -100,15 +106,15 @@ final class Steps {
                 event = local;
                 duplicated = false;
                 Budget budget = budgetOf(local, leads);
-                boolean isNext =
+                boolean isInProposalOrder =
                         !Event.isProposal(local) || Event.proposalOf(local) == used(state, Budget.PROPOSALS) + 1;
-                if (isNext && (budget == null || used(state, budget) < scope.bound(budget))) {
+                if (isInProposalOrder && (budget == null || used(state, budget) < scope.bound(budget))) {
                     step(state, REMOVE_NO_MESSAGE, budget, visitor);
                 }
             }
         }
-        for (int at = servers + 2; at < state.length; at++) {
-            if (at == servers + 2 || state[at] != state[at - 1]) {
+        for (int at = messagesAt; at < state.length; at++) {
+            if (at == messagesAt || state[at] != state[at - 1]) {
                 server = (int) messages.get(state[at]).to().value() - 1;
                 event = Event.arrival(state[at]);
                 duplicated = false;
@@ -133,7 +139,7 @@ final class Steps {
     }
 
     private int used(int[] state, Budget budget) {
-        return (state[servers + 1] >>> (BITS_PER_BUDGET * budget.position())) & ((1 << BITS_PER_BUDGET) - 1);
+        return (state[budgetsAt] >>> (BITS_PER_BUDGET * budget.position())) & ((1 << BITS_PER_BUDGET) - 1);
     }
 
     private void step(int[] state, int removedAt, @Nullable Budget budget, Visitor visitor) {
@@ -145,20 +151,20 @@ final class Steps {
         View before = graph.view(state[server]);
         View after = graph.view(transition.target());
         properties.set(server, after);
-        int historyId = properties.check(server, before, state[servers]);
+        int historyId = properties.check(server, before, state[historyAt]);
         for (int message : transition.sent()) {
             properties.checkSent(server, message);
         }
         properties.set(server, before);
 
         int[] next = new int[state.length + transition.sent().length];
-        System.arraycopy(state, 0, next, 0, servers + 2);
+        System.arraycopy(state, 0, next, 0, messagesAt);
         next[server] = transition.target();
-        next[servers] = historyId;
-        next[servers + 1] += budget == null ? 0 : 1 << (BITS_PER_BUDGET * budget.position());
-        int size = servers + 2;
+        next[historyAt] = historyId;
+        next[budgetsAt] += budget == null ? 0 : 1 << (BITS_PER_BUDGET * budget.position());
+        int size = messagesAt;
         boolean newTerm = after.durableTerm() > before.durableTerm();
-        for (int at = servers + 2; at < state.length; at++) {
+        for (int at = messagesAt; at < state.length; at++) {
             if (at != removedAt && !(newTerm && isObsoleteReply(state[at], next))) {
                 next[size++] = state[at];
             }
@@ -168,7 +174,7 @@ final class Steps {
                 next[size++] = message;
             }
         }
-        Arrays.sort(next, servers + 2, size);
+        Arrays.sort(next, messagesAt, size);
         int[] reached = size == next.length ? next : Arrays.copyOf(next, size);
         visitor.visit(reached, hash(reached));
     }
@@ -188,14 +194,14 @@ final class Steps {
     /** The hash of a state, which is invariant under permutations of servers that started in the same state. */
     long hash(int[] state) {
         Arrays.fill(sums, 0);
-        histories.hashes().addTo(sums, state[servers]);
+        histories.hashes().addTo(sums, state[historyAt]);
         for (int i = 0; i < servers; i++) {
             graphs[i].hashes().addTo(sums, state[i]);
         }
-        for (int at = servers + 2; at < state.length; at++) {
+        for (int at = messagesAt; at < state.length; at++) {
             messages.hashes().addTo(sums, state[at]);
         }
-        long used = Hashing.of(state[servers + 1]);
+        long used = Hashing.of(state[budgetsAt]);
         long least = Long.MAX_VALUE;
         for (long sum : sums) {
             least = Math.min(least, Hashing.of(sum + used));

@@ -33,7 +33,7 @@ class MessageCodecTest {
     private static final NodeId TWO = NodeId.of(2);
     private static final LogPosition LAST = new LogPosition(9, 4);
 
-    private static final String HEADER_REST = "000000000000000500000000000000010000000000000002";
+    private static final String TERM_FROM_TO_HEX = "000000000000000500000000000000010000000000000002";
     private static final String LAST_HEX = "00000000000000090000000000000004";
 
     /** Each kind of message with its wire bytes, which must never change. */
@@ -42,70 +42,73 @@ class MessageCodecTest {
                 EntryRun.of(10, 4, EntryKind.COMMAND, List.of(new byte[] {1, 2}, new byte[0], new byte[] {3}));
         EntryRun noOp = EntryRun.of(13, 5, EntryKind.NO_OP, List.of(new byte[0]));
         return Stream.of(
-                Arguments.of(new PreVote(5, ONE, TWO, LAST), "0101" + HEADER_REST + LAST_HEX),
+                Arguments.of(new PreVote(5, ONE, TWO, LAST), "0101" + TERM_FROM_TO_HEX + LAST_HEX),
                 Arguments.of(
                         new PreVoteReply(5, ONE, TWO, 7, true, 6),
-                        "0102" + HEADER_REST + "000000000000000701" + "0000000000000006"),
-                Arguments.of(new RequestVote(5, ONE, TWO, LAST, true), "0103" + HEADER_REST + LAST_HEX + "01"),
+                        "0102" + TERM_FROM_TO_HEX + "000000000000000701" + "0000000000000006"),
+                Arguments.of(new RequestVote(5, ONE, TWO, LAST, true), "0103" + TERM_FROM_TO_HEX + LAST_HEX + "01"),
                 Arguments.of(
                         new RequestVoteReply(5, ONE, TWO, false, -2, 6),
-                        "0104" + HEADER_REST + "00" + STORE_HEX + "0000000000000006"),
+                        "0104" + TERM_FROM_TO_HEX + "00" + STORE_HEX + "0000000000000006"),
                 Arguments.of(
                         new AppendEntries(5, ONE, TWO, LAST, List.of(), 8),
-                        "0105" + HEADER_REST + LAST_HEX + "0000000000000008"),
+                        "0105" + TERM_FROM_TO_HEX + LAST_HEX + "0000000000000008"),
                 Arguments.of(
                         new AppendEntries(5, ONE, TWO, LAST, List.of(commands, noOp), 8),
-                        "0105" + HEADER_REST + LAST_HEX + "0000000000000008" + COMMANDS_HEX + NO_OP_HEX),
+                        "0105" + TERM_FROM_TO_HEX + LAST_HEX + "0000000000000008" + COMMANDS_HEX + NO_OP_HEX),
                 Arguments.of(
                         new AppendEntriesAccepted(5, ONE, TWO, 7, -2),
-                        "0106" + HEADER_REST + "0000000000000007" + STORE_HEX),
+                        "0106" + TERM_FROM_TO_HEX + "0000000000000007" + STORE_HEX),
                 Arguments.of(
                         new AppendEntriesRejected(5, ONE, TWO, 12, LAST),
-                        "0107" + HEADER_REST + "000000000000000c" + LAST_HEX + "00"),
+                        "0107" + TERM_FROM_TO_HEX + "000000000000000c" + LAST_HEX + "00"),
                 Arguments.of(
                         new AppendEntriesRejected(5, ONE, TWO, 12, LAST, true),
-                        "0107" + HEADER_REST + "000000000000000c" + LAST_HEX + "01"),
+                        "0107" + TERM_FROM_TO_HEX + "000000000000000c" + LAST_HEX + "01"),
                 Arguments.of(
-                        new Heartbeat(5, ONE, TWO, 7, 3), "0108" + HEADER_REST + "00000000000000070000000000000003"),
+                        new Heartbeat(5, ONE, TWO, 7, 3),
+                        "0108" + TERM_FROM_TO_HEX + "00000000000000070000000000000003"),
                 Arguments.of(
                         new HeartbeatReply(5, ONE, TWO, 3, -2, 1000),
-                        "0109" + HEADER_REST + "0000000000000003" + STORE_HEX + "00000000000003e8"),
-                Arguments.of(new ReadRequest(5, ONE, TWO, -3), "010a" + HEADER_REST + "fffffffffffffffd"),
+                        "0109" + TERM_FROM_TO_HEX + "0000000000000003" + STORE_HEX + "00000000000003e8"),
+                Arguments.of(new ReadRequest(5, ONE, TWO, -3), "010a" + TERM_FROM_TO_HEX + "fffffffffffffffd"),
                 Arguments.of(
-                        new ReadReply(5, ONE, TWO, -3, 7), "010b" + HEADER_REST + "fffffffffffffffd0000000000000007"),
-                Arguments.of(new RepairRequest(5, ONE, TWO, -3), "010f" + HEADER_REST + "fffffffffffffffd"),
+                        new ReadReply(5, ONE, TWO, -3, 7),
+                        "010b" + TERM_FROM_TO_HEX + "fffffffffffffffd0000000000000007"),
+                Arguments.of(new RepairRequest(5, ONE, TWO, -3), "010f" + TERM_FROM_TO_HEX + "fffffffffffffffd"),
                 Arguments.of(
-                        new RepairReply(5, ONE, TWO, -3, 7), "0110" + HEADER_REST + "fffffffffffffffd0000000000000007"),
+                        new RepairReply(5, ONE, TWO, -3, 7),
+                        "0110" + TERM_FROM_TO_HEX + "fffffffffffffffd0000000000000007"),
                 Arguments.of(
                         new InstallSnapshot(
                                 5, ONE, TWO, SNAPSHOT, 16, SnapshotBytes.of(ByteBuffer.wrap(new byte[] {1, 2, 3}))),
-                        "010c" + HEADER_REST + SNAPSHOT_HEX + "0000000000000010" + "00000003" + "010203"),
+                        "010c" + TERM_FROM_TO_HEX + SNAPSHOT_HEX + "0000000000000010" + "00000003" + "010203"),
                 Arguments.of(
                         new InstallSnapshotReply(5, ONE, TWO, LAST, 19),
-                        "010d" + HEADER_REST + LAST_HEX + "0000000000000013"),
-                Arguments.of(new TimeoutNow(5, ONE, TWO), "010e" + HEADER_REST),
+                        "010d" + TERM_FROM_TO_HEX + LAST_HEX + "0000000000000013"),
+                Arguments.of(new TimeoutNow(5, ONE, TWO), "010e" + TERM_FROM_TO_HEX),
                 Arguments.of(
                         new ForwardedProposal(5, ONE, TWO, FORWARDED, EntryKind.SESSION, new byte[] {1, 2, 3}),
-                        "0140" + HEADER_REST + FORWARDED_HEX + "03" + "00000003" + "010203"),
+                        "0140" + TERM_FROM_TO_HEX + FORWARDED_HEX + "03" + "00000003" + "010203"),
                 Arguments.of(
                         new ForwardedResult(5, ONE, TWO, FORWARDED, LAST, new byte[] {1, 2, 3}),
-                        "0141" + HEADER_REST + FORWARDED_HEX + LAST_HEX + "00000003" + "010203"),
+                        "0141" + TERM_FROM_TO_HEX + FORWARDED_HEX + LAST_HEX + "00000003" + "010203"),
                 Arguments.of(
                         new ForwardedFailure(5, ONE, TWO, FORWARDED, Reason.NOT_LEADER, Optional.of(TWO)),
-                        "0142" + HEADER_REST + FORWARDED_HEX + "01" + "0000000000000002"),
+                        "0142" + TERM_FROM_TO_HEX + FORWARDED_HEX + "01" + "0000000000000002"),
                 Arguments.of(
                         new ForwardedFailure(5, ONE, TWO, FORWARDED, Reason.UNKNOWN, Optional.empty()),
-                        "0142" + HEADER_REST + FORWARDED_HEX + "00" + "0000000000000000"),
+                        "0142" + TERM_FROM_TO_HEX + FORWARDED_HEX + "00" + "0000000000000000"),
                 Arguments.of(
                         new HashReport(5, ONE, TWO, 7, -3, -2),
-                        "0144" + HEADER_REST + "0000000000000007" + "fffffffffffffffd" + "fffffffffffffffe"),
-                Arguments.of(new HashRequest(5, ONE, TWO, 7), "0145" + HEADER_REST + "0000000000000007"),
+                        "0144" + TERM_FROM_TO_HEX + "0000000000000007" + "fffffffffffffffd" + "fffffffffffffffe"),
+                Arguments.of(new HashRequest(5, ONE, TWO, 7), "0145" + TERM_FROM_TO_HEX + "0000000000000007"),
                 Arguments.of(
                         new HashReply(5, ONE, TWO, -2, new byte[] {1, 2, 3}),
-                        "0146" + HEADER_REST + "fffffffffffffffe" + "00000003" + "010203"),
+                        "0146" + TERM_FROM_TO_HEX + "fffffffffffffffe" + "00000003" + "010203"),
                 Arguments.of(
                         new StateDiverged(5, ONE, TWO, -2, TWO, 8, 3, 4),
-                        "0147" + HEADER_REST + "fffffffffffffffe" + "0000000000000002" + "0000000000000008"
+                        "0147" + TERM_FROM_TO_HEX + "fffffffffffffffe" + "0000000000000002" + "0000000000000008"
                                 + "0000000000000003" + "0000000000000004"));
     }
 
@@ -177,8 +180,8 @@ class MessageCodecTest {
 
         for (int length = 0; length < bytes.length; length++) {
             byte[] cut = Arrays.copyOf(bytes, length);
-            boolean whole = isMessage(cut);
-            assertThat(whole)
+            boolean decodes = isMessage(cut);
+            assertThat(decodes)
                     .as("cut to %d bytes", length)
                     .isEqualTo(message instanceof AppendEntries && (length == 50 || length == 93));
         }
@@ -197,7 +200,7 @@ class MessageCodecTest {
 
     @Test
     @DisplayName("of another format or an unknown kind is malformed")
-    void isOfAKnownKind() {
+    void rejectsAnUnknownFormatOrKind() {
         byte[] bytes = bytesOf(new PreVote(5, ONE, TWO, LAST));
         byte[] otherFormat = bytes.clone();
         byte[] otherKind = bytes.clone();
@@ -264,10 +267,10 @@ class MessageCodecTest {
     @DisplayName("rejects entries with a gap, a decreasing term or a term above its own")
     void rejectsInconsistentEntries() {
         EntryRun gap = EntryRun.of(11, 4, EntryKind.COMMAND, List.of(new byte[1]));
-        EntryRun back = EntryRun.of(10, 3, EntryKind.COMMAND, List.of(new byte[1]));
-        EntryRun future = EntryRun.of(10, 6, EntryKind.COMMAND, List.of(new byte[1]));
+        EntryRun decreasingTerm = EntryRun.of(10, 3, EntryKind.COMMAND, List.of(new byte[1]));
+        EntryRun termTooHigh = EntryRun.of(10, 6, EntryKind.COMMAND, List.of(new byte[1]));
 
-        for (EntryRun wrong : List.of(gap, back, future)) {
+        for (EntryRun wrong : List.of(gap, decreasingTerm, termTooHigh)) {
             assertThatThrownBy(() -> new AppendEntries(5, ONE, TWO, LAST, List.of(wrong), 8))
                     .isInstanceOf(IllegalArgumentException.class);
         }

@@ -25,11 +25,11 @@ class MessageFuzzTest {
     private static final long SEED = Long.getLong("fuzz.seed", 20_261_124L);
 
     /** The allocation limit: a few objects per input byte, plus an exception with its stack trace. */
-    private static final int BYTES_PER_BYTE = 64;
+    private static final int ALLOCATED_PER_INPUT_BYTE = 64;
 
     private static final int BASE_BYTES = 32 << 10;
 
-    private static final long[] NUMBERS = {
+    private static final long[] BOUNDARY_VALUES = {
         0,
         1,
         -1,
@@ -52,21 +52,21 @@ class MessageFuzzTest {
 
     @Test
     @DisplayName("decode or are reported as malformed, with allocation proportional to their size")
-    void areMessagesOrMalformed() {
+    void decodeOrAreReportedAsMalformed() {
         long decoded = 0;
         long worstBytes = 0;
         for (int i = 0; i < MESSAGES; i++) {
             byte[] bytes = mutated(messages.get(random.nextInt(messages.size())));
             decoded += isMessage(bytes) ? 1 : 0;
-            long limit = BASE_BYTES + (long) BYTES_PER_BYTE * bytes.length;
-            long taken = allocatedFor(bytes);
-            for (int retry = 0; taken > limit && retry < 3; retry++) {
-                taken = allocatedFor(bytes); // class loading may have inflated the first measurement
+            long limit = BASE_BYTES + (long) ALLOCATED_PER_INPUT_BYTE * bytes.length;
+            long allocated = allocatedFor(bytes);
+            for (int retry = 0; allocated > limit && retry < 3; retry++) {
+                allocated = allocatedFor(bytes); // class loading may have inflated the first measurement
             }
-            worstBytes = Math.max(worstBytes, taken);
-            if (taken > limit) {
+            worstBytes = Math.max(worstBytes, allocated);
+            if (allocated > limit) {
                 throw new AssertionError(
-                        "seed " + SEED + ": " + taken + " bytes allocated for " + Arrays.toString(bytes));
+                        "seed " + SEED + ": " + allocated + " bytes allocated for " + Arrays.toString(bytes));
             }
         }
 
@@ -103,7 +103,7 @@ class MessageFuzzTest {
         };
         for (int i = random.nextInt(4); i > 0 && bytes.length > Long.BYTES; i--) {
             int at = random.nextInt(bytes.length - Long.BYTES);
-            long number = NUMBERS[random.nextInt(NUMBERS.length)];
+            long number = BOUNDARY_VALUES[random.nextInt(BOUNDARY_VALUES.length)];
             switch (random.nextInt(4)) {
                 case 0 -> ByteBuffer.wrap(bytes).putLong(at, number);
                 case 1 -> ByteBuffer.wrap(bytes).putInt(at, (int) number);

@@ -53,7 +53,7 @@ class EntryRunEncodingTest {
 
     @Test
     @DisplayName("is decoded between a buffer's position and its limit")
-    void isFoundWithinABuffer() {
+    void isDecodedBetweenPositionAndLimit() {
         byte[] run = bytesOf(GOLDEN_RUN);
         ByteBuffer surrounded = ByteBuffer.allocate(run.length + 9).put(5, run);
 

@@ -27,7 +27,7 @@ class MemorySnapshotsTest {
         return memory.open(SELF, INITIAL_MEMBERSHIP);
     }
 
-    private SnapshotInfo take(long index, long term) {
+    private SnapshotInfo takeSnapshot(long index, long term) {
         try (SnapshotSink sink = memory.beginSnapshot(new LogPosition(index, term), 0, INITIAL_MEMBERSHIP)) {
             return sink.commit();
         }
@@ -37,9 +37,9 @@ class MemorySnapshotsTest {
     @DisplayName("are kept as long as they are among the newest two")
     void areKeptIfTheyAreAmongTheNewestTwo() {
         memory.append(run(1, 1, "a", "b", "c"));
-        take(1, 1);
-        take(2, 1);
-        take(3, 1);
+        takeSnapshot(1, 1);
+        takeSnapshot(2, 1);
+        takeSnapshot(3, 1);
 
         assertThat(memory.openSnapshot(new LogPosition(1, 1))).isEmpty();
         assertThat(memory.openSnapshot(new LogPosition(2, 1))).isPresent();
@@ -52,7 +52,7 @@ class MemorySnapshotsTest {
         memory.append(run(1, 1, "a"));
         memory.sync();
         memory.append(run(2, 1, "b", "c"));
-        SnapshotInfo taken = take(3, 1);
+        SnapshotInfo taken = takeSnapshot(3, 1);
 
         StoredState state = crashAndReopen();
 
@@ -67,7 +67,7 @@ class MemorySnapshotsTest {
     void replaceTheLogOnceSynced() {
         memory.append(run(1, 1, "a", "b", "c"));
         memory.sync();
-        take(2, 1);
+        takeSnapshot(2, 1);
         memory.compact(2);
         assertThat(crashAndReopen().base()).isEqualTo(LogPosition.ZERO);
 
@@ -87,6 +87,6 @@ class MemorySnapshotsTest {
         assertThatIllegalStateException().isThrownBy(sink::commit);
         sink.close();
         memory.open(SELF, INITIAL_MEMBERSHIP);
-        assertThat(take(1, 1).index()).isEqualTo(1);
+        assertThat(takeSnapshot(1, 1).index()).isEqualTo(1);
     }
 }

@@ -95,7 +95,7 @@ class FullDiskTest {
 
     @Test
     @DisplayName("redirects a read to the leader if it cannot store the entries that the read needs")
-    void refusesAReadThatItCannotServe() {
+    void redirectsAReadThatItCannotServe() {
         TestServer follower = Setup.cluster(3).log(1, 1).currentTerm(1).server(2);
         follower.receive(new Heartbeat(1, ONE, TWO, 2, 1));
         fillDisk(follower);
@@ -129,7 +129,7 @@ class FullDiskTest {
 
     @Test
     @DisplayName("neither stores nor acknowledges commands as a follower until space is free")
-    void takesNoCommands() {
+    void storesNoCommandsAsAFollower() {
         TestServer follower = Setup.cluster(3).server(2);
         follower.receive(append(1, LogPosition.ZERO, 0, run(1, 1, "x")));
         follower.sync();

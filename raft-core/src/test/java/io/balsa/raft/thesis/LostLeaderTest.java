@@ -71,7 +71,7 @@ class LostLeaderTest {
 
     @Test
     @DisplayName("the pre-vote is delayed at random, so that followers that notice the loss together do not collide")
-    void pausesFirst() {
+    void delaysThePreVoteAtRandom() {
         Set<Long> deadlines = new TreeSet<>();
 
         for (long id = 2; id <= 9; id++) {
@@ -158,7 +158,7 @@ class LostLeaderTest {
 
     @Test
     @DisplayName("a report that another follower is gone starts no pre-vote")
-    void onlyTheLeaderMatters() {
+    void ignoresAReportAboutAFollower() {
         TestServer server = follower(cluster());
 
         server.handle(new Input.PeerGone(THREE));
@@ -184,7 +184,7 @@ class LostLeaderTest {
 
     @Test
     @DisplayName("a server that learns of an election waits a normal election timeout for its outcome")
-    void leavesAnElectionAlone() {
+    void waitsForTheOutcomeOfAnElection() {
         TestServer server = follower(cluster());
         long deadline = server.core().nextDeadlineNanos();
         server.handle(new Input.PeerGone(ONE));
@@ -197,7 +197,7 @@ class LostLeaderTest {
 
     @Test
     @DisplayName("a learner whose leader is gone starts no election, and does not obstruct one")
-    void learners() {
+    void aLearnerStartsNoElection() {
         TestServer learner = Setup.of(Setup.membership(Set.of(1L, 3L), Set.of(), Set.of(2L)))
                 .log(1, 1)
                 .server(2);
@@ -216,7 +216,7 @@ class LostLeaderTest {
 
     @Test
     @DisplayName("a follower honours the leader's lease and refuses votes, even though the leader is gone")
-    void leasesBind() {
+    void honoursTheLeaseOfAGoneLeader() {
         TestServer server = followerOfADeadLeader(cluster().leases(ELECTION_TIMEOUT / 2));
 
         server.advanceTime(ELECTION_TIMEOUT - 1);
@@ -278,10 +278,10 @@ class LostLeaderTest {
         server.handle(new Input.Started());
         server.advanceTime(ELECTION_TIMEOUT - 1);
         server.receive(new PreVote(1, THREE, TWO, at(2, 1)));
-        List<PreVoteReply> bound = server.takeSent(PreVoteReply.class);
+        List<PreVoteReply> repliesDuringTheLease = server.takeSent(PreVoteReply.class);
         server.advanceTime(SOON);
 
-        assertThat(bound).containsExactly(new PreVoteReply(1, TWO, THREE, 1, false));
+        assertThat(repliesDuringTheLease).containsExactly(new PreVoteReply(1, TWO, THREE, 1, false));
         assertThat(server.takeSent(PreVote.class)).hasSize(2);
     }
 

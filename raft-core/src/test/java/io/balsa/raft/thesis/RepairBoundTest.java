@@ -30,7 +30,7 @@ class RepairBoundTest {
         server.restartWithUnknownLoss(3, 7);
     }
 
-    private long triggerRequest() {
+    private long triggerRepairRequest() {
         server.receive(new Heartbeat(2, ONE, TWO, 0, 1));
         return server.takeSent(RepairRequest.class).get(0).id();
     }
@@ -47,7 +47,7 @@ class RepairBoundTest {
 
     @Test
     void votesAgainOnceItsLogReachesTheLeadersLastEntry() {
-        server.receive(new RepairReply(2, ONE, TWO, triggerRequest(), 3));
+        server.receive(new RepairReply(2, ONE, TWO, triggerRepairRequest(), 3));
         assertThat(server.core().isUnderRepair()).isTrue();
 
         receiveLostEntry();
@@ -60,7 +60,7 @@ class RepairBoundTest {
     void staysRepairedAfterARestartWithoutALeader() {
         receiveLostEntry();
         server.sync();
-        server.receive(new RepairReply(2, ONE, TWO, triggerRequest(), 3));
+        server.receive(new RepairReply(2, ONE, TWO, triggerRepairRequest(), 3));
         server.sync();
 
         server.restart(8);
@@ -70,7 +70,7 @@ class RepairBoundTest {
 
     @Test
     void waitsUntilTheEntriesAreDurable() {
-        server.receive(new RepairReply(2, ONE, TWO, triggerRequest(), 3));
+        server.receive(new RepairReply(2, ONE, TWO, triggerRepairRequest(), 3));
 
         receiveLostEntry();
 
@@ -79,9 +79,9 @@ class RepairBoundTest {
 
     @Test
     void ignoresAReplyToAnEarlierIncarnation() {
-        long earlier = triggerRequest();
+        long earlier = triggerRepairRequest();
         server.restart(8);
-        triggerRequest();
+        triggerRepairRequest();
 
         server.receive(new RepairReply(2, ONE, TWO, earlier, 2));
 
@@ -90,7 +90,7 @@ class RepairBoundTest {
 
     @Test
     void doesNotAskWithEveryHeartbeat() {
-        triggerRequest();
+        triggerRepairRequest();
 
         server.receive(new Heartbeat(2, ONE, TWO, 0, 2));
 
@@ -99,7 +99,7 @@ class RepairBoundTest {
 
     @Test
     void aLaterTermEndsTheRepairWithoutAReply() {
-        triggerRequest();
+        triggerRepairRequest();
 
         server.receive(append(3, at(2, 2), 0, run(3, 3, "x")));
 

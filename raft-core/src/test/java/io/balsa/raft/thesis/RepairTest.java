@@ -183,7 +183,7 @@ class RepairTest {
 
         @Test
         @DisplayName("only the entries that are on its disk as acknowledged")
-        void acknowledges() {
+        void acknowledgesOnlyStoredEntries() {
             TestServer server = corrupted(2);
 
             server.receive(append(2, at(1, 1), 0, run(2, 1, "x")));
@@ -222,7 +222,7 @@ class RepairTest {
 
         @Test
         @DisplayName("resends the lost entries, although they were acknowledged and there are no new ones")
-        void sendsAgain() {
+        void resendsTheLostEntries() {
             reportLoss(at(1, 1));
 
             assertThat(sentTo(TWO)).extracting(AppendEntries::previous).containsExactly(at(1, 1));
@@ -230,7 +230,7 @@ class RepairTest {
 
         @Test
         @DisplayName("does not restart replication at each report of the loss")
-        void sendsOnce() {
+        void resendsOnlyOnce() {
             reportLoss(at(1, 1));
             sentTo(TWO);
 
@@ -241,7 +241,7 @@ class RepairTest {
 
         @Test
         @DisplayName("does not count the lost entries towards a commit")
-        void doesNotCount() {
+        void doesNotCountTheLostEntries() {
             Setup.propose(leader, "x");
             leader.receive(new AppendEntriesAccepted(term, TWO, ONE, last + 1));
             reportLoss(at(1, 1));
@@ -260,9 +260,9 @@ class RepairTest {
                     .log(1, 1, 1)
                     .leader(1);
             syncAndAcknowledge(withLearner, 2);
-            long inTerm = withLearner.core().currentTerm();
-            withLearner.receive(new AppendEntriesRejected(inTerm, TWO, ONE, 2, at(1, 1), true));
-            withLearner.receive(new AppendEntriesAccepted(inTerm, TWO, ONE, 2));
+            long leaderTerm = withLearner.core().currentTerm();
+            withLearner.receive(new AppendEntriesRejected(leaderTerm, TWO, ONE, 2, at(1, 1), true));
+            withLearner.receive(new AppendEntriesAccepted(leaderTerm, TWO, ONE, 2));
 
             change(withLearner, begin().promote(TWO));
 

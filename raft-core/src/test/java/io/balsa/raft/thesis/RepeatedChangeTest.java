@@ -55,7 +55,7 @@ class RepeatedChangeTest {
     }
 
     /** These followers reply to the next heartbeats. */
-    private void confirm(long... followers) {
+    private void replyToNextHeartbeat(long... followers) {
         long round = Actions.nextRound(leader);
         for (long follower : followers) {
             replyToHeartbeat(leader, follower, round, 0);
@@ -63,25 +63,25 @@ class RepeatedChangeTest {
     }
 
     /** These followers acknowledge everything, until the leader appends no more. */
-    private void settle(long... followers) {
+    private void acknowledgeUntilIdle(long... followers) {
         for (long last = -1; last != leader.core().lastIndex(); ) {
             last = leader.core().lastIndex();
             syncAndAcknowledge(leader, followers);
         }
     }
 
-    private List<String> replies() {
-        List<String> replies = new ArrayList<>();
+    private List<String> outcomes() {
+        List<String> outcomes = new ArrayList<>();
         for (Notice notice : leader.takeNotices()) {
             if (notice instanceof Notice.ChangeDone done) {
-                replies.add(done.request() + " done");
+                outcomes.add(done.request() + " done");
             } else if (notice instanceof Notice.ChangeRefused refused) {
-                replies.add(refused.request() + " " + refused.reason());
+                outcomes.add(refused.request() + " " + refused.reason());
             } else if (notice instanceof Notice.ChangeUnknown unknown) {
-                replies.add(unknown.request() + " unknown");
+                outcomes.add(unknown.request() + " unknown");
             }
         }
-        return replies;
+        return outcomes;
     }
 
     private void deposeLeader() {
@@ -98,8 +98,8 @@ class RepeatedChangeTest {
             startAndAwaitLearner(begin().addVoter(member(4)).alter(member(2).withPriority(1)));
             changeRepeatably(begin().alter(member(2)));
 
-            settle(2, 3, 4);
-            confirm(2, 3, 4);
+            acknowledgeUntilIdle(2, 3, 4);
+            replyToNextHeartbeat(2, 3, 4);
 
             assertThat(Actions.notices(leader, Notice.ChangeDone.class))
                     .extracting(done ->
@@ -112,9 +112,9 @@ class RepeatedChangeTest {
         void setsAnOvertakenPriority() {
             startAndAwaitLearner(begin().addVoter(member(4)).alter(member(2)));
             change(begin().alter(member(2).withPriority(1)));
-            settle(2, 3);
+            acknowledgeUntilIdle(2, 3);
 
-            settle(2, 3, 4);
+            acknowledgeUntilIdle(2, 3, 4);
 
             assertThat(Actions.notices(leader, Notice.ChangeDone.class))
                     .extracting(done ->
@@ -128,10 +128,10 @@ class RepeatedChangeTest {
             startAndAwaitLearner(begin().addVoter(member(4)).alter(Member.of(2, "moved")));
             startAndAwaitLearner(begin().addVoter(member(5)).alter(member(2)));
 
-            settle(2, 3, 4);
-            settle(2, 3, 4, 5);
+            acknowledgeUntilIdle(2, 3, 4);
+            acknowledgeUntilIdle(2, 3, 4, 5);
 
-            assertThat(replies()).containsExactly("1 done", "2 SUPERSEDED");
+            assertThat(outcomes()).containsExactly("1 done", "2 SUPERSEDED");
         }
 
         @Test
@@ -139,18 +139,18 @@ class RepeatedChangeTest {
         void demotesARestoredVoter() {
             recordStores();
             replyToHeartbeat(leader, 3, Actions.nextRound(leader), 34);
-            confirm(2);
-            settle(2);
+            replyToNextHeartbeat(2);
+            acknowledgeUntilIdle(2);
             assertThat(learners(leader)).containsExactly(3L);
             changeRepeatably(begin().addVoter(member(4)).demote(id(3)));
-            settle(2, 3);
-            confirm(2, 3);
-            settle(2, 3);
+            acknowledgeUntilIdle(2, 3);
+            replyToNextHeartbeat(2, 3);
+            acknowledgeUntilIdle(2, 3);
             assertThat(voters(leader)).containsExactly(1L, 2L, 3L);
 
-            settle(2, 3, 4);
+            acknowledgeUntilIdle(2, 3, 4);
 
-            assertThat(replies()).containsExactly("1 done");
+            assertThat(outcomes()).containsExactly("1 done");
             assertThat(voters(leader)).containsExactly(1L, 2L, 4L);
         }
 
@@ -160,9 +160,9 @@ class RepeatedChangeTest {
             startAndAwaitLearner(ADD);
 
             change(begin().remove(id(4)));
-            settle(2, 3);
+            acknowledgeUntilIdle(2, 3);
 
-            assertThat(replies()).containsExactly("1 SUPERSEDED", "2 done");
+            assertThat(outcomes()).containsExactly("1 SUPERSEDED", "2 done");
             assertThat(learners(leader)).isEmpty();
         }
 
@@ -172,22 +172,22 @@ class RepeatedChangeTest {
             startAndAwaitLearner(REPLACE);
 
             change(begin().alter(Member.of(4, "corrected")));
-            settle(2, 3, 4);
+            acknowledgeUntilIdle(2, 3, 4);
 
-            assertThat(replies()).containsExactly("1 SUPERSEDED", "2 done");
+            assertThat(outcomes()).containsExactly("1 SUPERSEDED", "2 done");
             assertThat(voters(leader)).containsExactly(1L, 2L, 3L);
         }
 
         @Test
         @DisplayName("is withdrawn by a request to keep the server a learner")
-        void keptALearner() {
+        void withdrawnByADemotion() {
             startAndAwaitLearner(ADD);
 
             changeRepeatably(begin().demote(id(4)));
-            settle(2, 3, 4);
-            confirm(2);
+            acknowledgeUntilIdle(2, 3, 4);
+            replyToNextHeartbeat(2);
 
-            assertThat(replies()).containsExactly("1 SUPERSEDED", "2 done");
+            assertThat(outcomes()).containsExactly("1 SUPERSEDED", "2 done");
             assertThat(learners(leader)).containsExactly(4L);
         }
 
@@ -197,21 +197,21 @@ class RepeatedChangeTest {
             startAndAwaitLearner(begin().remove(id(2)).addVoter(member(4)));
 
             changeRepeatably(REPLACE);
-            settle(2, 3, 4);
+            acknowledgeUntilIdle(2, 3, 4);
 
-            assertThat(replies()).containsExactly("1 SUPERSEDED", "2 done");
+            assertThat(outcomes()).containsExactly("1 SUPERSEDED", "2 done");
             assertThat(voters(leader)).containsExactly(1L, 2L, 4L);
         }
 
         @Test
         @DisplayName("is not withdrawn by a request that is refused")
-        void refusedRequest() {
+        void isNotWithdrawnByARefusedRequest() {
             startAndAwaitLearner(ADD);
 
             changeRepeatably(begin().addVoter(Member.of(4, "elsewhere")));
-            settle(2, 3, 4);
+            acknowledgeUntilIdle(2, 3, 4);
 
-            assertThat(replies()).containsExactly("2 ALREADY_A_MEMBER", "1 done");
+            assertThat(outcomes()).containsExactly("2 ALREADY_A_MEMBER", "1 done");
         }
 
         @Test
@@ -220,10 +220,10 @@ class RepeatedChangeTest {
             startAndAwaitLearner(ADD);
 
             change(begin().remove(id(3)).alter(member(4).withPriority(7)));
-            settle(2);
-            settle(2, 4);
+            acknowledgeUntilIdle(2);
+            acknowledgeUntilIdle(2, 4);
 
-            assertThat(replies()).containsExactly("2 done", "1 done");
+            assertThat(outcomes()).containsExactly("2 done", "1 done");
             assertThat(voters(leader)).containsExactly(1L, 2L, 4L);
             assertThat(leader.core().membership().priorityOf(id(4))).isEqualTo(7);
         }
@@ -234,9 +234,9 @@ class RepeatedChangeTest {
             startAndAwaitLearner(ADD);
 
             change(begin().addVoter(member(5)));
-            settle(2, 3, 5);
+            acknowledgeUntilIdle(2, 3, 5);
 
-            assertThat(replies()).containsExactly("2 done");
+            assertThat(outcomes()).containsExactly("2 done");
             assertThat(voters(leader)).containsExactly(1L, 2L, 3L, 5L);
         }
 
@@ -246,22 +246,22 @@ class RepeatedChangeTest {
             startAndAwaitLearner(REPLACE);
 
             change(begin().remove(id(3)));
-            settle(2);
-            settle(2, 4);
+            acknowledgeUntilIdle(2);
+            acknowledgeUntilIdle(2, 4);
 
-            assertThat(replies()).containsExactly("2 done", "1 done");
+            assertThat(outcomes()).containsExactly("2 done", "1 done");
             assertThat(voters(leader)).containsExactly(1L, 2L, 4L);
         }
 
         @Test
         @DisplayName("is superseded by a change that overtakes it, if it expects a certain membership index")
-        void conditional() {
+        void aConditionalChangeIsSuperseded() {
             startAndAwaitLearner(ADD.onlyIfAt(0));
 
             change(begin().remove(id(3)));
-            settle(2, 4);
+            acknowledgeUntilIdle(2, 4);
 
-            assertThat(replies()).containsExactly("2 done", "1 SUPERSEDED");
+            assertThat(outcomes()).containsExactly("2 done", "1 SUPERSEDED");
         }
 
         @Test
@@ -274,24 +274,24 @@ class RepeatedChangeTest {
             assertThat(leader.takeSent(TimeoutNow.class)).hasSize(1);
             deposeLeader();
 
-            assertThat(replies()).containsExactly("1 unknown");
+            assertThat(outcomes()).containsExactly("1 unknown");
         }
 
         @Test
         @DisplayName("does not block the demotion and promotion of a wiped voter")
-        void wipedVoter() {
+        void doesNotBlockTheRecoveryOfAWipedVoter() {
             startAndAwaitLearner(ADD);
             recordStores();
 
             replyToHeartbeat(leader, 3, Actions.nextRound(leader), 99);
             leader.advanceTime(HEARTBEAT);
             assertThat(voters(leader)).containsExactly(1L, 2L);
-            settle(2, 3);
+            acknowledgeUntilIdle(2, 3);
             leader.advanceTime(HEARTBEAT);
-            settle(2, 3);
+            acknowledgeUntilIdle(2, 3);
 
             assertThat(voters(leader)).containsExactly(1L, 2L, 3L);
-            assertThat(replies()).isEmpty();
+            assertThat(outcomes()).isEmpty();
         }
     }
 
@@ -301,7 +301,7 @@ class RepeatedChangeTest {
             replyToHeartbeat(leader, 2, round, 22);
             replyToHeartbeat(leader, 3, round, 33);
         }
-        settle(2, 3);
+        acknowledgeUntilIdle(2, 3);
         assertThat(leader.core().membership().storeOf(id(3))).isEqualTo(33);
     }
 
@@ -311,17 +311,17 @@ class RepeatedChangeTest {
 
         @Test
         @DisplayName("waits for the lagging learner of an earlier leader, and promotes it")
-        void laggingLearner() {
+        void promotesTheLearnerOfAnEarlierLeader() {
             leader = Setup.of(Setup.membership(Set.of(1L, 2L, 3L), Set.of(), Set.of(4L)))
                     .log(1, 1)
                     .newlyElected(1);
 
             changeRepeatably(REPLACE);
-            settle(2, 3);
+            acknowledgeUntilIdle(2, 3);
             assertThat(learners(leader)).containsExactly(4L);
-            settle(2, 4);
+            acknowledgeUntilIdle(2, 4);
 
-            assertThat(replies()).containsExactly("1 done");
+            assertThat(outcomes()).containsExactly("1 done");
             assertThat(voters(leader)).containsExactly(1L, 2L, 4L);
         }
 
@@ -332,9 +332,9 @@ class RepeatedChangeTest {
             startAndAwaitLearner(replaceLeader);
 
             changeRepeatably(replaceLeader);
-            settle(2, 3, 4);
+            acknowledgeUntilIdle(2, 3, 4);
 
-            assertThat(replies()).containsExactly("1 done", "2 done");
+            assertThat(outcomes()).containsExactly("1 done", "2 done");
         }
 
         @Test
@@ -346,7 +346,7 @@ class RepeatedChangeTest {
                 changeRepeatably(ADD);
             }
 
-            assertThat(replies()).containsExactly("1 unknown", "2 unknown");
+            assertThat(outcomes()).containsExactly("1 unknown", "2 unknown");
         }
 
         @Test
@@ -356,10 +356,10 @@ class RepeatedChangeTest {
                     .newlyElected(1);
 
             changeRepeatably(REPLACE);
-            settle(2, 4);
-            confirm(2, 4);
+            acknowledgeUntilIdle(2, 4);
+            replyToNextHeartbeat(2, 4);
 
-            assertThat(replies()).containsExactly("1 done");
+            assertThat(outcomes()).containsExactly("1 done");
         }
 
         @Test
@@ -369,10 +369,10 @@ class RepeatedChangeTest {
 
             changeRepeatably(ADD);
             for (long waited = 0; waited < 2 * ELECTION_TIMEOUT; waited += HEARTBEAT) {
-                confirm(2);
+                replyToNextHeartbeat(2);
             }
 
-            assertThat(replies()).containsExactly("2 CHANGE_IN_PROGRESS");
+            assertThat(outcomes()).containsExactly("2 CHANGE_IN_PROGRESS");
         }
 
         @Test
@@ -383,21 +383,21 @@ class RepeatedChangeTest {
             changeRepeatably(begin().addVoter(member(3)));
             changeRepeatably(begin().alter(member(2)));
             changeRepeatably(begin().promote(id(1)));
-            assertThat(replies()).isEmpty();
-            confirm(3);
+            assertThat(outcomes()).isEmpty();
+            replyToNextHeartbeat(3);
 
-            assertThat(replies()).containsExactly("1 done", "2 done", "3 done");
+            assertThat(outcomes()).containsExactly("1 done", "2 done", "3 done");
             assertThat(leader.core().lastIndex()).isEqualTo(last);
         }
 
         @Test
         @DisplayName("is redirected by a leader that turns out to be deposed")
-        void deposed() {
+        void isRedirectedByADeposedLeader() {
             changeRepeatably(begin().addVoter(member(3)));
 
             deposeLeader();
 
-            assertThat(replies()).containsExactly("1 NOT_LEADER");
+            assertThat(outcomes()).containsExactly("1 NOT_LEADER");
         }
 
         @Test
@@ -406,14 +406,14 @@ class RepeatedChangeTest {
             recordStores();
 
             changeRepeatably(begin().addVoter(member(3)));
-            confirm(2);
+            replyToNextHeartbeat(2);
             replyToHeartbeat(leader, 3, Actions.nextRound(leader), 99);
-            confirm(2, 3);
-            settle(2);
-            assertThat(replies()).isEmpty();
-            settle(2, 3);
+            replyToNextHeartbeat(2, 3);
+            acknowledgeUntilIdle(2);
+            assertThat(outcomes()).isEmpty();
+            acknowledgeUntilIdle(2, 3);
 
-            assertThat(replies()).containsExactly("1 done");
+            assertThat(outcomes()).containsExactly("1 done");
             assertThat(leader.core().membership().storeOf(id(3))).isEqualTo(99);
             assertThat(voters(leader)).contains(3L);
         }
@@ -422,20 +422,20 @@ class RepeatedChangeTest {
         @DisplayName("succeeds in removing a former member, but not a server that never was one")
         void removesAFormerMember() {
             change(begin().remove(id(3)));
-            settle(2);
+            acknowledgeUntilIdle(2);
 
             changeRepeatably(begin().remove(id(3)));
             changeRepeatably(begin().remove(id(33)));
-            confirm(2);
+            replyToNextHeartbeat(2);
 
-            assertThat(replies()).containsExactly("1 done", "3 NOT_A_MEMBER", "2 done");
+            assertThat(outcomes()).containsExactly("1 done", "3 NOT_A_MEMBER", "2 done");
         }
 
         @Test
         @DisplayName("is refused in a state that no earlier attempt could have produced")
         void refusedInAnUnrelatedState() {
             change(begin().addLearner(member(4)));
-            settle(2, 3, 4);
+            acknowledgeUntilIdle(2, 3, 4);
 
             changeRepeatably(begin().addVoter(Member.of(3, "elsewhere")));
             changeRepeatably(begin().addLearner(member(3)));
@@ -443,7 +443,7 @@ class RepeatedChangeTest {
             changeRepeatably(begin().remove(id(33)).addVoter(member(4)));
             changeRepeatably(begin().remove(id(33)).addVoter(member(5)));
 
-            assertThat(replies())
+            assertThat(outcomes())
                     .containsExactly(
                             "1 done",
                             "2 ALREADY_A_MEMBER",

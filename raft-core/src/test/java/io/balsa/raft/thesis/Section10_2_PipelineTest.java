@@ -37,7 +37,7 @@ class Section10_2_PipelineTest {
     }
 
     /** One heartbeat interval in which server 2 replies. */
-    private static void heartbeat(TestServer leader) {
+    private static void advanceOneHeartbeat(TestServer leader) {
         leader.advanceTime(Setup.HEARTBEAT);
         Heartbeat last = leader.takeSent(Heartbeat.class).get(0);
         leader.receive(new HeartbeatReply(last.term(), TWO, ONE, last.round()));
@@ -213,9 +213,9 @@ class Section10_2_PipelineTest {
         propose(leader, "x");
         leader.takeSent();
 
-        heartbeat(leader);
+        advanceOneHeartbeat(leader);
         leader.takeSent();
-        heartbeat(leader);
+        advanceOneHeartbeat(leader);
         AppendEntries probe = sentToTwo(leader).get(0);
         reject(leader, probe.previous().index(), at(1, 2));
 
@@ -234,8 +234,8 @@ class Section10_2_PipelineTest {
         follower.sync();
         follower.takeSent();
 
-        heartbeat(leader);
-        heartbeat(leader);
+        advanceOneHeartbeat(leader);
+        advanceOneHeartbeat(leader);
         sentToTwo(leader).forEach(follower::receive);
         follower.takeSent().forEach(leader::receive);
 
@@ -248,7 +248,7 @@ class Section10_2_PipelineTest {
         TestServer leader = Setup.cluster(3).log(1).newlyElected(1);
         leader.takeSent();
 
-        heartbeat(leader);
+        advanceOneHeartbeat(leader);
 
         assertThat(sentToTwo(leader)).extracting(AppendEntries::previous).containsExactly(at(1, 1));
     }
@@ -258,8 +258,8 @@ class Section10_2_PipelineTest {
     void sendsNoEntriesToAnUpToDateFollower() {
         TestServer leader = Setup.cluster(3).leader(1);
 
-        heartbeat(leader);
-        heartbeat(leader);
+        advanceOneHeartbeat(leader);
+        advanceOneHeartbeat(leader);
 
         assertThat(leader.takeSent(AppendEntries.class)).isEmpty();
     }
@@ -278,7 +278,7 @@ class Section10_2_PipelineTest {
 
     @Test
     @DisplayName("ignores a stale rejection")
-    void ignoresAnOldRefusal() {
+    void ignoresAStaleRejection() {
         TestServer leader = Setup.cluster(3).log(1, 1, 1).newlyElected(1);
         reject(leader, 3, at(2, 1));
         leader.takeSent();
@@ -334,7 +334,7 @@ class Section10_2_PipelineTest {
         leader.takeSent();
         reject(leader, 3, at(1, 1));
 
-        heartbeat(leader);
+        advanceOneHeartbeat(leader);
         propose(leader, "x");
 
         assertThat(leader.loads()).hasSize(1);
@@ -342,7 +342,7 @@ class Section10_2_PipelineTest {
 
     @Test
     @DisplayName("ignores loaded entries that arrive after it has stepped down")
-    void loadedTooLate() {
+    void ignoresALoadAfterSteppingDown() {
         TestServer leader = Setup.cluster(3).log(1, 1, 1).newlyElected(1);
         reject(leader, 3, at(1, 1));
         leader.receive(new Heartbeat(9, TWO, ONE, 0, 1));
@@ -356,16 +356,16 @@ class Section10_2_PipelineTest {
 
     @Test
     @DisplayName("retries a failed load at the next heartbeat, and not immediately")
-    void delaysTheRetryOfAFailedRead() {
+    void delaysTheRetryOfAFailedLoad() {
         TestServer leader = Setup.cluster(3).log(1, 1, 1).newlyElected(1);
         reject(leader, 3, at(1, 1));
         int loads = leader.loads().size();
 
         leader.handle(new Input.Loaded(TWO, List.of()));
-        int atOnce = leader.loads().size() - loads;
-        heartbeat(leader);
+        int immediateRetries = leader.loads().size() - loads;
+        advanceOneHeartbeat(leader);
 
-        assertThat(atOnce).isZero();
+        assertThat(immediateRetries).isZero();
         assertThat(leader.loads()).hasSize(loads + 1);
     }
 
@@ -387,21 +387,21 @@ class Section10_2_PipelineTest {
 
     @Test
     @DisplayName("sends no AppendEntries to a follower that needs compacted entries")
-    void needsASnapshot() {
+    void sendsNoEntriesDuringASnapshotTransfer() {
         TestServer leader = Setup.cluster(3).base(5, 1).log(1).newlyElected(1);
         leader.takeSent();
 
         reject(leader, 6, at(3, 1));
         reject(leader, 5, at(3, 1));
         propose(leader, "x");
-        heartbeat(leader);
+        advanceOneHeartbeat(leader);
 
         assertThat(sentToTwo(leader)).isEmpty();
     }
 
     @Test
     @DisplayName("resumes replication when a follower turns out to have the last compacted entry")
-    void needsNoSnapshotAnyMore() {
+    void abandonsAnUnneededSnapshot() {
         TestServer leader = Setup.cluster(3).base(5, 1).log(1).newlyElected(1);
         reject(leader, 6, at(3, 1));
         reject(leader, 5, at(3, 1));

@@ -85,7 +85,7 @@ class Section3_10_TransferTest {
 
     @Test
     @DisplayName("the leader refuses proposals once the target has replied")
-    void takesNoProposals() {
+    void refusesProposalsOnceTheTargetReplies() {
         TestServer leader = leader();
         long last = leader.core().lastIndex();
         transfer(leader, 2);
@@ -153,7 +153,7 @@ class Section3_10_TransferTest {
 
     @Test
     @DisplayName("a transfer succeeds once any other server is known to lead")
-    void isDone() {
+    void succeedsOnceAnotherServerLeads() {
         TestServer leader = leader();
         transfer(leader, 2);
         confirmLatestRound(leader, 2);
@@ -168,7 +168,7 @@ class Section3_10_TransferTest {
 
     @Test
     @DisplayName("a transfer fails if no leader is known two election timeouts after the leader stepped down")
-    void hasFailed() {
+    void failsIfNoLeaderEmerges() {
         TestServer leader = leader();
         transfer(leader, 2);
         confirmLatestRound(leader, 2);
@@ -221,7 +221,7 @@ class Section3_10_TransferTest {
 
     @Test
     @DisplayName("the target starts an election immediately, without a pre-vote")
-    void beginsAtOnce() {
+    void theTargetCampaignsAtOnce() {
         TestServer follower = follower();
 
         follower.receive(new TimeoutNow(1, ONE, TWO));
@@ -260,7 +260,7 @@ class Section3_10_TransferTest {
 
     @Test
     @DisplayName("TimeoutNow from a server that is not the leader is ignored")
-    void listensToTheLeaderOnly() {
+    void ignoresTimeoutNowFromANonLeader() {
         TestServer follower = follower();
 
         follower.receive(new TimeoutNow(1, THREE, TWO));

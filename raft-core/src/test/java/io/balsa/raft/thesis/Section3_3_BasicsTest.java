@@ -47,7 +47,7 @@ class Section3_3_BasicsTest {
 
     @Test
     @DisplayName("adopts a higher term from a message, with no vote in that term")
-    void takesALaterTerm() {
+    void adoptsAHigherTerm() {
         TestServer server = Setup.cluster(3).currentTerm(4).server(2);
 
         server.receive(new Heartbeat(5, ONE, TWO, 0, 1));
@@ -147,7 +147,7 @@ class Section3_3_BasicsTest {
 
     @Test
     @DisplayName("stops when it sees two leaders of one term")
-    void seesTwoLeaders() {
+    void stopsOnSeeingTwoLeaders() {
         TestServer server = Setup.cluster(3).server(2);
         server.receive(new Heartbeat(5, ONE, TWO, 0, 1));
 
@@ -157,7 +157,7 @@ class Section3_3_BasicsTest {
 
     @Test
     @DisplayName("stops as leader when it sees another leader of its term")
-    void seesAnotherLeader() {
+    void stopsAsLeaderOnSeeingAnotherLeader() {
         TestServer leader = Setup.cluster(3).leader(1);
         Message fromSecondLeader = new Heartbeat(leader.core().currentTerm(), TWO, ONE, 0, 1);
 
@@ -167,14 +167,14 @@ class Section3_3_BasicsTest {
     @Test
     @DisplayName("gives the same outputs for the same inputs")
     void isDeterministic() {
-        List<Message> first = electionOf(Setup.cluster(5).server(3));
+        List<Message> first = messagesAfterTwoTimeouts(Setup.cluster(5).server(3));
 
-        List<Message> second = electionOf(Setup.cluster(5).server(3));
+        List<Message> second = messagesAfterTwoTimeouts(Setup.cluster(5).server(3));
 
         assertThat(first).isEqualTo(second).isNotEmpty();
     }
 
-    private static List<Message> electionOf(TestServer server) {
+    private static List<Message> messagesAfterTwoTimeouts(TestServer server) {
         server.advanceToDeadline();
         server.advanceToDeadline();
         return server.takeSent();

@@ -101,7 +101,7 @@ class Section3_4_ElectionTest {
 
     @Test
     @DisplayName("granting a vote resets the election timer")
-    void aGrantedVotePostponesTheOwnElection() {
+    void grantingAVoteResetsTheTimer() {
         TestServer server = Setup.cluster(3).server(2);
 
         server.advanceTime(ELECTION_TIMEOUT - 1);
@@ -112,7 +112,7 @@ class Section3_4_ElectionTest {
 
     @Test
     @DisplayName("refusing a vote does not reset the election timer")
-    void aRefusedVoteChangesNothing() {
+    void refusingAVoteKeepsTheTimer() {
         TestServer server = Setup.cluster(3).log(1).server(2);
         long deadline = server.core().nextDeadlineNanos();
 
@@ -162,7 +162,7 @@ class Section3_4_ElectionTest {
 
     @Test
     @DisplayName("a granted pre-vote does not count as a vote")
-    void aPreVoteIsNoVote() {
+    void aPreVoteDoesNotCountAsAVote() {
         TestServer server = Setup.cluster(3).candidate(2);
 
         server.receive(new PreVoteReply(2, ONE, TWO, 2, true));
@@ -190,10 +190,10 @@ class Section3_4_ElectionTest {
 
         server.receive(vote(2, ONE, THREE));
         server.receive(vote(2, TWO, THREE));
-        RaftRole withOneHalf = server.core().role();
+        RaftRole withOneMajority = server.core().role();
         server.receive(vote(2, NodeId.of(5), THREE));
 
-        assertThat(withOneHalf).isEqualTo(RaftRole.CANDIDATE);
+        assertThat(withOneMajority).isEqualTo(RaftRole.CANDIDATE);
         assertThat(server.core().role()).isEqualTo(RaftRole.LEADER);
     }
 
@@ -266,10 +266,10 @@ class Section3_4_ElectionTest {
 
         server.advanceTime(ELECTION_TIMEOUT - 1);
         server.receive(new RequestVote(2, ONE, TWO, at(1, 1)));
-        long afterAnEqual = server.core().nextDeadlineNanos();
+        long deadlineAfterEqualLog = server.core().nextDeadlineNanos();
         server.receive(new RequestVote(2, ONE, TWO, at(2, 1)));
 
-        assertThat(afterAnEqual).isEqualTo(deadline);
+        assertThat(deadlineAfterEqualLog).isEqualTo(deadline);
         assertThat(server.core().nextDeadlineNanos() - server.nowNanos()).isGreaterThanOrEqualTo(ELECTION_TIMEOUT);
         assertThat(server.core().role()).isEqualTo(RaftRole.CANDIDATE);
     }
@@ -289,7 +289,7 @@ class Section3_4_ElectionTest {
 
     @Test
     @DisplayName("a granted vote counts even after a rejection from the same voter, since requests can be duplicated")
-    void aVoteUndoesARefusal() {
+    void aGrantOverridesARefusal() {
         TestServer server = Setup.cluster(3).candidate(2);
 
         server.receive(new RequestVoteReply(2, ONE, TWO, false));
@@ -319,7 +319,7 @@ class Section3_4_ElectionTest {
 
     @Test
     @DisplayName("the winner sends heartbeats to all others at once")
-    void announcesItself() {
+    void theWinnerSendsHeartbeatsAtOnce() {
         TestServer server = Setup.cluster(3).candidate(2);
         server.takeSent();
 

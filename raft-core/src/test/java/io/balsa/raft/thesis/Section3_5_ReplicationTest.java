@@ -69,10 +69,10 @@ class Section3_5_ReplicationTest {
         leader.sync();
 
         acknowledge(leader, 2, 2);
-        long withTwo = leader.core().commitIndex();
+        long withTwoReplicas = leader.core().commitIndex();
         acknowledge(leader, 3, 2);
 
-        assertThat(withTwo).isEqualTo(1);
+        assertThat(withTwoReplicas).isEqualTo(1);
         assertThat(leader.core().commitIndex()).isEqualTo(2);
     }
 
@@ -141,10 +141,10 @@ class Section3_5_ReplicationTest {
 
         acknowledge(leader, 2, 1);
         acknowledge(leader, 3, 1);
-        long withOneHalf = leader.core().commitIndex();
+        long withOneMajority = leader.core().commitIndex();
         acknowledge(leader, 5, 1);
 
-        assertThat(withOneHalf).isZero();
+        assertThat(withOneMajority).isZero();
         assertThat(leader.core().commitIndex()).isEqualTo(1);
     }
 
@@ -288,7 +288,7 @@ class Section3_5_ReplicationTest {
 
     @Test
     @DisplayName("a follower that drops entries because its disk is slow still resets its election timer")
-    void aSlowDiskDoesNotHideTheLeader() {
+    void aFollowerWithASlowDiskStillResetsItsTimer() {
         TestServer follower = Setup.cluster(3).cache(10).server(2);
         follower.receive(append(1, at(0, 0), 0, run(1, 1, "x")));
         follower.advanceTime(Setup.ELECTION_TIMEOUT - 1);

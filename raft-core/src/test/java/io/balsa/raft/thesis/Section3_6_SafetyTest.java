@@ -43,7 +43,7 @@ class Section3_6_SafetyTest {
 
     @Test
     @DisplayName("entries that are not durable yet count when logs are compared")
-    void comparesWithEntriesUnderWay() {
+    void comparesWithUnsyncedEntries() {
         TestServer voter = Setup.cluster(3).server(2);
         voter.receive(append(1, at(0, 0), 0, run(1, 1, "x")));
 
@@ -98,7 +98,7 @@ class Section3_6_SafetyTest {
     @Test
     @DisplayName("a server stops rather than replace a committed entry")
     void neverReplacesACommittedEntry() {
-        TestServer follower = committed();
+        TestServer follower = followerWithCommittedLog();
 
         assertThatThrownBy(() -> follower.receive(append(6, at(1, 1), 3, run(2, 6, "x"))))
                 .isInstanceOf(SafetyViolation.class);
@@ -107,7 +107,7 @@ class Section3_6_SafetyTest {
     }
 
     /** Server 2, with five entries that it knows are committed. */
-    private static TestServer committed() {
+    private static TestServer followerWithCommittedLog() {
         TestServer follower = Setup.cluster(3).log(1, 1, 2, 2, 2).server(2);
         follower.receive(append(2, at(5, 2), 5));
         follower.takeSent();
@@ -117,8 +117,8 @@ class Section3_6_SafetyTest {
     @ParameterizedTest(name = "after {0}/{1} a run of {3} entries of term {2}")
     @DisplayName("a server stops rather than acknowledge a log that conflicts with its committed entries")
     @CsvSource({"0, 0, 2, 1", "2, 2, 2, 3", "1, 1, 1, 2", "1, 1, 2, 9", "2, 1, 3, 9", "4, 1, 0, 0", "4, 3, 0, 0"})
-    void stopsForAnotherHistory(long previous, long previousTerm, long term, int count) {
-        TestServer follower = committed();
+    void stopsOnAConflictWithCommittedEntries(long previous, long previousTerm, long term, int count) {
+        TestServer follower = followerWithCommittedLog();
         EntryRun[] runs = count == 0 ? new EntryRun[0] : new EntryRun[] {entries(previous + 1, term, count)};
 
         assertThatThrownBy(() -> follower.receive(append(3, at(previous, previousTerm), 5, runs)))
@@ -127,8 +127,8 @@ class Section3_6_SafetyTest {
 
     @Test
     @DisplayName("a server acknowledges its commit index for a request that starts below it")
-    void acknowledgesTheSameHistory() {
-        TestServer follower = committed();
+    void acknowledgesItsCommitIndexForAnOldRequest() {
+        TestServer follower = followerWithCommittedLog();
 
         follower.receive(append(3, at(0, 0), 0, entries(1, 1, 2), entries(3, 2, 1)));
         follower.receive(append(3, at(3, 2), 0, entries(4, 2, 2), entries(6, 3, 1)));
@@ -141,7 +141,7 @@ class Section3_6_SafetyTest {
     @Test
     @DisplayName("a server cannot detect a conflict with entries that it has compacted")
     void doesNotCompareCompactedEntries() {
-        TestServer follower = committed();
+        TestServer follower = followerWithCommittedLog();
         follower.takeSnapshot(4, 10);
         assertThat(follower.core().baseIndex()).isEqualTo(4);
 

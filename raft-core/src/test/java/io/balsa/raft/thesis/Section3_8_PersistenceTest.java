@@ -107,7 +107,7 @@ class Section3_8_PersistenceTest {
 
     @Test
     @DisplayName("does not count its own vote when only the write of an earlier election has completed")
-    void countsItsOwnVoteWithItsOwnWrite() {
+    void anEarlierWriteDoesNotMakeItsVoteCount() {
         TestServer server = Setup.cluster(3).withoutPreVote().server(2);
         server.advanceToDeadline();
         server.receive(new RequestVoteReply(4, ONE, TWO, false));
@@ -244,7 +244,7 @@ class Section3_8_PersistenceTest {
 
     @Test
     @DisplayName("restarts with commit index zero, and applies all committed entries again")
-    void appliesAgain() {
+    void reappliesCommittedEntriesAfterARestart() {
         TestServer server = Setup.cluster(3).log(1, 1).server(2);
         server.receive(append(1, at(2, 1), 2, run(3, 1, "x")));
         server.sync();

@@ -77,7 +77,7 @@ class Section4_1_MembershipTest {
 
     @Test
     @DisplayName("is undone when its entry is truncated")
-    void fallsBack() {
+    void isUndoneByTruncation() {
         TestServer follower = Setup.cluster(3).server(2);
         follower.receive(append(1, LogPosition.ZERO, 0, membershipEntry(1, 1, ofVoters(1, 2))));
 
@@ -101,7 +101,7 @@ class Section4_1_MembershipTest {
 
     @Test
     @DisplayName("may begin once the previous change is committed")
-    void oneAfterTheOther() {
+    void beginsAfterThePreviousChangeCommits() {
         TestServer leader = leaderWithLearner();
         change(leader, begin().demote(id(3)));
         change(leader, begin().promote(id(4)));
@@ -116,7 +116,7 @@ class Section4_1_MembershipTest {
 
     @Test
     @DisplayName("needs no joint phase if it changes only learners and addresses")
-    void learnersComeAtOnce() {
+    void changingLearnersNeedsNoJointPhase() {
         TestServer leader = leaderWithLearner();
 
         change(leader, begin().addLearner(member(5)).addLearner(member(6)).remove(id(4)));

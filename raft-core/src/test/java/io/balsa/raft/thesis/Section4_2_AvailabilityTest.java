@@ -72,11 +72,11 @@ class Section4_2_AvailabilityTest {
         TestServer leader = leaderWithLearner();
         change(leader, begin().addVoter(member(5)));
         syncAndAcknowledge(leader, 2, 3);
-        long goal = leader.core().lastIndex();
+        long roundEndIndex = leader.core().lastIndex();
         Setup.propose(leader, "x");
         leader.sync();
 
-        acknowledge(leader, 5, goal);
+        acknowledge(leader, 5, roundEndIndex);
         assertThat(voters(leader)).as("the first round was short").contains(5L);
     }
 
@@ -86,7 +86,7 @@ class Section4_2_AvailabilityTest {
         TestServer leader = leaderWithLearner();
         change(leader, begin().addVoter(member(5)));
         syncAndAcknowledge(leader, 2, 3);
-        long goal = leader.core().lastIndex();
+        long roundEndIndex = leader.core().lastIndex();
         Setup.propose(leader, "x");
         leader.sync();
         for (int i = 0; i < 4; i++) {
@@ -94,7 +94,7 @@ class Section4_2_AvailabilityTest {
             replyToHeartbeat(leader, 2, 1, 0);
         }
 
-        acknowledge(leader, 5, goal);
+        acknowledge(leader, 5, roundEndIndex);
 
         assertThat(voters(leader)).doesNotContain(5L);
     }
@@ -226,7 +226,7 @@ class Section4_2_AvailabilityTest {
 
     @Test
     @DisplayName("does not depose the leader, even if the removed server replies with a later term")
-    void isNotDeposedByTheRemoved() {
+    void theRemovedServerDoesNotDeposeTheLeader() {
         TestServer leader = leaderWithLearner();
         long term = leader.core().currentTerm();
         change(leader, begin().remove(id(3)));
@@ -243,7 +243,7 @@ class Section4_2_AvailabilityTest {
 
     @Test
     @DisplayName("deposes the leader on a later term from a member, or from a server whose removal is uncommitted")
-    void isDeposedByMembers() {
+    void aMemberWithALaterTermDeposesTheLeader() {
         TestServer leader = leaderWithLearner();
         long term = leader.core().currentTerm();
         change(leader, begin().remove(id(3)));
@@ -358,7 +358,7 @@ class Section4_2_AvailabilityTest {
 
     @Test
     @DisplayName("does not stop the campaign of a server that is a voter in a later membership")
-    void aLaterMembershipOverridesTheNotice() {
+    void aLaterMembershipOverridesAReportOfRemoval() {
         TestServer server = Setup.cluster(3).server(3);
         server.receive(new AppendEntries(
                 1,

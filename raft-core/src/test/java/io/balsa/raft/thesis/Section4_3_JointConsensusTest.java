@@ -37,7 +37,7 @@ class Section4_3_JointConsensusTest {
     }
 
     /** A leader that is changing the voters from {1, 2, 3} to {1, 4, 5}. Only its own disk has the joint entry. */
-    private static TestServer joint() {
+    private static TestServer leaderInJointPhase() {
         TestServer leader = leader();
         change(leader, begin().remove(id(2)).remove(id(3)).promote(id(4)).promote(id(5)));
         leader.sync();
@@ -60,7 +60,7 @@ class Section4_3_JointConsensusTest {
     @Test
     @DisplayName("is entered when more than one voter is added or removed")
     void entersTheJointPhase() {
-        TestServer leader = joint();
+        TestServer leader = leaderInJointPhase();
 
         assertThat(voters(leader)).containsExactly(1L, 4L, 5L);
         assertThat(outgoing(leader)).containsExactly(1L, 2L, 3L);
@@ -81,7 +81,7 @@ class Section4_3_JointConsensusTest {
     @Test
     @DisplayName("commits by majorities of both the old and the new configuration")
     void commitsByBothMajorities() {
-        TestServer leader = joint();
+        TestServer leader = leaderInJointPhase();
         long index = leader.core().lastIndex();
 
         acknowledge(leader, 4, index);
@@ -95,7 +95,7 @@ class Section4_3_JointConsensusTest {
     @Test
     @DisplayName("does not commit by the old majority alone")
     void theOldMajorityIsNotEnough() {
-        TestServer leader = joint();
+        TestServer leader = leaderInJointPhase();
         long index = leader.core().lastIndex();
 
         acknowledge(leader, 2, index);
@@ -131,7 +131,7 @@ class Section4_3_JointConsensusTest {
     @Test
     @DisplayName("confirms reads by both majorities")
     void readsByBothMajorities() {
-        TestServer leader = joint();
+        TestServer leader = leaderInJointPhase();
         leader.handle(new Input.ReadRequested(1));
         long round = leader.takeSent(Heartbeat.class).get(0).round();
 
@@ -145,8 +145,8 @@ class Section4_3_JointConsensusTest {
 
     @Test
     @DisplayName("ends with C_new, which the leader appends as soon as the joint entry is committed")
-    void isLeftWhenCommitted() {
-        TestServer leader = joint();
+    void endsWhenTheJointEntryCommits() {
+        TestServer leader = leaderInJointPhase();
         long index = leader.core().lastIndex();
         acknowledge(leader, 4, index);
         assertThat(leader.core().membership().isJoint()).isTrue();
@@ -161,8 +161,8 @@ class Section4_3_JointConsensusTest {
 
     @Test
     @DisplayName("completes the change when a majority of C_new commits C_new")
-    void isDoneWhenLeft() {
-        TestServer leader = joint();
+    void completesWhenTheNewMembershipCommits() {
+        TestServer leader = leaderInJointPhase();
         syncAndAcknowledge(leader, 2, 4);
         leader.sync();
 
@@ -178,8 +178,8 @@ class Section4_3_JointConsensusTest {
 
     @Test
     @DisplayName("appends C_new only once")
-    void isLeftOnce() {
-        TestServer leader = joint();
+    void appendsTheNewMembershipOnce() {
+        TestServer leader = leaderInJointPhase();
         long index = leader.core().lastIndex();
         syncAndAcknowledge(leader, 2, 3, 4, 5);
         syncAndAcknowledge(leader, 4, 5);
@@ -190,7 +190,7 @@ class Section4_3_JointConsensusTest {
 
     @Test
     @DisplayName("is ended by the next leader after a crash, once that leader has committed in its own term")
-    void isLeftByTheNextLeader() {
+    void isEndedByTheNextLeader() {
         TestServer candidate = candidate(3);
         grantVote(candidate, 4);
         grantVote(candidate, 1);

@@ -35,10 +35,10 @@ import org.junit.jupiter.api.Test;
 @DisplayName("Figure 5.3: a server that receives InstallSnapshot")
 class Section5_InstallSnapshotTest {
 
-    private static final Membership LATER = ofVoters(1, 2, 3, 4);
+    private static final Membership SNAPSHOT_MEMBERSHIP = ofVoters(1, 2, 3, 4);
 
     /** A six-byte snapshot up to index 5 of term 2. */
-    private static final SnapshotInfo SNAPSHOT = new SnapshotInfo(at(5, 2), 3, LATER, 6, 0);
+    private static final SnapshotInfo SNAPSHOT = new SnapshotInfo(at(5, 2), 3, SNAPSHOT_MEMBERSHIP, 6, 0);
 
     private static TestServer server(long... terms) {
         return Setup.cluster(3).log(terms).currentTerm(2).server(2);
@@ -122,7 +122,7 @@ class Section5_InstallSnapshotTest {
 
     @Test
     @DisplayName("discards a pending log write too, and ignores its completion")
-    void forgetsWritesUnderWay() {
+    void discardsPendingWrites() {
         TestServer server = server(1, 1);
         server.receive(new AppendEntries(2, ONE, TWO, at(2, 1), List.of(run(3, 1, "a", "b", "c", "d", "e")), 0));
 
@@ -165,13 +165,13 @@ class Section5_InstallSnapshotTest {
 
     @Test
     @DisplayName("ignores a snapshot below its commit index")
-    void doesNotGoBack() {
+    void ignoresAnOldSnapshot() {
         TestServer server = server(1, 1);
         server.receive(new AppendEntries(2, ONE, TWO, at(2, 1), List.of(run(3, 2, "a", "b", "c", "d")), 6));
         server.sync();
         server.takeSent();
 
-        receiveChunk(server, new SnapshotInfo(at(4, 2), 0, LATER, 6, 0), 0, 6);
+        receiveChunk(server, new SnapshotInfo(at(4, 2), 0, SNAPSHOT_MEMBERSHIP, 6, 0), 0, 6);
 
         assertThat(server.takeSent()).containsExactly(new AppendEntriesAccepted(2, TWO, ONE, 6));
         assertThat(server.core().lastIndex()).isEqualTo(6);
@@ -180,10 +180,10 @@ class Section5_InstallSnapshotTest {
 
     @Test
     @DisplayName("stops if the snapshot's last entry conflicts with a committed entry")
-    void stopsForAnotherHistory() {
+    void stopsOnAConflictWithCommittedEntries() {
         TestServer server = server(1, 1);
         server.receive(new AppendEntries(2, ONE, TWO, at(2, 1), List.of(run(3, 2, "a", "b", "c", "d")), 6));
-        SnapshotInfo other = new SnapshotInfo(at(4, 1), 0, LATER, 6, 0);
+        SnapshotInfo other = new SnapshotInfo(at(4, 1), 0, SNAPSHOT_MEMBERSHIP, 6, 0);
 
         assertThatThrownBy(() -> receiveChunk(server, other, 0, 6)).isInstanceOf(SafetyViolation.class);
     }
@@ -258,7 +258,7 @@ class Section5_InstallSnapshotTest {
 
         receiveChunk(server, SNAPSHOT, 0, 6);
 
-        assertThat(server.core().membership()).isEqualTo(LATER);
+        assertThat(server.core().membership()).isEqualTo(SNAPSHOT_MEMBERSHIP);
         assertThat(server.core().membershipIndex()).isEqualTo(3);
     }
 
@@ -288,7 +288,7 @@ class Section5_InstallSnapshotTest {
 
         server.receive(new AppendEntries(3, NodeId.of(3), TWO, at(5, 2), List.of(run(6, 3, "x")), 5));
 
-        assertThat(server.core().membership()).isEqualTo(LATER);
+        assertThat(server.core().membership()).isEqualTo(SNAPSHOT_MEMBERSHIP);
         assertThat(server.core().membershipIndex()).isEqualTo(3);
     }
 
@@ -304,12 +304,12 @@ class Section5_InstallSnapshotTest {
 
         assertThat(server.core().lastIndex()).isEqualTo(5);
         assertThat(server.core().commitIndex()).isEqualTo(5);
-        assertThat(server.core().membership()).isEqualTo(LATER);
+        assertThat(server.core().membership()).isEqualTo(SNAPSHOT_MEMBERSHIP);
     }
 
     @Test
     @DisplayName("recovers the snapshot's term even if it crashed before persisting that term")
-    void takesOverTheTermAfterACrash() {
+    void recoversTheSnapshotsTermAfterACrash() {
         TestServer server = Setup.cluster(3).currentTerm(1).server(2);
         receiveChunk(server, SNAPSHOT, 0, 6);
         assertThat(server.durable().hardState().currentTerm()).isEqualTo(1);

@@ -124,7 +124,7 @@ class Section5_SnapshotsTest {
 
     @Test
     @DisplayName("first asks a follower that needs compacted entries how much of the snapshot it has")
-    void asksFirst() {
+    void asksForTheOffsetFirst() {
         assertThat(chunks(sendingSnapshot())).containsExactly("0+0");
     }
 
@@ -214,13 +214,15 @@ class Section5_SnapshotsTest {
         TestServer leader = sendingOutdatedSnapshot();
 
         advanceWithQuorum(leader, 2 * ELECTION_TIMEOUT);
-        long withSpace = leader.core().baseIndex();
+        long beforeSpaceIsNeeded = leader.core().baseIndex();
         leader.receive(new HeartbeatReply(2, THREE, ONE, 1));
         leader.handle(new Input.SpaceNeeded());
-        long whileHeard = leader.core().baseIndex();
+        long whileFollowerReplies = leader.core().baseIndex();
         advanceWithQuorum(leader, ELECTION_TIMEOUT);
 
-        assertThat(List.of(withSpace, whileHeard, leader.core().baseIndex())).containsExactly(4L, 4L, 6L);
+        assertThat(List.of(
+                        beforeSpaceIsNeeded, whileFollowerReplies, leader.core().baseIndex()))
+                .containsExactly(4L, 4L, 6L);
     }
 
     @Test
@@ -242,16 +244,16 @@ class Section5_SnapshotsTest {
         leader.sync();
         acknowledge(leader, 3, 4);
         leader.takeSnapshot(8, 10);
-        long installed = leader.core().baseIndex();
+        long afterInstall = leader.core().baseIndex();
 
         advanceWithQuorum(leader, 19 * ELECTION_TIMEOUT);
         acknowledge(leader, 3, 6);
         advanceWithQuorum(leader, 19 * ELECTION_TIMEOUT);
-        long closer = leader.core().baseIndex();
+        long whileGaining = leader.core().baseIndex();
         advanceWithQuorum(leader, 2 * ELECTION_TIMEOUT);
         long afterStall = leader.core().baseIndex();
 
-        assertThat(List.of(installed, closer, afterStall)).containsExactly(4L, 6L, 8L);
+        assertThat(List.of(afterInstall, whileGaining, afterStall)).containsExactly(4L, 6L, 8L);
         assertThat(leader.takeSent(InstallSnapshot.class))
                 .noneMatch(chunk -> chunk.snapshot().index() == 8);
     }
@@ -272,7 +274,7 @@ class Section5_SnapshotsTest {
 
     @Test
     @DisplayName("sends its newest snapshot to a follower that has installed an older one too late")
-    void sendsANewerOneAfterAnOlderOne() {
+    void sendsANewerSnapshotAfterAnOutdatedOne() {
         TestServer leader = sendingOutdatedSnapshot();
         advanceWithQuorum(leader, 20 * ELECTION_TIMEOUT);
         leader.takeSent();
@@ -286,7 +288,7 @@ class Section5_SnapshotsTest {
 
     @Test
     @DisplayName("detects that a follower missed entries, even if they have since been compacted")
-    void noticesLossBelowTheLog() {
+    void detectsTheLossOfCompactedEntries() {
         TestServer leader = leader(Setup.cluster(3).snapshots(0, 100, 0).inflight(1, 1_000));
         acknowledge(leader, 3, 4);
         propose(leader, "lost");
@@ -358,7 +360,7 @@ class Section5_SnapshotsTest {
 
     @Test
     @DisplayName("gives a snapshot the membership as of its last entry, not a later one")
-    void labelsWithTheMembershipOfThatTime() {
+    void recordsTheMembershipAsOfTheLastEntry() {
         TestServer leader = leader(Setup.cluster(3).snapshots(100, 100, 0));
         leader.takeSent();
         leader.handle(new Input.ChangeRequested(1, MembershipChange.begin().addLearner(Member.of(4, "n4"))));

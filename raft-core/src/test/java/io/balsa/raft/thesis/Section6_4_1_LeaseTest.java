@@ -47,7 +47,7 @@ class Section6_4_1_LeaseTest {
         return leader;
     }
 
-    private static long round(TestServer leader) {
+    private static long lastRound(TestServer leader) {
         List<Heartbeat> sent = leader.takeSent(Heartbeat.class);
         return sent.get(sent.size() - 1).round();
     }
@@ -70,7 +70,7 @@ class Section6_4_1_LeaseTest {
     void readsAtOnce() {
         TestServer leader = leader(Setup.cluster(3));
         long sent = leader.nowNanos();
-        replyToHeartbeat(leader, 2, round(leader), 0);
+        replyToHeartbeat(leader, 2, lastRound(leader), 0);
 
         assertThat(read(leader))
                 .containsExactly(new Notice.LeaseReady(5, leader.core().commitIndex(), sent + LEASE));
@@ -79,9 +79,9 @@ class Section6_4_1_LeaseTest {
 
     @Test
     @DisplayName("the lease counts from when a round was sent, not from the replies")
-    void countsFromTheSending() {
+    void countsFromWhenTheRoundWasSent() {
         TestServer leader = leader(Setup.cluster(3));
-        long round = round(leader);
+        long round = lastRound(leader);
         leader.advanceTime(LEASE / 2);
         replyToHeartbeat(leader, 2, 0, 0);
         leader.advanceTime(LEASE / 2 - 1);
@@ -97,7 +97,7 @@ class Section6_4_1_LeaseTest {
     @DisplayName("a reply to an old round does not renew the lease")
     void anOldRoundGivesNoLease() {
         TestServer leader = leader(Setup.cluster(3));
-        long old = round(leader);
+        long old = lastRound(leader);
         for (int i = 0; i < 5; i++) {
             leader.advanceTime(HEARTBEAT);
             replyToHeartbeat(leader, 2, old, 0);
@@ -111,7 +111,7 @@ class Section6_4_1_LeaseTest {
     void needsAMajority() {
         TestServer leader = leader(Setup.cluster(5));
 
-        replyToHeartbeat(leader, 2, round(leader), 0);
+        replyToHeartbeat(leader, 2, lastRound(leader), 0);
 
         assertThat(readsAtOnce(leader)).isFalse();
     }
@@ -130,9 +130,9 @@ class Section6_4_1_LeaseTest {
     void areOffByDefault() {
         TestServer leader = Setup.cluster(3).leader(1);
         leader.advanceTime(HEARTBEAT);
-        replyToHeartbeat(leader, 2, round(leader), 0);
+        replyToHeartbeat(leader, 2, lastRound(leader), 0);
         TestServer withoutCheckQuorum = leader(Setup.cluster(3).withoutCheckQuorum());
-        replyToHeartbeat(withoutCheckQuorum, 2, round(withoutCheckQuorum), 0);
+        replyToHeartbeat(withoutCheckQuorum, 2, lastRound(withoutCheckQuorum), 0);
 
         assertThat(readsAtOnce(leader)).isFalse();
         assertThat(readsAtOnce(withoutCheckQuorum)).isFalse();
@@ -147,7 +147,7 @@ class Section6_4_1_LeaseTest {
         assertThat(readsAtOnce(leader)).isFalse();
         for (int i = 0; i < 20; i++) {
             leader.advanceTime(HEARTBEAT);
-            replyToHeartbeat(leader, 2, round(leader), 0);
+            replyToHeartbeat(leader, 2, lastRound(leader), 0);
         }
 
         assertThat(leader.core().role()).isEqualTo(RaftRole.LEADER);
@@ -161,7 +161,7 @@ class Section6_4_1_LeaseTest {
         Setup.propose(leader, "x");
         transfer(leader, 2);
         leader.advanceTime(HEARTBEAT);
-        replyToHeartbeat(leader, 2, round(leader), 0);
+        replyToHeartbeat(leader, 2, lastRound(leader), 0);
 
         assertThat(readsAtOnce(leader)).isTrue();
     }
@@ -171,7 +171,7 @@ class Section6_4_1_LeaseTest {
     void learnersDoNotCount() {
         TestServer leader = leader(Setup.of(Setup.membership(Set.of(1L, 2L, 3L), Set.of(), Set.of(4L))));
 
-        replyToHeartbeat(leader, 4, round(leader), 0);
+        replyToHeartbeat(leader, 4, lastRound(leader), 0);
 
         assertThat(readsAtOnce(leader)).isFalse();
     }
@@ -180,7 +180,7 @@ class Section6_4_1_LeaseTest {
     @DisplayName("a lease needs a majority of a new membership as soon as that is appended")
     void followsTheMembership() {
         TestServer leader = leader(Setup.of(Setup.membership(Set.of(1L, 2L, 3L), Set.of(), Set.of(4L))));
-        long round = round(leader);
+        long round = lastRound(leader);
         replyToHeartbeat(leader, 2, round, 0);
         replyToHeartbeat(leader, 4, 0, 0);
         assertThat(readsAtOnce(leader)).isTrue();
@@ -231,7 +231,7 @@ class Section6_4_1_LeaseTest {
 
     @Test
     @DisplayName("a server votes immediately for the target of a leadership transfer")
-    void votesForTheLeadersChoice() {
+    void votesForATransferTarget() {
         TestServer voter = Setup.cluster(3).leases(LEASE).server(2);
         voter.receive(new Heartbeat(1, ONE, TWO, 0, 1));
 
@@ -253,7 +253,7 @@ class Section6_4_1_LeaseTest {
 
     @Test
     @DisplayName("a server that has become the only voter waits, because the previous leader may still hold a lease")
-    void theOnlyVoterLeftWaits() {
+    void theLastRemainingVoterWaits() {
         TestServer remaining = Setup.cluster(2).leases(LEASE).server(2);
         Membership alone = ofVoters(2);
         remaining.receive(append(1, LogPosition.ZERO, 0, membershipEntry(1, 1, alone)));
@@ -281,7 +281,7 @@ class Section6_4_1_LeaseTest {
         assertThat(withoutLeases.takeSent()).containsExactly(new HeartbeatReply(1, THREE, ONE, 1, storeOf(3), 0));
 
         TestServer leader = leader(Setup.cluster(3).stores());
-        long round = round(leader);
+        long round = lastRound(leader);
         long term = leader.core().currentTerm();
         leader.receive(new HeartbeatReply(term, TWO, ONE, round, storeOf(2), ELECTION_TIMEOUT - 1));
         boolean withAShorterPromise = readsAtOnce(leader);

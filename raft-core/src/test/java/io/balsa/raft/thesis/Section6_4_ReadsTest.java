@@ -225,7 +225,7 @@ class Section6_4_ReadsTest {
 
     @Test
     @DisplayName("at a follower gets its index from the leader")
-    void followersAsk() {
+    void aFollowerAsksTheLeaderForTheIndex() {
         TestServer follower = follower();
         read(follower, 8);
         ReadRequest request = follower.takeSent(ReadRequest.class).get(0);
@@ -238,7 +238,7 @@ class Section6_4_ReadsTest {
 
     @Test
     @DisplayName("at a follower also advances the commit index over the entries that match the leader's")
-    void theAnswerCommits() {
+    void theReadIndexAdvancesTheCommitIndex() {
         TestServer follower = follower();
         read(follower, 8);
         ReadRequest request = follower.takeSent(ReadRequest.class).get(0);
@@ -250,7 +250,7 @@ class Section6_4_ReadsTest {
 
     @Test
     @DisplayName("at a follower commits only entries that are known to match the leader's")
-    void theAnswerCommitsNoTailOfADeposedLeader() {
+    void theReadIndexCommitsOnlyMatchingEntries() {
         TestServer follower = Setup.cluster(3).log(1, 1, 1).currentTerm(2).server(2);
         follower.receive(append(2, at(1, 1), 0));
         follower.takeSent();

@@ -34,7 +34,7 @@ class Section9_6_PreVoteTest {
         return server;
     }
 
-    private static TestServer followerThatHears(NodeId leader) {
+    private static TestServer followerOf(NodeId leader) {
         TestServer server = Setup.cluster(3).log(1, 1).server(2);
         server.receive(new Heartbeat(1, leader, TWO, 0, 1));
         server.takeSent();
@@ -45,7 +45,7 @@ class Section9_6_PreVoteTest {
 
     @Test
     @DisplayName("a server runs a pre-vote before it increments its term, and persists nothing for it")
-    void asksFirst() {
+    void preVotesBeforeIncrementingItsTerm() {
         TestServer server = preCandidate();
 
         assertThat(server.core().role()).isEqualTo(RaftRole.PRE_CANDIDATE);
@@ -106,7 +106,7 @@ class Section9_6_PreVoteTest {
     @ParameterizedTest(name = "term {0}, last {1}/{2}: {3}")
     @DisplayName("a server grants a pre-vote if the candidate's log is up-to-date and its term is not stale")
     @CsvSource({"3, 2, 2, true", "4, 2, 2, true", "2, 2, 2, false", "3, 1, 2, false", "9, 9, 1, false"})
-    void wouldVote(long term, long index, long lastTerm, boolean granted) {
+    void grantsAPreVoteByTermAndLog(long term, long index, long lastTerm, boolean granted) {
         TestServer voter = Setup.cluster(3).log(1, 2).currentTerm(3).server(2);
 
         voter.receive(new PreVote(term, ONE, TWO, at(index, lastTerm)));
@@ -141,7 +141,7 @@ class Section9_6_PreVoteTest {
     @Test
     @DisplayName("a follower with a live leader rejects a pre-vote")
     void refusesWhileItHearsALeader() {
-        TestServer voter = followerThatHears(ONE);
+        TestServer voter = followerOf(ONE);
 
         voter.advanceTime(ELECTION_TIMEOUT - 1);
         voter.receive(new PreVote(1, THREE, TWO, at(9, 1)));
@@ -152,7 +152,7 @@ class Section9_6_PreVoteTest {
     @Test
     @DisplayName("a server that has not heard from a leader for the minimum election timeout grants a pre-vote")
     void grantsWhenTheLeaderIsSilent() {
-        TestServer voter = followerThatHears(ONE);
+        TestServer voter = followerOf(ONE);
 
         voter.advanceTime(ELECTION_TIMEOUT);
         voter.takeSent();
@@ -188,7 +188,7 @@ class Section9_6_PreVoteTest {
     @Test
     @DisplayName("a follower with a live leader does not update its term or grant its vote to a candidate")
     void ignoresADisruptiveCandidate() {
-        TestServer voter = followerThatHears(ONE);
+        TestServer voter = followerOf(ONE);
 
         voter.receive(new RequestVote(7, THREE, TWO, at(9, 6)));
 
@@ -198,8 +198,8 @@ class Section9_6_PreVoteTest {
 
     @Test
     @DisplayName("a server that has not heard from a leader for an election timeout handles RequestVote")
-    void listensToACandidate() {
-        TestServer voter = followerThatHears(ONE);
+    void votesOnceTheLeaderIsSilent() {
+        TestServer voter = followerOf(ONE);
 
         voter.advanceTime(ELECTION_TIMEOUT);
         voter.receive(new RequestVote(7, THREE, TWO, at(9, 6)));
@@ -220,7 +220,7 @@ class Section9_6_PreVoteTest {
 
     @Test
     @DisplayName("a candidate has no live leader, so it votes for a rival in a later term")
-    void aCandidateListensToCandidates() {
+    void aCandidateVotesInALaterTerm() {
         TestServer candidate = Setup.cluster(3).candidate(2);
 
         candidate.receive(new RequestVote(7, THREE, TWO, at(9, 6)));

@@ -158,13 +158,13 @@ class StalledDiskTest {
 
         assertThat(silence(leader))
                 .singleElement()
-                .satisfies(back -> assertThat(back.silent()).isFalse());
+                .satisfies(report -> assertThat(report.silent()).isFalse());
         assertThat(leader.core().role()).isEqualTo(RaftRole.LEADER);
     }
 
     @Test
     @DisplayName("a removed server is not reported as silent")
-    void doesNotReportTheRemoved() {
+    void doesNotReportARemovedServer() {
         TestServer leader = Setup.cluster(3).silence(HEARTBEAT * 2).leader(1);
         change(leader, begin().remove(id(3)));
         syncAndAcknowledge(leader, 2);
@@ -187,17 +187,17 @@ class StalledDiskTest {
 
     @Test
     @DisplayName("a voter waits an election timeout longer for each higher priority among the voters")
-    void waitsForThoseWithHigherPriority() {
+    void waitsLongerForEachHigherPriority() {
         for (long server = 1; server <= 5; server++) {
-            long longer = ELECTION_TIMEOUT * (server == 1 ? 0 : server <= 3 ? 1 : 2);
+            long priorityDelay = ELECTION_TIMEOUT * (server == 1 ? 0 : server <= 3 ? 1 : 2);
             assertThat(firstTimeoutOf(PRIORITIES, server))
-                    .isBetween(ELECTION_TIMEOUT + longer, 2 * ELECTION_TIMEOUT + longer);
+                    .isBetween(ELECTION_TIMEOUT + priorityDelay, 2 * ELECTION_TIMEOUT + priorityDelay);
         }
     }
 
     @Test
     @DisplayName("a voter waits three election timeouts longer at most")
-    void doesNotWaitForEver() {
+    void capsThePriorityDelay() {
         Membership many = Membership.ofVoters(List.of(
                 member(1).withPriority(5),
                 member(2).withPriority(4),
@@ -211,7 +211,7 @@ class StalledDiskTest {
 
     @Test
     @DisplayName("a voter drops its priority delay after its first timeout, until it hears from a leader")
-    void waitsOnceForThoseWithHigherPriority() {
+    void dropsThePriorityDelayAfterOneTimeout() {
         TestServer voter = Setup.of(PRIORITIES).server(5);
 
         voter.advanceToDeadline();
@@ -228,7 +228,7 @@ class StalledDiskTest {
 
     @Test
     @DisplayName("a voter also votes for a candidate with a lower priority")
-    void priorityIsNoVeto() {
+    void votesRegardlessOfPriority() {
         TestServer voter = Setup.of(PRIORITIES).server(1);
 
         voter.receive(new RequestVote(5, NodeId.of(5), NodeId.of(1), LogPosition.ZERO));

@@ -63,13 +63,13 @@ class SuccessorChoiceTest {
     void aTargetThatIsNotReadyPausesNoCommands(Readiness readiness, ChangeRefusal reason) {
         transfer(leader, 2);
 
-        assertRefusedWithoutPause(() -> report(2, readiness), reason);
+        assertRefusedWithoutPause(() -> replyWithReadiness(2, readiness), reason);
     }
 
     @Test
     void aTargetThatBecomesReadyInTimeTakesOver() {
         transfer(leader, 2);
-        report(2, Readiness.BEHIND);
+        replyWithReadiness(2, Readiness.BEHIND);
 
         leader.advanceTime(Setup.HEARTBEAT);
         confirmLatestRound(leader, 2);
@@ -98,7 +98,7 @@ class SuccessorChoiceTest {
     void aTransferWithoutATargetSkipsAVoterThatIsNotReady(Readiness readiness) {
         transferToAnyVoter(leader);
 
-        report(2, readiness);
+        replyWithReadiness(2, readiness);
         confirmLatestRound(leader, 3);
 
         assertThat(timeoutNowTargets()).containsExactly(3L);
@@ -119,8 +119,8 @@ class SuccessorChoiceTest {
     void aDrainingVoterIsTheLastResort() {
         transferToAnyVoter(leader);
 
-        report(2, Readiness.BEHIND);
-        report(3, Readiness.DRAINING);
+        replyWithReadiness(2, Readiness.BEHIND);
+        replyWithReadiness(3, Readiness.DRAINING);
 
         assertThat(timeoutNowTargets()).containsExactly(3L);
     }
@@ -153,7 +153,7 @@ class SuccessorChoiceTest {
 
     @Test
     void aLeaderThatRemovesItselfUnderLoadHasASuccessorWithTheWholeLog() {
-        report(2, Readiness.BEHIND);
+        replyWithReadiness(2, Readiness.BEHIND);
         change(leader, MembershipChange.begin().remove(id(1)));
         assertThat(acceptsCommand()).isFalse();
 
@@ -167,7 +167,7 @@ class SuccessorChoiceTest {
         leader.handle(new Input.DiskSpaceChanged(false));
 
         for (int i = 0; i < 4; i++) {
-            report(2, Readiness.BEHIND);
+            replyWithReadiness(2, Readiness.BEHIND);
             confirmLatestRound(leader, 3);
             leader.advanceTime(Setup.HEARTBEAT);
         }
@@ -179,9 +179,9 @@ class SuccessorChoiceTest {
      * Runs for an election timeout, during which the leader must keep accepting commands, and checks that the transfer
      * is then refused. Node 3 keeps replying, so that the leader keeps its quorum.
      */
-    private void assertRefusedWithoutPause(Runnable target, ChangeRefusal reason) {
+    private void assertRefusedWithoutPause(Runnable targetReply, ChangeRefusal reason) {
         for (int i = 0; i < 4; i++) {
-            target.run();
+            targetReply.run();
             confirmLatestRound(leader, 3);
             assertThat(acceptsCommand()).isTrue();
             leader.advanceTime(ELECTION_TIMEOUT / 4);
@@ -190,7 +190,7 @@ class SuccessorChoiceTest {
         assertThat(refusal(leader)).contains(reason);
     }
 
-    private void report(long follower, Readiness readiness) {
+    private void replyWithReadiness(long follower, Readiness readiness) {
         HeartbeatReply reply = new HeartbeatReply(
                 leader.core().currentTerm(), id(follower), id(1), leader.core().heartbeatRound());
         leader.handle(new Input.Received(reply, readiness));

@@ -108,7 +108,7 @@ class WipedVoterTest {
 
     @Test
     @DisplayName("is no longer credited with the entries that it acknowledged before")
-    void takesItsAcknowledgementsBack() {
+    void losesCreditForEarlierAcknowledgements() {
         TestServer leader = leader();
         Setup.propose(leader, "x");
         long last = leader.core().lastIndex();
@@ -159,7 +159,7 @@ class WipedVoterTest {
     void doesNotCountForCheckQuorum() {
         TestServer leader = leader();
 
-        for (long passed = 0; passed + HEARTBEAT < ELECTION_TIMEOUT; passed += HEARTBEAT) {
+        for (long elapsed = 0; elapsed + HEARTBEAT < ELECTION_TIMEOUT; elapsed += HEARTBEAT) {
             replyWithStore(leader, 3, NEW_STORE);
         }
         leader.advanceTime(HEARTBEAT);
@@ -373,7 +373,7 @@ class WipedVoterTest {
 
     @Test
     @DisplayName("is detected by the store id that it had at its promotion")
-    void newVotersComeWithTheirStore() {
+    void aPromotionRecordsTheStoreId() {
         TestServer leader = Setup.cluster(1).stores().leader(1);
         change(leader, begin().addVoter(member(2)));
         syncAndAcknowledge(leader);

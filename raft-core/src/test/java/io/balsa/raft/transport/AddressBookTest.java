@@ -18,7 +18,7 @@ class AddressBookTest {
     private final AddressBook book = new AddressBook();
 
     @BeforeEach
-    void knowTwoAddresses() {
+    void givePeerTwoAddresses() {
         book.members(List.of(new Member(PEER, "listed")));
         book.learn(PEER, "advertised");
     }
@@ -48,7 +48,7 @@ class AddressBookTest {
     }
 
     @Test
-    void doesNotLetANewAddressDisplaceOneThatFailedEarlier() {
+    void retriesTheMembershipAddressWhenThePeerAdvertisesANewOne() {
         book.learn(PEER, "listed");
         book.failed(PEER, "listed");
 
@@ -58,7 +58,7 @@ class AddressBookTest {
     }
 
     @Test
-    void evictsTheLeastRecentlyHeardNonMemberButNoMember() {
+    void evictsTheLeastRecentlyHeardNonMemberAndKeepsMembers() {
         book.failed(PEER, "listed");
 
         for (int id = 3; id < 3 + AddressBook.MAX_NON_MEMBERS; id++) {

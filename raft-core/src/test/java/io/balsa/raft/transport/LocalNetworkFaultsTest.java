@@ -40,7 +40,7 @@ class LocalNetworkFaultsTest {
     /** Sends a frame from each server to each other one, and waits until all are delivered or dropped. */
     private void sendBetweenAllPairs() {
         List<LocalServerProbe> all = List.of(one, two, three, four);
-        long settled = network.deliveredFrames() + network.droppedFrames();
+        long countedBefore = network.deliveredFrames() + network.droppedFrames();
         for (LocalServerProbe server : all) {
             server.received.clear();
         }
@@ -52,7 +52,7 @@ class LocalNetworkFaultsTest {
             }
         }
         // A frame is counted just before its receiver is called, so also wait for the receivers.
-        await().until(() -> network.deliveredFrames() + network.droppedFrames() == settled + 12
+        await().until(() -> network.deliveredFrames() + network.droppedFrames() == countedBefore + 12
                 && all.stream().mapToInt(server -> server.received.size()).sum() + network.droppedFrames() >= 12);
     }
 
@@ -71,7 +71,7 @@ class LocalNetworkFaultsTest {
 
     @Test
     @DisplayName("puts the servers that a partition does not list into one group")
-    void isolates() {
+    void groupsTheUnlistedServers() {
         network.partition(Set.of(N1));
 
         sendBetweenAllPairs();
@@ -161,7 +161,7 @@ class LocalNetworkFaultsTest {
 
     @Test
     @DisplayName("loses the same frames with the same seed")
-    void losesTheSameWithTheSameSeed() {
+    void losesTheSameFramesWithTheSameSeed() {
         assertThat(receivedWithLoss(5)).isEqualTo(receivedWithLoss(5)).isNotEqualTo(receivedWithLoss(6));
     }
 

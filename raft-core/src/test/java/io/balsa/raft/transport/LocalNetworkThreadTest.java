@@ -116,7 +116,7 @@ class LocalNetworkThreadTest {
 
     @Test
     @DisplayName("lets a receiver close its own transport, and then stops calling it")
-    void mayCloseTheTransportItCalls() {
+    void aReceiverMayCloseItsOwnTransport() {
         LocalServerProbe one = server(1, it -> it.transport.close());
         LocalServerProbe two = server(2);
         LocalServerProbe three = server(3);
@@ -131,7 +131,7 @@ class LocalNetworkThreadTest {
 
     @Test
     @DisplayName("lets a receiver close the whole network, and then ends")
-    void mayCloseTheNetwork() {
+    void aReceiverMayCloseTheNetwork() {
         server(1, it -> {
             network.close();
             thread.complete(Thread.currentThread());
@@ -144,7 +144,7 @@ class LocalNetworkThreadTest {
 
     @Test
     @DisplayName("returns from the receiver before the transport's close returns")
-    void hasReturnedWhenATransportIsClosed() {
+    void closeWaitsForTheReceiverToReturn() {
         CountDownLatch called = new CountDownLatch(1);
         CountDownLatch mayReturn = new CountDownLatch(1);
         LocalServerProbe one = server(1, it -> {

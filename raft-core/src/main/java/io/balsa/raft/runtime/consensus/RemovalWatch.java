@@ -105,7 +105,7 @@ public final class RemovalWatch {
 
     /** A peer reports every joining replica as a non-member, but an empty one is waiting to be added. */
     private void onReport(long removedAt) {
-        if (core.leader().isEmpty() && !isJoining() && core.isObsoleteBy(removedAt)) {
+        if (core.leader().isEmpty() && !isJoining() && core.provesRemoval(removedAt)) {
             reportedAt = Math.max(reportedAt, removedAt);
             obsolete = true;
         }
@@ -117,7 +117,7 @@ public final class RemovalWatch {
 
     /** Ends a cycle. */
     void poll() {
-        if (obsolete && (core.leader().isPresent() || !core.isObsoleteBy(reportedAt))) {
+        if (obsolete && (core.leader().isPresent() || !core.provesRemoval(reportedAt))) {
             obsolete = false;
         }
     }
@@ -186,11 +186,12 @@ public final class RemovalWatch {
     private boolean isReportedRemoved(Check running) {
         if (core.leader().isEmpty() && isJoining()) { // it does not know which seed leads, so all must agree
             return core.membership().members().keySet().stream()
-                    .allMatch(seed -> core.isObsoleteBy(running.removedAt.getOrDefault(seed, 0L)));
+                    .allMatch(seed -> core.provesRemoval(running.removedAt.getOrDefault(seed, 0L)));
         }
         return core.leader().isPresent()
-                ? core.isObsoleteBy(running.removedAt.getOrDefault(core.leader().get(), 0L))
-                : running.removedAt.values().stream().anyMatch(core::isObsoleteBy);
+                ? core.provesRemoval(
+                        running.removedAt.getOrDefault(core.leader().get(), 0L))
+                : running.removedAt.values().stream().anyMatch(core::provesRemoval);
     }
 
     /** With no peer left to contradict it, the replica's own knowledge decides. */

@@ -293,7 +293,7 @@ public final class DivergenceWatch implements DivergenceJudge.Actions {
     /** Checkpoints queued by the apply agent. Dropping old ones is safe: a difference persists in later hashes. */
     static final class LatestCheckpoints {
 
-        static final int MAX = DivergenceCheck.MAX_OPEN;
+        static final int MAX = DivergenceCheck.MAX_CHECKPOINTS;
 
         private volatile List<Checkpoint> latest = List.of();
 

@@ -4,7 +4,7 @@ import io.balsa.raft.explore.ServerGraph.View;
 import io.balsa.raft.message.AppendEntriesAccepted;
 
 /** Checks the cluster-wide properties of figure 3.2, and their consequences, after every step. */
-final class Properties {
+final class SafetyChecks {
 
     private final LogTree logs;
     private final Histories histories;
@@ -12,7 +12,7 @@ final class Properties {
     private final View[] views;
     private final boolean checksAcknowledgements;
 
-    Properties(Scope scope, LogTree logs, Histories histories, Messages messages) {
+    SafetyChecks(Scope scope, LogTree logs, Histories histories, Messages messages) {
         this.logs = logs;
         this.histories = histories;
         this.messages = messages;
@@ -38,32 +38,32 @@ final class Properties {
         if (after.equals(before)) {
             return historyId;
         }
-        int next = historyId;
+        int nextHistory = historyId;
         if (after.leads()) {
-            next = checkLeader(server, before, next);
+            nextHistory = checkLeader(server, before, nextHistory);
         }
         if (after.written() != before.written() || after.durable() != before.durable()) {
             checkLogMatching(server);
         }
-        Histories.History known = histories.get(next);
-        if (after.commit() > logs.length(known.committedLogId())) {
-            next = checkCommit(server, next);
-            known = histories.get(next);
+        Histories.History history = histories.get(nextHistory);
+        if (after.commit() > logs.length(history.committedLogId())) {
+            nextHistory = checkCommit(server, nextHistory);
+            history = histories.get(nextHistory);
         }
         int ownCommitted = logs.upTo(after.written(), after.commit());
-        if (!logs.isPrefix(ownCommitted, known.committedLogId())) {
+        if (!logs.isPrefix(ownCommitted, history.committedLogId())) {
             throw new Violation("S6: n" + (server + 1) + " has committed " + logs.text(ownCommitted)
-                    + ", but the cluster has committed " + logs.text(known.committedLogId()));
+                    + ", but the cluster has committed " + logs.text(history.committedLogId()));
         }
         if (after.durable() != before.durable()) {
-            checkCommittedIsDurable(known);
+            checkCommittedIsDurable(history);
         }
-        return next;
+        return nextHistory;
     }
 
     private int checkLeader(int server, View before, int historyId) {
         View after = views[server];
-        Histories.History known = histories.get(historyId);
+        Histories.History history = histories.get(historyId);
         if (before.leads(after.term())) {
             if (!logs.isPrefix(before.written(), after.written())) {
                 throw new Violation("S2: leader n" + (server + 1) + " changed its log from "
@@ -71,29 +71,30 @@ final class Properties {
             }
             return historyId;
         }
-        int other = known.leaderOf(after.term());
+        int other = history.leaderOf(after.term());
         if (other != 0 && other != server + 1) {
             throw new Violation("S1: n" + other + " and n" + (server + 1) + " both lead term " + after.term());
         }
-        int earlier = 0;
-        while (earlier < known.committedIn().size() && known.committedIn().get(earlier) < after.term()) {
-            earlier++;
+        int committedInEarlierTerms = 0;
+        while (committedInEarlierTerms < history.commitTerms().size()
+                && history.commitTerms().get(committedInEarlierTerms) < after.term()) {
+            committedInEarlierTerms++;
         }
-        int mustHave = logs.upTo(known.committedLogId(), earlier);
+        int mustHave = logs.upTo(history.committedLogId(), committedInEarlierTerms);
         if (!logs.isPrefix(mustHave, after.written())) {
             throw new Violation("S4: n" + (server + 1) + " leads term " + after.term() + " with "
                     + logs.text(after.written()) + " but " + logs.text(mustHave) + " was committed before");
         }
-        return histories.numberOf(known.withLeader(server + 1, after.term()));
+        return histories.numberOf(history.withLeader(server + 1, after.term()));
     }
 
     private void checkLogMatching(int server) {
         View after = views[server];
         for (View other : views) {
-            boolean match = logs.match(after.written(), other.written())
-                    && logs.match(after.written(), other.durable())
-                    && logs.match(after.durable(), other.written())
-                    && logs.match(after.durable(), other.durable());
+            boolean match = logs.satisfyLogMatching(after.written(), other.written())
+                    && logs.satisfyLogMatching(after.written(), other.durable())
+                    && logs.satisfyLogMatching(after.durable(), other.written())
+                    && logs.satisfyLogMatching(after.durable(), other.durable());
             if (!match) {
                 throw new Violation("S3: two logs have the same position but not the same entries: "
                         + logs.text(after.written()) + logs.text(after.durable()) + logs.text(other.written())
@@ -108,21 +109,21 @@ final class Properties {
         if (!after.leads()) {
             throw new Violation("S7: n" + (server + 1) + " commits " + logs.text(committed) + " before any leader has");
         }
-        Histories.History next =
+        Histories.History nextHistory =
                 histories.get(historyId).withCommitted(committed, logs.length(committed), after.term());
-        checkCommittedIsDurable(next);
-        return histories.numberOf(next);
+        checkCommittedIsDurable(nextHistory);
+        return histories.numberOf(nextHistory);
     }
 
     /** Checks that every committed entry is on the disks of a quorum. */
-    private void checkCommittedIsDurable(Histories.History historyId) {
+    private void checkCommittedIsDurable(Histories.History history) {
         int count = 0;
         for (View view : views) {
-            count += logs.isPrefix(historyId.committedLogId(), view.durable()) ? 1 : 0;
+            count += logs.isPrefix(history.committedLogId(), view.durable()) ? 1 : 0;
         }
         if (2 * count <= views.length) {
-            throw new Violation("S7: " + logs.text(historyId.committedLogId())
-                    + " is committed, and is on the disks of " + count + " servers");
+            throw new Violation("S7: " + logs.text(history.committedLogId()) + " is committed, and is on the disks of "
+                    + count + " servers");
         }
     }
 

@@ -8,13 +8,13 @@ import java.util.function.Function;
  * The hashes of numbered items (server states, messages or histories) under every {@link Renaming}. For each renaming,
  * the hashes of a cluster state's items are summed. The state's hash is derived from those sums.
  */
-final class Hashes {
+final class ItemHashes {
 
     private final List<Renaming> renamings;
     private long[] hashes = new long[1 << 8];
     private int size;
 
-    Hashes(List<Renaming> renamings) {
+    ItemHashes(List<Renaming> renamings) {
         this.renamings = renamings;
     }
 
