@@ -61,9 +61,9 @@ final class StoreTracker {
     /** The next membership to append, if any: a demotion, a promotion or newly learned store ids, in that order. */
     Optional<Membership> nextMembership() {
         Membership membership = log.membership();
-        return withLostStoreDemoted(membership)
-                .or(() -> withPromoted(membership))
-                .or(() -> withNewStores(membership));
+        Optional<Membership> next = withLostStoreDemoted(membership);
+        next = next.isPresent() ? next : withPromoted(membership);
+        return next.isPresent() ? next : withNewStores(membership);
     }
 
     /** Demotes a member that has lost its store, and records its new store id. */

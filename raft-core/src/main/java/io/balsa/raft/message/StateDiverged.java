@@ -4,8 +4,8 @@ import io.balsa.raft.cluster.NodeId;
 
 /**
  * Reports that a server's state machine differs from the majority's. The leader sends it to that server, which then
- * quarantines itself and stops serving. That server sends the same report back as its reply, and also sends it to every
- * later leader.
+ * quarantines itself: it applies no more entries and serves no reads. That server sends the same report back as its
+ * reply, and also sends it to every later leader.
  *
  * @param incarnation the server's {@link HashReport#incarnation} when it diverged; the message applies only to that
  *     incarnation

@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  * are not repeatable, because thread scheduling varies.
  *
  * <p>Frames are dropped if their lane exceeds {@link #queueBytes} or the destination is absent. A server gets
- * {@code onUnreachable} and {@code onGone} when it sends to an absent peer, or when one of its peers closes. These calls are
- * repeated only after the peer has started again.
+ * {@code onUnreachable} and {@code onGone} when it sends to an absent peer, or when one of its peers closes. These
+ * calls are repeated only after the peer has started again.
  *
  * <p><b>Threads.</b> Any thread may call these methods, including from a receiver. One daemon thread,
  * {@code raft-local-network}, calls all receivers, survives their exceptions, and runs while any transport is started.

@@ -18,7 +18,8 @@ import java.util.Optional;
  *
  * <p><b>Interrupts.</b> The thread that delivers a frame may run the node's consensus step, and so write to other
  * peers. An interrupt would close the connection being written to. So never interrupt a thread that calls the
- * {@link Receiver}, except at shutdown. This includes the threads of an application's HTTP server that hosts the transport.
+ * {@link Receiver}, except at shutdown. This includes the threads of an application's HTTP server that hosts the
+ * transport.
  *
  * <p>A transport that wraps another must delegate the default methods too. The testkit's {@code TransportConformance}
  * checks an implementation against this contract.
