@@ -218,8 +218,7 @@ class FullDiskTest {
     @Test
     @DisplayName("steps down if it cannot commit in its term, and lets others try")
     void stepsDownIfItCannotCommit() {
-        TestServer leader = Setup.cluster(3).leader(1);
-        leader.sync();
+        TestServer leader = Setup.cluster(3).newlyElected(1);
         fillDisk(leader);
 
         for (long waited = 0; waited < 3 * ELECTION_TIMEOUT; waited += HEARTBEAT) {
@@ -227,6 +226,7 @@ class FullDiskTest {
             replyToHeartbeat(leader, 2, 1, 0);
             leader.advanceTime(HEARTBEAT);
         }
+        assertThat(leader.core().role()).isEqualTo(RaftRole.FOLLOWER);
         leader.advanceTime(15 * ELECTION_TIMEOUT);
 
         assertThat(leader.core().role()).isEqualTo(RaftRole.FOLLOWER);
