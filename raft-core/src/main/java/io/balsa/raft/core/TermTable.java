@@ -27,11 +27,7 @@ final class TermTable {
         assert last.equals(starts.isEmpty() ? base : lastPosition()) : "rows " + starts + " do not lead to " + last;
     }
 
-    /** The position just before the first entry. */
-    LogPosition base() {
-        return base;
-    }
-
+    /** The index just before the first entry. */
     long baseIndex() {
         return baseIndex;
     }

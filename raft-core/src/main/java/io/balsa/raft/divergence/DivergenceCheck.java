@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  * diverged server is quarantined, and later reports could reverse the result. Learners are checked, but do not count
  * toward the quorum.
  *
- * <p>Only the last {@value #MAX_CHECKPOINTS} checkpoints are kept, so a lagging server is compared once it has caught up. That
- * misses nothing, because a difference persists in all later hashes.
+ * <p>Only the last {@value #MAX_CHECKPOINTS} checkpoints are kept, so a lagging server is compared once it has caught
+ * up. That misses nothing, because a difference persists in all later hashes.
  *
  * <p>Not thread-safe.
  */

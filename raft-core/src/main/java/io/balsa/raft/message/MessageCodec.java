@@ -258,18 +258,19 @@ public final class MessageCodec {
             return (byte) (value ? 1 : 0);
         }
 
-        private void setOnlyPart(ByteBuffer out) {
+        /** Sets the result, for a message that fits in one buffer. */
+        private void output(ByteBuffer out) {
             parts = List.of(out.flip());
         }
 
         @Override
         public void onPreVote(PreVote request) {
-            setOnlyPart(put(header(PRE_VOTE, request, POSITION_BYTES), request.last()));
+            output(put(header(PRE_VOTE, request, POSITION_BYTES), request.last()));
         }
 
         @Override
         public void onPreVoteReply(PreVoteReply reply) {
-            setOnlyPart(header(PRE_VOTE_REPLY, reply, 2 * Long.BYTES + 1)
+            output(header(PRE_VOTE_REPLY, reply, 2 * Long.BYTES + 1)
                     .putLong(reply.requestTerm())
                     .put(flag(reply.granted()))
                     .putLong(reply.removedAt()));
@@ -277,13 +278,13 @@ public final class MessageCodec {
 
         @Override
         public void onRequestVote(RequestVote request) {
-            setOnlyPart(put(header(REQUEST_VOTE, request, POSITION_BYTES + 1), request.last())
+            output(put(header(REQUEST_VOTE, request, POSITION_BYTES + 1), request.last())
                     .put(flag(request.transfer())));
         }
 
         @Override
         public void onRequestVoteReply(RequestVoteReply reply) {
-            setOnlyPart(header(REQUEST_VOTE_REPLY, reply, 1 + 2 * Long.BYTES)
+            output(header(REQUEST_VOTE_REPLY, reply, 1 + 2 * Long.BYTES)
                     .put(flag(reply.granted()))
                     .putLong(reply.storeId())
                     .putLong(reply.removedAt()));
@@ -307,7 +308,7 @@ public final class MessageCodec {
 
         @Override
         public void onAppendEntriesAccepted(AppendEntriesAccepted reply) {
-            setOnlyPart(header(APPEND_ENTRIES_ACCEPTED, reply, 2 * Long.BYTES)
+            output(header(APPEND_ENTRIES_ACCEPTED, reply, 2 * Long.BYTES)
                     .putLong(reply.matchIndex())
                     .putLong(reply.storeId()));
         }
@@ -315,19 +316,19 @@ public final class MessageCodec {
         @Override
         public void onAppendEntriesRejected(AppendEntriesRejected reply) {
             ByteBuffer out = header(APPEND_ENTRIES_REJECTED, reply, Long.BYTES + POSITION_BYTES + Byte.BYTES);
-            setOnlyPart(put(out.putLong(reply.rejectedIndex()), reply.hint()).put(flag(reply.lost())));
+            output(put(out.putLong(reply.rejectedIndex()), reply.hint()).put(flag(reply.lost())));
         }
 
         @Override
         public void onHeartbeat(Heartbeat request) {
-            setOnlyPart(header(HEARTBEAT, request, 2 * Long.BYTES)
+            output(header(HEARTBEAT, request, 2 * Long.BYTES)
                     .putLong(request.leaderCommit())
                     .putLong(request.round()));
         }
 
         @Override
         public void onHeartbeatReply(HeartbeatReply reply) {
-            setOnlyPart(header(HEARTBEAT_REPLY, reply, 3 * Long.BYTES)
+            output(header(HEARTBEAT_REPLY, reply, 3 * Long.BYTES)
                     .putLong(reply.round())
                     .putLong(reply.storeId())
                     .putLong(reply.leasePromiseNanos()));
@@ -335,14 +336,12 @@ public final class MessageCodec {
 
         @Override
         public void onReadRequest(ReadRequest request) {
-            setOnlyPart(header(READ_REQUEST, request, Long.BYTES).putLong(request.id()));
+            output(header(READ_REQUEST, request, Long.BYTES).putLong(request.id()));
         }
 
         @Override
         public void onReadReply(ReadReply reply) {
-            setOnlyPart(header(READ_REPLY, reply, 2 * Long.BYTES)
-                    .putLong(reply.id())
-                    .putLong(reply.index()));
+            output(header(READ_REPLY, reply, 2 * Long.BYTES).putLong(reply.id()).putLong(reply.index()));
         }
 
         /** The data are not copied. */
@@ -362,22 +361,22 @@ public final class MessageCodec {
         @Override
         public void onInstallSnapshotReply(InstallSnapshotReply reply) {
             ByteBuffer out = header(INSTALL_SNAPSHOT_REPLY, reply, POSITION_BYTES + Long.BYTES);
-            setOnlyPart(put(out, reply.snapshot()).putLong(reply.received()));
+            output(put(out, reply.snapshot()).putLong(reply.received()));
         }
 
         @Override
         public void onTimeoutNow(TimeoutNow request) {
-            setOnlyPart(header(TIMEOUT_NOW, request, 0));
+            output(header(TIMEOUT_NOW, request, 0));
         }
 
         @Override
         public void onRepairRequest(RepairRequest request) {
-            setOnlyPart(header(REPAIR_REQUEST, request, Long.BYTES).putLong(request.id()));
+            output(header(REPAIR_REQUEST, request, Long.BYTES).putLong(request.id()));
         }
 
         @Override
         public void onRepairReply(RepairReply reply) {
-            setOnlyPart(header(REPAIR_REPLY, reply, 2 * Long.BYTES)
+            output(header(REPAIR_REPLY, reply, 2 * Long.BYTES)
                     .putLong(reply.id())
                     .putLong(reply.lastIndex()));
         }

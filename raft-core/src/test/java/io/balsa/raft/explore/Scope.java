@@ -126,10 +126,6 @@ final class Scope {
         return this;
     }
 
-    String name() {
-        return name;
-    }
-
     int servers() {
         return servers;
     }
