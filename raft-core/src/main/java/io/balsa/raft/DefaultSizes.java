@@ -40,32 +40,11 @@ final class DefaultSizes {
 
     private static RaftConfig withSizes(RaftConfig config, int command, int batch, int chunk) {
         long leastBudget = new MemoryShares.Given(command, batch, chunk).least();
-        return RaftConfig.builder()
+        return config.toBuilder()
                 .maxCommandBytes(command)
                 .maxBatchBytes(batch)
                 .snapshots(config.snapshots().withChunkBytes(chunk))
                 .memoryBudget(Math.max(leastBudget, config.memoryBudget()))
-                .electionTimeout(config.electionTimeout())
-                .heartbeatInterval(config.heartbeatInterval())
-                .closeTimeout(config.closeTimeout())
-                .preVote(config.preVote())
-                .checkQuorum(config.checkQuorum())
-                .batching(config.batching())
-                .pipelining(config.pipelining())
-                .maxInflightBytes(config.maxInflightBytes())
-                .maxPendingBytes(config.maxPendingBytes())
-                .maxPendingReads(config.maxPendingReads())
-                .maxInboxBytes(config.maxInboxBytes())
-                .logCacheBytes(config.logCacheBytes())
-                .idleStrategy(config.idleStrategy())
-                .leaseReads(config.leaseReads())
-                .maxClockDrift(config.maxClockDrift())
-                .maxSyncDelay(config.maxSyncDelay())
-                .silenceThreshold(config.silenceThreshold())
-                .catchUpTimeout(config.catchUpTimeout())
-                .transferOnClose(config.transferOnClose())
-                .forwardProposals(config.forwardProposals())
-                .divergenceInterval(config.divergenceInterval())
                 .build();
     }
 }

@@ -20,7 +20,12 @@ public final class RaftConfig {
 
     /** A builder initialized with the defaults. */
     public static Builder builder() {
-        return new Builder();
+        return new Builder(new RaftSettings());
+    }
+
+    /** Returns a builder that starts from these settings, including the derived ones. */
+    Builder toBuilder() {
+        return new Builder(set.copy());
     }
 
     /**
@@ -231,9 +236,11 @@ public final class RaftConfig {
     /** Collects settings, each documented at its accessor. Not thread-safe. */
     public static final class Builder {
 
-        private final RaftSettings set = new RaftSettings();
+        private final RaftSettings set;
 
-        private Builder() {}
+        private Builder(RaftSettings set) {
+            this.set = set;
+        }
 
         /** Sets {@link RaftConfig#electionTimeout}. */
         public Builder electionTimeout(Duration electionTimeout) {

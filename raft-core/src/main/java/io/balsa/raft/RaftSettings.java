@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The values behind {@link RaftConfig}, which explains them: changed by its builder only, and never once they are built. */
-final class RaftSettings {
+final class RaftSettings implements Cloneable {
 
     private static final Duration MIN_HEARTBEAT = Duration.ofMillis(1);
     private static final Duration MIN_TIMEOUT = Duration.ofMillis(10);
@@ -56,34 +56,13 @@ final class RaftSettings {
     boolean forwardProposals;
     int divergenceInterval = 1024;
 
+    /** Returns an independent copy: every field holds an immutable value. */
     RaftSettings copy() {
-        RaftSettings copy = new RaftSettings();
-        copy.electionTimeout = electionTimeout;
-        copy.heartbeatInterval = heartbeatInterval;
-        copy.closeTimeout = closeTimeout;
-        copy.preVote = preVote;
-        copy.checkQuorum = checkQuorum;
-        copy.maxCommandBytes = maxCommandBytes;
-        copy.maxBatchBytes = maxBatchBytes;
-        copy.batching = batching;
-        copy.pipelining = pipelining;
-        copy.maxInflightBytes = maxInflightBytes;
-        copy.maxPendingBytes = maxPendingBytes;
-        copy.maxPendingReads = maxPendingReads;
-        copy.maxInboxBytes = maxInboxBytes;
-        copy.logCacheBytes = logCacheBytes;
-        copy.memoryBudget = memoryBudget;
-        copy.idleStrategy = idleStrategy;
-        copy.snapshots = snapshots;
-        copy.leaseReads = leaseReads;
-        copy.maxClockDrift = maxClockDrift;
-        copy.maxSyncDelay = maxSyncDelay;
-        copy.silenceThreshold = silenceThreshold;
-        copy.catchUpTimeout = catchUpTimeout;
-        copy.transferOnClose = transferOnClose;
-        copy.forwardProposals = forwardProposals;
-        copy.divergenceInterval = divergenceInterval;
-        return copy;
+        try {
+            return (RaftSettings) super.clone();
+        } catch (CloneNotSupportedException e) {
+            throw new AssertionError(e);
+        }
     }
 
     /** Five election timeouts, if not set. */
