@@ -248,7 +248,7 @@ public final class RaftSession {
                 return commands.get(command.sequence()).answer().isDone();
             }
         };
-        new SessionExchange(route, retry, request, command.mayBeApplied(), asker).begin();
+        new SessionExchange(route, retry, request, command.mayBeApplied(), asker).attempt();
         return command.answer();
     }
 
@@ -350,7 +350,7 @@ public final class RaftSession {
                 return future.isDone();
             }
         };
-        new SessionExchange(route, retry, request, false, asker).begin();
+        new SessionExchange(route, retry, request, false, asker).attempt();
         return future;
     }
 }

@@ -64,16 +64,12 @@ final class SessionExchange {
         this.asker = asker;
     }
 
-    /** Makes the first attempt. */
-    void begin() {
-        attempt();
-    }
-
     private SessionChannel channel() {
         return Objects.requireNonNull(route.get());
     }
 
-    private void attempt() {
+    /** Sends the request once. A failure leads to the next attempt, if the retry policy allows one. */
+    void attempt() {
         attempts++;
         CompletableFuture<byte[]> answer;
         try {

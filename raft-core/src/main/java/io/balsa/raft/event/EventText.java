@@ -1,7 +1,5 @@
 package io.balsa.raft.event;
 
-import java.util.Map;
-
 /** The text form of an event without time and level: {@code node=1 leader_changed old_leader=0 new_leader=2}. */
 final class EventText {
 
@@ -20,9 +18,7 @@ final class EventText {
     private static void appendValue(StringBuilder out, Object value) {
         String text = String.valueOf(value);
         if (text.isEmpty() || text.chars().anyMatch(c -> c <= ' ' || c == '"')) {
-            StringBuilder quoted = new StringBuilder();
-            Json.write(quoted, Map.of("", text));
-            out.append(quoted, "{\"\":".length(), quoted.length() - 1);
+            Json.writeText(out, text);
         } else {
             out.append(text);
         }

@@ -35,7 +35,7 @@ final class Json {
         return value instanceof Number number && Double.isFinite(number.doubleValue());
     }
 
-    private static void writeText(StringBuilder out, String text) {
+    static void writeText(StringBuilder out, String text) {
         out.append('"');
         for (int i = 0; i < text.length(); i++) {
             char c = text.charAt(i);

@@ -38,7 +38,7 @@ public sealed interface SnapshotEvent extends RaftEvent {
 
         @Override
         public Map<String, Object> fields() {
-            return describe(this, sizeBytes, duration);
+            return describe(this, sizeBytes).with("duration", duration).toMap();
         }
     }
 
@@ -51,11 +51,7 @@ public sealed interface SnapshotEvent extends RaftEvent {
 
         @Override
         public Map<String, Object> fields() {
-            return new Fields()
-                    .with("index", index)
-                    .with("term", term)
-                    .with("size", sizeBytes)
-                    .toMap();
+            return describe(this, sizeBytes).toMap();
         }
     }
 
@@ -72,7 +68,7 @@ public sealed interface SnapshotEvent extends RaftEvent {
 
         @Override
         public Map<String, Object> fields() {
-            return describe(this, sizeBytes, duration);
+            return describe(this, sizeBytes).with("duration", duration).toMap();
         }
     }
 
@@ -85,11 +81,7 @@ public sealed interface SnapshotEvent extends RaftEvent {
 
         @Override
         public Map<String, Object> fields() {
-            return new Fields()
-                    .with("index", index)
-                    .with("term", term)
-                    .with("size", sizeBytes)
-                    .toMap();
+            return describe(this, sizeBytes).toMap();
         }
     }
 
@@ -106,16 +98,14 @@ public sealed interface SnapshotEvent extends RaftEvent {
 
         @Override
         public Map<String, Object> fields() {
-            return describe(this, sizeBytes, duration);
+            return describe(this, sizeBytes).with("duration", duration).toMap();
         }
     }
 
-    private static Map<String, Object> describe(SnapshotEvent event, long sizeBytes, Duration duration) {
+    private static Fields describe(SnapshotEvent event, long sizeBytes) {
         return new Fields()
                 .with("index", event.index())
                 .with("term", event.term())
-                .with("size", sizeBytes)
-                .with("duration", duration)
-                .toMap();
+                .with("size", sizeBytes);
     }
 }

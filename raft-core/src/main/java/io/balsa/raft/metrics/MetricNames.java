@@ -4,15 +4,9 @@ import java.time.Duration;
 import java.util.Map;
 
 /** Gives each metric its name, and says what it is. */
-final class MetricNames {
+record MetricNames(MetricVisitor visitor) {
 
     private static final double NANOS_PER_SECOND = 1e9;
-
-    private final MetricVisitor visitor;
-
-    MetricNames(MetricVisitor visitor) {
-        this.visitor = visitor;
-    }
 
     void visit(RaftMetrics metrics) {
         gauge("raft_uptime_seconds", "Time since the node started", seconds(metrics.uptime()));
