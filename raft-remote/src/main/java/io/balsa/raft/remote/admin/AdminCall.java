@@ -15,13 +15,13 @@ import io.balsa.raft.cluster.MembershipChange;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.remote.admin.json.AdminJson;
 import io.balsa.raft.remote.admin.json.ClusterIdentity;
+import io.balsa.raft.remote.admin.json.QueryParameters;
 import io.balsa.raft.remote.admin.json.Refusals;
 import io.balsa.raft.remote.admin.json.Reply;
 import io.balsa.raft.remote.http.HttpProblem;
 import io.balsa.raft.remote.http.Request;
 import io.balsa.raft.remote.http.Response;
 import io.balsa.raft.storage.SnapshotInfo;
-import io.balsa.raft.text.Numbers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -43,7 +43,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Runs one authorized admin request on its node, blocking the request's thread. */
-final class AdminCall {
+record AdminCall(RaftNode node, AddressBook addresses, Downloads downloads, Digests digests, Request request) {
 
     private static final Logger log = LoggerFactory.getLogger(AdminApi.class);
     private static final Duration LONGEST = Duration.ofMinutes(6); // more than a node lets a new member take
@@ -52,24 +52,10 @@ final class AdminCall {
     private static final int ALTER_ATTEMPTS = 3;
     private static final long NO_INDEX = -1; // where no membership stands, so a change on that condition is refused
 
-    private final RaftNode node;
-    private final AddressBook addresses;
-    private final Downloads downloads;
-    private final Digests digests;
-    private final Request request;
-
-    AdminCall(RaftNode node, AddressBook addresses, Downloads downloads, Digests digests, Request request) {
-        this.node = node;
-        this.addresses = addresses;
-        this.downloads = downloads;
-        this.digests = digests;
-        this.request = request;
-    }
-
     Response run(AdminRoute route) throws IOException {
         ClusterIdentity.check(request.exchange(), node, request.group());
         OptionalLong ifIndex = request.parameter(AdminRoute.IF_INDEX).stream()
-                .mapToLong(AdminCall::index)
+                .mapToLong(text -> QueryParameters.number(AdminRoute.IF_INDEX, text))
                 .findFirst();
         try {
             boolean reads = request.exchange().method().equals("GET");
@@ -86,19 +72,6 @@ final class AdminCall {
         } catch (IllegalArgumentException e) {
             throw new HttpProblem(400, String.valueOf(e.getMessage()));
         }
-    }
-
-    private static long index(String text) {
-        long index;
-        try {
-            index = Numbers.parseLong(text);
-        } catch (IllegalArgumentException e) {
-            index = NO_INDEX;
-        }
-        if (index < 0) {
-            throw new HttpProblem(400, AdminRoute.IF_INDEX + " must be a number, not '" + text + "'");
-        }
-        return index;
     }
 
     private String peerAddress(String text) {

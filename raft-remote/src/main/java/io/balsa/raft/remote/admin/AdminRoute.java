@@ -2,7 +2,8 @@ package io.balsa.raft.remote.admin;
 
 import io.balsa.raft.remote.http.HttpProblem;
 import java.util.List;
-import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * The parsed path of an admin request.
@@ -19,21 +20,23 @@ record AdminRoute(Kind kind, long id) {
 
     /** The admin resources. */
     enum Kind {
-        MEMBERS("GET, POST"),
-        MEMBER("DELETE"),
-        PROMOTE("POST"),
-        DEMOTE("POST"),
-        ADDRESS("POST"),
-        PRIORITY("POST"),
-        TRANSFER("POST"),
-        FEATURES("GET, POST"),
-        SNAPSHOT("GET, POST"),
-        EXPORT("GET"),
-        DIGEST("POST, DELETE");
+        MEMBERS("members", "GET, POST"),
+        MEMBER("members/{id}", "DELETE"),
+        PROMOTE("members/{id}/promote", "POST"),
+        DEMOTE("members/{id}/demote", "POST"),
+        ADDRESS("members/{id}/address", "POST"),
+        PRIORITY("members/{id}/priority", "POST"),
+        TRANSFER("transfer", "POST"),
+        FEATURES("features", "GET, POST"),
+        SNAPSHOT("snapshot", "GET, POST"),
+        EXPORT("snapshot/export", "GET"),
+        DIGEST("digest", "POST, DELETE");
 
+        private final Pattern path;
         private final String methods;
 
-        Kind(String methods) {
+        Kind(String path, String methods) {
+            this.path = Pattern.compile(path.replace("{id}", "([^/]*)"));
             this.methods = methods;
         }
 
@@ -59,49 +62,20 @@ record AdminRoute(Kind kind, long id) {
     }
 
     static AdminRoute of(String path) {
-        List<String> segments = List.of(path.replaceFirst("^" + PREFIX, "").split("/", -1));
-        Optional<Kind> kind = segments.get(0).equals("members") ? memberKind(segments) : otherKind(segments);
-        if (kind.isEmpty()) {
-            throw new HttpProblem(
-                    404,
-                    "unknown route; /admin/ has members, members/{id}, members/{id}/promote, demote, address"
-                            + " and priority, transfer, features, digest, snapshot and snapshot/export");
+        String below = path.replaceFirst("^" + PREFIX, "");
+        for (Kind kind : Kind.values()) {
+            Matcher match = kind.path.matcher(below);
+            if (match.matches()) {
+                return new AdminRoute(kind, match.groupCount() == 0 ? 0 : parseId(match.group(1)));
+            }
         }
-        return new AdminRoute(kind.get(), kind.get() == Kind.MEMBERS || segments.size() == 1 ? 0 : idIn(segments));
+        throw new HttpProblem(
+                404,
+                "unknown route; /admin/ has members, members/{id}, members/{id}/promote, demote, address"
+                        + " and priority, transfer, features, digest, snapshot and snapshot/export");
     }
 
-    private static Optional<Kind> memberKind(List<String> segments) {
-        return switch (segments.size()) {
-            case 1 -> Optional.of(Kind.MEMBERS);
-            case 2 -> Optional.of(Kind.MEMBER);
-            case 3 ->
-                switch (segments.get(2)) {
-                    case "promote" -> Optional.of(Kind.PROMOTE);
-                    case "demote" -> Optional.of(Kind.DEMOTE);
-                    case "address" -> Optional.of(Kind.ADDRESS);
-                    case "priority" -> Optional.of(Kind.PRIORITY);
-                    default -> Optional.empty();
-                };
-            default -> Optional.empty();
-        };
-    }
-
-    private static Optional<Kind> otherKind(List<String> segments) {
-        return switch (String.join("/", segments)) {
-            case "transfer" -> Optional.of(Kind.TRANSFER);
-            case "features" -> Optional.of(Kind.FEATURES);
-            case "digest" -> Optional.of(Kind.DIGEST);
-            case "snapshot" -> Optional.of(Kind.SNAPSHOT);
-            case "snapshot/export" -> Optional.of(Kind.EXPORT);
-            default -> Optional.empty();
-        };
-    }
-
-    private static long idIn(List<String> segments) {
-        String text = segments.get(1);
-        if (segments.get(0).equals("snapshot")) {
-            return 0;
-        }
+    private static long parseId(String text) {
         if (!text.matches("[1-9]\\d{0,17}")) {
             throw new HttpProblem(400, "'" + text + "' is not a node id");
         }

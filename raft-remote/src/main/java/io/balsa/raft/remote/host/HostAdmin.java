@@ -36,17 +36,11 @@ import org.slf4j.LoggerFactory;
 import tools.jackson.databind.JsonNode;
 
 /** The admin routes of a host. Each acts on this host only, and blocks the request's thread. */
-public final class HostAdmin {
+public record HostAdmin(RaftHost host) {
 
     private static final Logger LOG = LoggerFactory.getLogger(HostAdmin.class);
     private static final long WAIT_MINUTES = 6;
     private static final int MAX_FAILURES = 10;
-
-    private final RaftHost host;
-
-    public HostAdmin(RaftHost host) {
-        this.host = host;
-    }
 
     public List<Route> routes() {
         Set<String> members = Set.of("members");
@@ -63,7 +57,9 @@ public final class HostAdmin {
                         "replace",
                         Set.of("replace", "id", "address"),
                         body -> host.replaceHost(
-                                number(body, "replace"), number(body, "id"), StrictJson.text(body, "address"))));
+                                StrictJson.requiredNumber(body, "replace"),
+                                StrictJson.requiredNumber(body, "id"),
+                                StrictJson.text(body, "address"))));
     }
 
     private CompletableFuture<?> create(int group, JsonNode body) {
@@ -84,11 +80,6 @@ public final class HostAdmin {
     private CompletableFuture<GroupResults> endDrain() {
         host.endDrain();
         return CompletableFuture.completedFuture(new GroupResults(new TreeSet<>(), new TreeMap<>()));
-    }
-
-    private static long number(JsonNode body, String name) {
-        return StrictJson.number(body, name)
-                .orElseThrow(() -> new IllegalArgumentException("the body needs '" + name + "', a number"));
     }
 
     private static List<Member> members(JsonNode body) {

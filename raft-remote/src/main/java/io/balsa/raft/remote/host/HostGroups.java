@@ -12,13 +12,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** The groups of a host, as an endpoint serves them. */
-public final class HostGroups implements Groups {
-
-    private final RaftHost host;
-
-    public HostGroups(RaftHost host) {
-        this.host = host;
-    }
+public record HostGroups(RaftHost host) implements Groups {
 
     @Override
     public String cluster() {

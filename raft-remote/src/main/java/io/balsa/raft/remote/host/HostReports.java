@@ -95,24 +95,16 @@ public final class HostReports {
         Map<NodeId, String> addresses = host.clientAddresses().known();
         List<Map<String, Object>> list = new ArrayList<>();
         members.forEach((id, member) -> {
-            Map<String, Object> json = member(member, voters::contains);
+            Map<String, Object> json = AdminJson.member(member, voters::contains);
             Optional.ofNullable(addresses.get(id)).ifPresent(address -> json.put("clientAddress", address));
             list.add(json);
         });
         return list;
     }
 
-    private static Map<String, Object> member(Member member, Predicate<NodeId> isVoter) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("id", member.id().value());
-        json.put("address", member.address());
-        json.put("voter", isVoter.test(member.id()));
-        return json;
-    }
-
     /** A learner has a store id only while it recovers from a lost disk (ADR 25). */
     private static Map<String, Object> memberOfGroup(Member member, Membership membership) {
-        Map<String, Object> json = member(member, membership::isVoter);
+        Map<String, Object> json = AdminJson.member(member, membership::isVoter);
         json.put("priority", member.priority());
         json.put("recovering", !membership.isVoter(member.id()) && member.storeId() != 0);
         return json;

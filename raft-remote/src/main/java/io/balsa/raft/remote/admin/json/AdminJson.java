@@ -22,6 +22,7 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
@@ -82,14 +83,20 @@ public final class AdminJson {
         json.put("index", status.membership().equals(membership) ? status.membershipIndex() : null);
         List<Map<String, Object>> members = new ArrayList<>();
         for (Member member : membership.members().values()) {
-            Map<String, Object> one = new LinkedHashMap<>();
-            one.put("id", member.id().value());
-            one.put("address", member.address());
-            one.put("voter", membership.isVoter(member.id()));
+            Map<String, Object> one = member(member, membership::isVoter);
             one.put("priority", member.priority());
             members.add(one);
         }
         json.put("members", members);
+        return json;
+    }
+
+    /** Returns a member's id, address and voting right, in a map to which the caller may add. */
+    public static Map<String, Object> member(Member member, Predicate<NodeId> isVoter) {
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("id", member.id().value());
+        json.put("address", member.address());
+        json.put("voter", isVoter.test(member.id()));
         return json;
     }
 
@@ -146,8 +153,7 @@ public final class AdminJson {
         if (voter != null && !voter.isBoolean()) {
             throw new IllegalArgumentException("'voter' must be true or false");
         }
-        long id = StrictJson.number(body, "id")
-                .orElseThrow(() -> new IllegalArgumentException("the body needs 'id', a number"));
+        long id = StrictJson.requiredNumber(body, "id");
         return new NewMember(
                 id,
                 StrictJson.text(body, "address"),
@@ -171,8 +177,7 @@ public final class AdminJson {
 
     /** Reads a member's new priority and checks its range. */
     public static int readPriority(byte[] json) {
-        long priority = StrictJson.number(StrictJson.object(json, Set.of("priority")), "priority")
-                .orElseThrow(() -> new IllegalArgumentException("the body needs 'priority', a number"));
+        long priority = StrictJson.requiredNumber(StrictJson.object(json, Set.of("priority")), "priority");
         if (priority < 0 || priority > Member.MAX_PRIORITY) {
             throw new IllegalArgumentException("priority must be 0 to " + Member.MAX_PRIORITY);
         }

@@ -105,10 +105,7 @@ public final class StatusJson {
         Membership membership = status.membership();
         List<Map<String, Object>> members = new ArrayList<>();
         for (Member member : membership.members().values()) {
-            Map<String, Object> one = new LinkedHashMap<>();
-            one.put("id", member.id().value());
-            one.put("address", member.address());
-            one.put("voter", membership.voters().contains(member.id()));
+            Map<String, Object> one = AdminJson.member(member, membership.voters()::contains);
             if (membership.isJoint()) {
                 one.put("outgoingVoter", membership.outgoingVoters().contains(member.id()));
             }

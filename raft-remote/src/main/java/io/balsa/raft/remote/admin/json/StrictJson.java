@@ -124,4 +124,10 @@ public final class StrictJson {
                 .map(JsonNode::stringValue)
                 .orElseThrow(() -> new IllegalArgumentException("the body needs '" + name + "', a string"));
     }
+
+    /** Returns an integer field that must be present. */
+    public static long requiredNumber(JsonNode object, String name) {
+        return number(object, name)
+                .orElseThrow(() -> new IllegalArgumentException("the body needs '" + name + "', a number"));
+    }
 }
