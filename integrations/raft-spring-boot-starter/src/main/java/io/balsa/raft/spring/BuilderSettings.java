@@ -15,13 +15,7 @@ import java.util.stream.Stream;
 import org.springframework.boot.convert.ApplicationConversionService;
 
 /** Applies properties to the builder methods of the same name, so that the starter repeats no setting or default. */
-final class BuilderSettings {
-
-    private final Variables variables;
-
-    BuilderSettings(Variables variables) {
-        this.variables = variables;
-    }
+record BuilderSettings(Variables variables) {
 
     /** Spring lists the settings by precedence, so of several spellings of one setting the first wins. */
     <B> B apply(String prefix, Map<String, String> settings, B builder) {

@@ -30,7 +30,6 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.MissingNode;
@@ -270,7 +269,6 @@ public final class AdminCommands {
                         && options.group() == 0
                         && options.client().findHosts().isEmpty()) {
                     throw new CommandFailure(
-                            ExitCode.FAILED,
                             "the server that answered has no feature levels; upgrade it, or enable its admin API");
                 }
                 throw e;
@@ -311,8 +309,7 @@ public final class AdminCommands {
                 return activate();
             }
             if (action != null || library != null || application != null) {
-                throw new ParameterException(
-                        spec.commandLine(), "use 'features' or 'features activate [--library N] [--application N]'");
+                throw usageError("use 'features' or 'features activate [--library N] [--application N]'");
             }
             return list();
         }

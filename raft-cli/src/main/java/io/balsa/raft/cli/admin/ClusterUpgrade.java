@@ -119,7 +119,7 @@ final class ClusterUpgrade {
     private int report(Coverage coverage, String verdict) throws CommandFailure {
         coverage.warnings().forEach(output::warn);
         if (coverage.isComplete() && coverage.succeeded() == 0) {
-            throw new CommandFailure(ExitCode.FAILED, "hosts " + coverage.hosts() + " have no groups");
+            throw new CommandFailure("hosts " + coverage.hosts() + " have no groups");
         }
         Map<String, Object> json = coverage.json();
         json.put("raised", raised);

@@ -3,7 +3,6 @@ package io.balsa.raft.cli.admin;
 import io.balsa.raft.Levels;
 import io.balsa.raft.SupportedLevels;
 import io.balsa.raft.cli.common.CommandFailure;
-import io.balsa.raft.cli.common.ExitCode;
 import io.balsa.raft.cli.common.LevelText;
 import io.balsa.raft.cli.common.Output;
 import io.balsa.raft.remote.admin.json.AdminJson;
@@ -69,10 +68,8 @@ final class LevelCensus {
     void requireSupportOf(int library) throws CommandFailure {
         for (Map.Entry<Long, Set<SupportedLevels>> server : supported.entrySet()) {
             if (server.getValue().stream().anyMatch(range -> range.maxLibrary() < library)) {
-                throw new CommandFailure(
-                        ExitCode.FAILED,
-                        "server " + server.getKey() + " does not support library level " + library
-                                + ", so no group was changed");
+                throw new CommandFailure("server " + server.getKey() + " does not support library level " + library
+                        + ", so no group was changed");
             }
         }
     }

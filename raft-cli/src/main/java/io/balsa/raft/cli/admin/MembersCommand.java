@@ -37,12 +37,10 @@ public final class MembersCommand extends Subcommand {
         JsonNode members = survey.reports().stream()
                 .max(Comparator.comparingLong(MembersCommand::rank)
                         .thenComparingLong(answer -> answer.path("index").asLong(0)))
-                .orElseThrow(() -> new CommandFailure(
-                        ExitCode.FAILED,
-                        "no server answers: "
-                                + survey.responses().stream()
-                                        .map(Survey.Response::error)
-                                        .toList()));
+                .orElseThrow(() -> new CommandFailure("no server answers: "
+                        + survey.responses().stream()
+                                .map(Survey.Response::error)
+                                .toList()));
         List<String> lines = new ArrayList<>();
         lines.add("membership at index " + members.path("index").asString()
                 + (members.path("joint").asBoolean(false) ? ", changing" : "") + ", reported by server "

@@ -70,8 +70,7 @@ final class BackupDirectory {
         }
         disk.createDirectory();
         requireUsable();
-        Closeable lock = disk.lock(LOCK)
-                .orElseThrow(() -> new CommandFailure(ExitCode.FAILED, "another backup is writing to " + path));
+        Closeable lock = disk.lock(LOCK).orElseThrow(() -> new CommandFailure("another backup is writing to " + path));
         try {
             requireUsable(); // another backup may have finished meanwhile
             deletePartialFiles();
@@ -85,7 +84,6 @@ final class BackupDirectory {
     private void requireUsable() throws IOException, CommandFailure {
         if (Files.exists(manifest())) {
             throw new CommandFailure(
-                    ExitCode.FAILED,
                     path + " already holds a complete backup, written at " + Files.getLastModifiedTime(manifest())
                             + "; nothing was backed up now. Give each backup a new directory");
         }
@@ -93,7 +91,7 @@ final class BackupDirectory {
             try (DirectoryStream<Path> others = Files.newDirectoryStream(
                     path, file -> !HARMLESS.contains(file.getFileName().toString()))) {
                 if (others.iterator().hasNext()) {
-                    throw new CommandFailure(ExitCode.FAILED, path + " is neither empty nor an incomplete backup");
+                    throw new CommandFailure(path + " is neither empty nor an incomplete backup");
                 }
             }
         }
@@ -118,7 +116,7 @@ final class BackupDirectory {
         try (BufferedReader in = Manifest.reader(file)) {
             return Origin.parse(Objects.requireNonNullElse(in.readLine(), ""));
         } catch (IOException e) {
-            throw new CommandFailure(ExitCode.FAILED, "cannot use " + file + ": " + e.getMessage());
+            throw new CommandFailure("cannot use " + file + ": " + e.getMessage());
         }
     }
 

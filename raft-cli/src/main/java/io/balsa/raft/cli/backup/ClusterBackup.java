@@ -151,7 +151,6 @@ public final class ClusterBackup {
 
     private CommandFailure foreign(String reason) {
         return new CommandFailure(
-                ExitCode.FAILED,
                 "cannot resume the incomplete backup in " + directory + ": " + reason + "; use a new directory");
     }
 
@@ -205,17 +204,14 @@ public final class ClusterBackup {
     }
 
     private CommandFailure unwritable(IOException cause) {
-        return new CommandFailure(
-                ExitCode.FAILED,
-                "cannot use the directory " + directory + ": "
-                        + (cause instanceof FileSystemException ? cause.toString() : cause.getMessage())
-                        + "; the backup is incomplete. Repair that or free some space, and repeat the command");
+        return new CommandFailure("cannot use the directory " + directory + ": "
+                + (cause instanceof FileSystemException ? cause.toString() : cause.getMessage())
+                + "; the backup is incomplete. Repair that or free some space, and repeat the command");
     }
 
     private void finish(Origin origin, Coverage coverage) throws IOException, CommandFailure {
         if (coverage.succeeded() == 0) {
-            throw new CommandFailure(
-                    ExitCode.FAILED, "hosts " + coverage.hosts() + " have no groups, so nothing was backed up");
+            throw new CommandFailure("hosts " + coverage.hosts() + " have no groups, so nothing was backed up");
         }
         Manifest.Writer manifest = directory.complete(origin, now(), coverage);
         Map<String, Object> json = json(origin, coverage);

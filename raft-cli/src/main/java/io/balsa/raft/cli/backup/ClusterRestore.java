@@ -66,7 +66,6 @@ public final class ClusterRestore {
             Origin origin = manifest.isPresent() ? manifest.get().origin() : originWithoutManifest();
             if (cluster.isPresent() && !cluster.get().equals(origin.cluster())) {
                 throw new CommandFailure(
-                        ExitCode.FAILED,
                         "the backup comes from cluster '" + origin.cluster() + "', not from '" + cluster.get() + "'");
             }
             verify(origin, manifest);
@@ -83,7 +82,7 @@ public final class ClusterRestore {
             }
             report(origin, identity);
         } catch (IOException e) {
-            throw new CommandFailure(ExitCode.FAILED, "cannot read the backup in " + backup + ": " + e);
+            throw new CommandFailure("cannot read the backup in " + backup + ": " + e);
         }
     }
 
@@ -110,15 +109,14 @@ public final class ClusterRestore {
             return BackupDirectory.readOrigin(backup.manifest());
         }
         Origin origin = backup.readMarker()
-                .orElseThrow(() -> new CommandFailure(
-                        ExitCode.FAILED, backup + " holds no backup of all groups: it has no manifest"));
+                .orElseThrow(() -> new CommandFailure(backup + " holds no backup of all groups: it has no manifest"));
         tolerate("the backup in " + backup + " is incomplete, and may lack any number of groups");
         return origin;
     }
 
     private void tolerate(String defect) throws CommandFailure {
         if (tolerance == Tolerance.REFUSE) {
-            throw new CommandFailure(ExitCode.FAILED, defect + "; nothing was restored; " + REMEDY);
+            throw new CommandFailure(defect + "; nothing was restored; " + REMEDY);
         }
         complete = false;
         output.warn(defect);
@@ -150,7 +148,7 @@ public final class ClusterRestore {
         }
         progress.finish();
         if (intact.isEmpty()) {
-            throw new CommandFailure(ExitCode.FAILED, "the backup in " + backup + " has no intact group");
+            throw new CommandFailure("the backup in " + backup + " has no intact group");
         }
         if (!corrupt.isEmpty()) {
             tolerate("the backup has no intact file for " + Output.groups(corrupt.size()));

@@ -1,5 +1,7 @@
 package io.balsa.raft.cli.backup;
 
+import static io.balsa.raft.remote.admin.json.StrictJson.requiredNumber;
+
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.remote.admin.json.AdminJson;
@@ -52,14 +54,14 @@ record Manifest(Origin origin, List<Long> withoutHosts, SortedMap<Integer, Entry
                 JsonNode json = StrictJson.readObject(bytesOf(line));
                 if (json.has("groups")) {
                     if (!StrictJson.text(json, "checksum").equals(hex((int) checksum.getValue()))
-                            || number(json, "groups") != groups.size()
+                            || requiredNumber(json, "groups") != groups.size()
                             || in.readLine() != null) {
                         throw new IOException("it does not match its checksum");
                     }
                     return new Manifest(origin, withoutHosts(first), groups);
                 }
                 checksum.update(bytesOf(line));
-                groups.put(Math.toIntExact(number(json, "group")), entry(json));
+                groups.put(Math.toIntExact(requiredNumber(json, "group")), entry(json));
             }
             throw new IOException("it is truncated");
         } catch (IllegalArgumentException | ArithmeticException e) {
@@ -82,11 +84,10 @@ record Manifest(Origin origin, List<Long> withoutHosts, SortedMap<Integer, Entry
 
     private static Entry entry(JsonNode json) {
         return new Entry(
-                number(json, "index"), number(json, "term"), number(json, "bytes"), StrictJson.text(json, "checksum"));
-    }
-
-    private static long number(JsonNode json, String name) {
-        return StrictJson.number(json, name).orElseThrow(() -> new IllegalArgumentException(name + " is missing"));
+                requiredNumber(json, "index"),
+                requiredNumber(json, "term"),
+                requiredNumber(json, "bytes"),
+                StrictJson.text(json, "checksum"));
     }
 
     private static byte[] bytesOf(String line) {

@@ -7,6 +7,11 @@ public final class CommandFailure extends Exception {
 
     private final int exitCode;
 
+    /** Creates a failure with the exit code {@link ExitCode#FAILED}. */
+    public CommandFailure(String sentence) {
+        this(ExitCode.FAILED, sentence);
+    }
+
     public CommandFailure(int exitCode, String sentence) {
         super(sentence);
         this.exitCode = exitCode;

@@ -3,7 +3,6 @@ package io.balsa.raft.cli.common;
 import java.util.Set;
 import picocli.AutoComplete;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 
 /** {@code balsa completion}: lets a shell complete the commands and options of this program. */
@@ -21,7 +20,7 @@ public final class CompletionCommand extends Subcommand {
     @Override
     public Integer call() {
         if (!SHELLS.contains(shell)) {
-            throw new ParameterException(spec.commandLine(), "completion supports bash and zsh, not " + shell);
+            throw usageError("completion supports bash and zsh, not " + shell);
         }
         var program = spec.commandLine().getParent();
         out().println(AutoComplete.bash(program.getCommandName(), program));

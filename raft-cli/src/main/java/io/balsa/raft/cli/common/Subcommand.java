@@ -3,6 +3,7 @@ package io.balsa.raft.cli.common;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** The base of the commands that print a result and return an exit code. */
@@ -21,5 +22,10 @@ public abstract class Subcommand implements Callable<Integer> {
         PrintWriter err = spec.commandLine().getErr();
         err.println(spec.root().name() + ": " + line);
         err.flush();
+    }
+
+    /** Returns an error that exits with {@link ExitCode#USAGE} and points to this command's help. */
+    protected final ParameterException usageError(String sentence) {
+        return new ParameterException(spec.commandLine(), sentence);
     }
 }

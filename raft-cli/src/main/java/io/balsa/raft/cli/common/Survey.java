@@ -128,7 +128,6 @@ public final class Survey {
                     .findFirst();
             if (difference.isPresent()) {
                 throw new CommandFailure(
-                        ExitCode.FAILED,
                         "--cluster names different clusters: " + response.server() + " " + difference.get());
             }
         }

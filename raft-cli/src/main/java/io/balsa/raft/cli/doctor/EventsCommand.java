@@ -39,7 +39,7 @@ public final class EventsCommand extends Subcommand {
             try {
                 analysis.read(file);
             } catch (IOException e) {
-                throw new CommandFailure(ExitCode.FAILED, file + " cannot be read: " + e);
+                throw new CommandFailure(file + " cannot be read: " + e);
             }
         }
         PrintWriter out = out();

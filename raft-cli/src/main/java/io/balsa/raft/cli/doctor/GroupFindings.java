@@ -10,17 +10,7 @@ import java.util.Set;
 import java.util.function.Function;
 
 /** The findings that need a comparison of a group's replicas. Each names the first group that it applies to. */
-final class GroupFindings {
-
-    private final Census census;
-    private final Set<Long> answering;
-    private final boolean hosted;
-
-    GroupFindings(Census census, Set<Long> answering, boolean hosted) {
-        this.census = census;
-        this.answering = answering;
-        this.hosted = hosted;
-    }
+record GroupFindings(Census census, Set<Long> answering, boolean hosted) {
 
     private Optional<Diagnosis> first(Finding finding, Function<GroupView, Optional<String>> check) {
         List<String> found = census.groups().stream()

@@ -1,7 +1,6 @@
 package io.balsa.raft.cli.host;
 
 import io.balsa.raft.cli.common.CommandFailure;
-import io.balsa.raft.cli.common.ExitCode;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.text.Lists;
@@ -83,7 +82,7 @@ final class CreateGroupCommand extends GroupCommands.EachGroup {
             return;
         }
         if (deleted.isPresent()) {
-            throw new CommandFailure(ExitCode.FAILED, deleted.get().problem());
+            throw new CommandFailure(deleted.get().problem());
         }
         for (Member voter : voters) {
             levels.create(voter.id().value(), group, voters);
@@ -95,7 +94,7 @@ final class CreateGroupCommand extends GroupCommands.EachGroup {
             throws CommandFailure {
         Optional<String> loss = group.needsRecovery(hosts.running().keySet());
         if (loss.isPresent()) {
-            throw new CommandFailure(ExitCode.FAILED, loss.get());
+            throw new CommandFailure(loss.get());
         }
         Replica current = group.current();
         List<Long> missing = current.memberIds().stream()
@@ -107,10 +106,8 @@ final class CreateGroupCommand extends GroupCommands.EachGroup {
             if (ifNotExists && acceptable) {
                 return;
             }
-            throw new CommandFailure(
-                    ExitCode.FAILED,
-                    "it already exists on host " + current.host()
-                            + (acceptable ? "; --if-not-exists accepts that" : ", but not as requested"));
+            throw new CommandFailure("it already exists on host " + current.host()
+                    + (acceptable ? "; --if-not-exists accepts that" : ", but not as requested"));
         }
         for (long id : missing) {
             if (current.hasLived()) {

@@ -149,7 +149,7 @@ public final class GroupCommands {
                 GroupView view = hosts.view(group);
                 Optional<String> loss = view.needsRecovery(hosts.running().keySet());
                 if (loss.isPresent()) {
-                    throw new CommandFailure(ExitCode.FAILED, loss.get());
+                    throw new CommandFailure(loss.get());
                 }
                 if (view.on(host).isEmpty()) {
                     target.join(group, view.seedsFor(host));

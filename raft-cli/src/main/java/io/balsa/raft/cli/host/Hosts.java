@@ -61,10 +61,10 @@ public final class Hosts {
             }
         }
         if (clients.isEmpty()) {
-            throw new CommandFailure(ExitCode.FAILED, String.join("; ", errors()));
+            throw new CommandFailure(String.join("; ", errors()));
         }
         if (reports.stream().map(Survey::isOfHost).distinct().count() > 1) {
-            throw new CommandFailure(ExitCode.FAILED, "--cluster names both hosts and standalone nodes");
+            throw new CommandFailure("--cluster names both hosts and standalone nodes");
         }
     }
 
@@ -135,10 +135,8 @@ public final class Hosts {
     public HostClient require(long id) throws CommandFailure {
         HostClient client = clients.get(id);
         if (client == null) {
-            throw new CommandFailure(
-                    ExitCode.FAILED,
-                    "host " + id + " is not among the running hosts " + clients.keySet()
-                            + ": start it and add its client address to --cluster");
+            throw new CommandFailure("host " + id + " is not among the running hosts " + clients.keySet()
+                    + ": start it and add its client address to --cluster");
         }
         return client;
     }
@@ -176,7 +174,6 @@ public final class Hosts {
         List<Replica> reports = ask(group);
         if (reports.stream().noneMatch(Replica::isStored)) {
             throw new CommandFailure(
-                    ExitCode.FAILED,
                     reports.stream().anyMatch(Replica::isDeleted)
                             ? "it was deleted"
                             : "it has no replica on hosts " + clients.keySet());

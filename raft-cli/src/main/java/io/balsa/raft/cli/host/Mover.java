@@ -1,7 +1,6 @@
 package io.balsa.raft.cli.host;
 
 import io.balsa.raft.cli.common.CommandFailure;
-import io.balsa.raft.cli.common.ExitCode;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.remote.admin.AdminClient;
 import io.balsa.raft.remote.admin.HttpCallException;
@@ -67,7 +66,7 @@ final class Mover {
             Duration limit = copying ? timeout : Collections.min(List.of(timeout, PATIENCE));
             if (System.nanoTime() - stepNanos > limit.toNanos()) {
                 withdrawUnreachedLearner();
-                throw new CommandFailure(ExitCode.FAILED, awaited);
+                throw new CommandFailure(awaited);
             }
             pause = stepNanos == before ? pause : FIRST_PAUSE_MILLIS;
             TimeUnit.MILLISECONDS.sleep(pause);

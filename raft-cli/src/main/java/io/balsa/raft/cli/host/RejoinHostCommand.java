@@ -1,7 +1,6 @@
 package io.balsa.raft.cli.host;
 
 import io.balsa.raft.cli.common.CommandFailure;
-import io.balsa.raft.cli.common.ExitCode;
 import io.balsa.raft.remote.admin.HostClient;
 import java.time.Duration;
 import java.util.HashMap;
@@ -38,7 +37,6 @@ final class RejoinHostCommand extends BulkCommand {
                     .toList();
             if (groups.isEmpty()) {
                 throw new CommandFailure(
-                        ExitCode.FAILED,
                         "found no group of host " + id + ": check the id, and add one of its peers to --cluster");
             }
             SortedMap<Integer, String> lost = new TreeMap<>();

@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -69,15 +68,13 @@ final class ReplaceHostCommand extends BulkCommand {
                             > 0) {
                 return finish(hosts, groups, affected.size() - remaining.size());
             }
-            Set<Integer> joined = views.stream()
-                    .filter(view -> view.on(newId).isPresent())
-                    .map(GroupView::group)
-                    .collect(Collectors.toSet());
-            for (Replica group : remaining) {
-                if (!joined.contains(group.group())) {
-                    successor.join(group.group(), seeds(group));
+            for (GroupView view : views) {
+                if (isUnfinished(view.current())) {
+                    if (view.on(newId).isEmpty()) {
+                        successor.join(view.group(), view.seedsFor(newId));
+                    }
+                    correctAddress(view.current());
                 }
-                correctAddress(group);
             }
             hosts.running().values().forEach(this::replaceOn);
             HostCommands.pause();
@@ -94,7 +91,6 @@ final class ReplaceHostCommand extends BulkCommand {
                 .noneMatch(group ->
                         group.member(oldId).or(() -> group.member(newId)).isPresent())) {
             throw new CommandFailure(
-                    ExitCode.FAILED,
                     "found no group of host " + oldId + ": check the id, and add one of its peers to --cluster");
         }
         for (Replica group : groups) {
@@ -105,7 +101,6 @@ final class ReplaceHostCommand extends BulkCommand {
             }
             if (group.member(oldId).isPresent() && group.hasVoter(newId) && !group.isChanging()) {
                 throw new CommandFailure(
-                        ExitCode.FAILED,
                         "hosts " + oldId + " and " + newId + " are both members of group " + group.group());
             }
         }
@@ -114,19 +109,11 @@ final class ReplaceHostCommand extends BulkCommand {
                 boolean same = member.address().equals(address);
                 boolean vacated = member.id().value() == oldId && !running.contains(oldId);
                 if (member.id().value() == newId ? !same && group.hasVoter(newId) : same && !vacated) {
-                    throw new CommandFailure(
-                            ExitCode.FAILED,
-                            "host " + member.id().value() + " has the address " + member.address() + " in group "
-                                    + group.group());
+                    throw new CommandFailure("host " + member.id().value() + " has the address " + member.address()
+                            + " in group " + group.group());
                 }
             }
         }
-    }
-
-    private List<Member> seeds(Replica group) {
-        return group.members().stream()
-                .filter(member -> member.id().value() != newId)
-                .toList();
     }
 
     /** An attempt with a mistyped address leaves learners that can never catch up. */

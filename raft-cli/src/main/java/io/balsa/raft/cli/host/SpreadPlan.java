@@ -35,7 +35,7 @@ final class SpreadPlan {
     SpreadPlan(Hosts hosts, List<Member> added, Set<Long> emptied, int minVoters) throws CommandFailure {
         Collection<GroupView> groups = hosts.groups().values();
         if (groups.isEmpty()) {
-            throw new CommandFailure(ExitCode.FAILED, "hosts " + hosts.running().keySet() + " have no groups");
+            throw new CommandFailure("hosts " + hosts.running().keySet() + " have no groups");
         }
         SortedMap<Integer, Placement.Members> members = new TreeMap<>();
         for (GroupView group : groups) {
@@ -49,7 +49,6 @@ final class SpreadPlan {
         for (long target : targets) {
             if (!hosts.running().containsKey(target)) {
                 throw new CommandFailure(
-                        ExitCode.FAILED,
                         "host " + target + " does not answer: start it and add its client address to --cluster, or"
                                 + " name it in --empty");
             }
@@ -66,14 +65,14 @@ final class SpreadPlan {
     private Placement.Members read(Hosts hosts, GroupView group) throws CommandFailure {
         Replica current = group.current();
         if (current.members().isEmpty()) {
-            throw new CommandFailure(ExitCode.FAILED, current.problem());
+            throw new CommandFailure(current.problem());
         }
         Optional<String> split = group.split();
         if (split.isPresent()) {
-            throw new CommandFailure(ExitCode.FAILED, split.get());
+            throw new CommandFailure(split.get());
         }
         if (current.membershipIndex() < 0) {
-            throw new CommandFailure(ExitCode.FAILED, "host " + current.host() + " runs an older release: upgrade it");
+            throw new CommandFailure("host " + current.host() + " runs an older release: upgrade it");
         }
         group.lostQuorum(hosts.running().keySet())
                 .filter(loss -> warnings.isEmpty())
@@ -101,8 +100,7 @@ final class SpreadPlan {
         String address = ServerUrls.peerAddress(host.address(), Membership.ofVoters(List.of(example)));
         for (Map.Entry<Long, String> known : addresses.entrySet()) {
             if ((known.getKey() == id) != known.getValue().equals(address)) {
-                throw new CommandFailure(
-                        ExitCode.FAILED, "host " + known.getKey() + " has the address " + known.getValue());
+                throw new CommandFailure("host " + known.getKey() + " has the address " + known.getValue());
             }
         }
         addresses.put(id, address);
@@ -124,7 +122,7 @@ final class SpreadPlan {
         try {
             return new Placement(members, targets, emptied, minVoters);
         } catch (IllegalArgumentException tooFewHosts) {
-            throw new CommandFailure(ExitCode.FAILED, String.valueOf(tooFewHosts.getMessage()));
+            throw new CommandFailure(String.valueOf(tooFewHosts.getMessage()));
         }
     }
 
@@ -142,7 +140,6 @@ final class SpreadPlan {
     void requireKnownHosts() throws CommandFailure {
         if (!unknown.isEmpty()) {
             throw new CommandFailure(
-                    ExitCode.FAILED,
                     "hosts " + unknown + " do not answer, and no running host shares a group with them: check the ids"
                             + " and --cluster, or leave them out of --empty if they are gone");
         }

@@ -47,10 +47,8 @@ public final class ForceMembershipCommand extends Subcommand {
     public Integer call() {
         Member survivor = survivor();
         if (!yes) {
-            throw new ParameterException(
-                    spec.commandLine(),
-                    "this may lose acknowledged writes; if the quorum is permanently lost, stop all servers,"
-                            + " copy this directory, and add --yes");
+            throw usageError("this may lose acknowledged writes; if the quorum is permanently lost, stop all servers,"
+                    + " copy this directory, and add --yes");
         }
         ForcedMembership forced = group.store(data).forceMembership(Membership.ofVoters(List.of(survivor)));
         PrintWriter out = out();

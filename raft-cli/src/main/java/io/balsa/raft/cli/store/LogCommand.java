@@ -2,9 +2,11 @@ package io.balsa.raft.cli.store;
 
 import io.balsa.raft.cli.common.CommandFailure;
 import io.balsa.raft.cli.common.ExitCode;
+import io.balsa.raft.cli.common.Output;
 import io.balsa.raft.cli.common.ProgressOption;
 import io.balsa.raft.cli.common.Subcommand;
 import io.balsa.raft.remote.admin.json.StrictJson;
+import io.balsa.raft.storage.LogEntry;
 import io.balsa.raft.storage.StorageException;
 import io.balsa.raft.storage.file.CorruptionException;
 import io.balsa.raft.storage.file.StoreInspection;
@@ -13,13 +15,10 @@ import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Function;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** {@code balsa log}: inspects the data directory of any Balsa application. */
 @Command(
@@ -38,15 +37,11 @@ import picocli.CommandLine.Spec;
             LogCommand.Groups.class,
             LogSnapshotCommand.class
         })
-public final class LogCommand implements Runnable {
-
-    @Spec
-    @SuppressWarnings("NullAway.Init") // set by picocli
-    private CommandSpec spec;
+public final class LogCommand extends Subcommand {
 
     @Override
-    public void run() {
-        throw new ParameterException(spec.commandLine(), "a command is missing: info, dump, verify or snapshot");
+    public Integer call() {
+        throw usageError("a command is missing: info, dump, verify or snapshot");
     }
 
     /** What the commands have in common: they open a store and say what they find. */
@@ -78,16 +73,8 @@ public final class LogCommand implements Runnable {
             }
         }
 
-        CommandSpec spec() {
-            return spec;
-        }
-
-        boolean json() {
-            return json;
-        }
-
-        void printJson(Map<String, @Nullable Object> answer) {
-            out().println(StrictJson.line(answer));
+        Output output() {
+            return new Output(spec, json, progress);
         }
 
         StoreInspection.Progress progress() {
@@ -146,11 +133,7 @@ public final class LogCommand implements Runnable {
         int look(StoreInspection store) {
             warnIfInUse(store);
             StoreReport report = store.overview(progress());
-            if (json()) {
-                printJson(LogJson.report(report));
-            } else {
-                LogText.lines(report).forEach(out()::println);
-            }
+            output().print(LogJson.report(report), String.join(System.lineSeparator(), LogText.lines(report)));
             return complain(report);
         }
     }
@@ -166,17 +149,7 @@ public final class LogCommand implements Runnable {
         @Override
         int look(StoreInspection store) {
             StoreReport report = store.verify(progress());
-            if (json()) {
-                printJson(LogJson.verdict(report));
-            } else if (report.isSound()) {
-                out().println("sound: " + LogText.log(report.log()) + "; snapshots: "
-                        + report.snapshots().size());
-            } else {
-                out().println("damaged: "
-                        + (report.refusals().isEmpty()
-                                ? "a server can still start with this store"
-                                : "a server cannot start with this store"));
-            }
+            output().print(LogJson.verdict(report), LogText.verdict(report));
             return complain(report);
         }
     }
@@ -196,8 +169,7 @@ public final class LogCommand implements Runnable {
         @Override
         int look(StoreInspection store) {
             if (from < 1 || to < from) {
-                throw new ParameterException(
-                        spec().commandLine(), "expected 1 <= --from <= --to, got " + from + " and " + to);
+                throw usageError("expected 1 <= --from <= --to, got " + from + " and " + to);
             }
             warnIfInUse(store);
             StoreReport report = store.overview(progress());
@@ -215,14 +187,10 @@ public final class LogCommand implements Runnable {
 
         /** In pieces, as whoever reads this may have enough. */
         private void print(StoreInspection store, long first, long last) {
+            Function<LogEntry, String> format =
+                    output().json() ? entry -> StrictJson.line(LogJson.entry(entry)) : LogText::entry;
             for (long next = first; next <= last && !out().checkError(); next += AT_ONCE) {
-                store.entries(next, Math.min(last, next + AT_ONCE - 1), entry -> {
-                    if (json()) {
-                        printJson(LogJson.entry(entry));
-                    } else {
-                        out().println(LogText.entry(entry));
-                    }
-                });
+                store.entries(next, Math.min(last, next + AT_ONCE - 1), entry -> out().println(format.apply(entry)));
             }
         }
     }

@@ -1,13 +1,12 @@
 package io.balsa.raft.cli.store;
 
-import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.remote.admin.json.AdminJson;
 import io.balsa.raft.storage.LogEntry;
 import io.balsa.raft.storage.SnapshotInfo;
 import io.balsa.raft.storage.file.CorruptionException;
 import io.balsa.raft.storage.file.StoreReport;
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -76,15 +75,9 @@ final class LogJson {
     }
 
     private static List<Map<String, Object>> members(Membership membership) {
-        List<Map<String, Object>> members = new ArrayList<>();
-        for (Member member : membership.members().values()) {
-            Map<String, Object> one = new LinkedHashMap<>();
-            one.put("id", member.id().value());
-            one.put("address", member.address());
-            one.put("voter", membership.isVoter(member.id()));
-            members.add(one);
-        }
-        return members;
+        return membership.members().values().stream()
+                .map(member -> AdminJson.member(member, membership::isVoter))
+                .toList();
     }
 
     private static Map<String, @Nullable Object> snapshot(StoreReport.Snapshot snapshot) {

@@ -8,15 +8,15 @@ import io.balsa.raft.cli.common.ProgressOption;
 import io.balsa.raft.cli.common.Subcommand;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.NodeIdentity;
-import io.balsa.raft.remote.admin.json.StrictJson;
 import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.SnapshotInfo;
 import io.balsa.raft.storage.SnapshotSource;
 import io.balsa.raft.storage.file.NioDisk;
 import io.balsa.raft.storage.file.StoreInspection;
 import java.io.IOException;
-import java.io.PrintWriter;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,28 +27,21 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code balsa log snapshot}: offline snapshot export and import. */
 @Command(
         name = "snapshot",
         description = "Exports a snapshot from a store, or creates a store from one.",
         subcommands = {LogSnapshotCommand.Export.class, LogSnapshotCommand.Import.class})
-final class LogSnapshotCommand implements Runnable {
+final class LogSnapshotCommand extends Subcommand {
 
     private static final int PIECE_BYTES = 256 * 1024;
 
-    @Spec
-    @SuppressWarnings("NullAway.Init") // set by picocli
-    private CommandSpec spec;
-
     @Override
-    public void run() {
-        throw new ParameterException(spec.commandLine(), "a command is missing: export or import");
+    public Integer call() {
+        throw usageError("a command is missing: export or import");
     }
 
     private static Map<String, @Nullable Object> json(String cluster, SnapshotInfo info) {
@@ -87,21 +80,15 @@ final class LogSnapshotCommand implements Runnable {
                     .filter(last -> index == null || last.index() == index)
                     .findFirst();
             if (wanted.isEmpty()) {
-                throw new CommandFailure(
-                        ExitCode.FAILED,
-                        "the store has no such snapshot; available: "
-                                + store.snapshots().stream()
-                                        .map(last -> "index " + last.index())
-                                        .toList());
+                throw new CommandFailure("the store has no such snapshot; available: "
+                        + store.snapshots().stream()
+                                .map(last -> "index " + last.index())
+                                .toList());
             }
             String cluster = store.identity().cluster();
             try (SnapshotSource source = store.openSnapshot(wanted.get())) {
                 save(new ExportedSnapshot(cluster, source.info()), source);
-                if (json()) {
-                    printJson(LogSnapshotCommand.json(cluster, source.info()));
-                } else {
-                    out().println(sentence(source.info()) + ", in " + file);
-                }
+                output().print(json(cluster, source.info()), sentence(source.info()) + ", in " + file);
             }
             return ExitCode.OK;
         }
@@ -116,8 +103,7 @@ final class LogSnapshotCommand implements Runnable {
                         StandardOpenOption.CREATE,
                         StandardOpenOption.TRUNCATE_EXISTING,
                         StandardOpenOption.WRITE)) {
-                    writeAll(out, ByteBuffer.wrap(head.header()));
-                    copy(source, out);
+                    copy(head, source, Channels.newOutputStream(out));
                     out.force(true);
                     whole = true;
                 } finally {
@@ -127,25 +113,20 @@ final class LogSnapshotCommand implements Runnable {
                 }
                 Files.move(part, file);
             } catch (IOException e) {
-                throw new CommandFailure(ExitCode.FAILED, "the file " + file + " cannot be written: " + reasonOf(e));
+                throw new CommandFailure("the file " + file + " cannot be written: " + reasonOf(e));
             }
         }
 
-        private void copy(SnapshotSource source, FileChannel out) throws IOException {
+        private void copy(ExportedSnapshot head, SnapshotSource source, OutputStream out) throws IOException {
+            out.write(head.header());
             StoreInspection.Progress progress = progress();
             ByteBuffer piece = ByteBuffer.allocate(PIECE_BYTES);
             long size = source.info().sizeBytes();
             long next = 0;
             while (next < size) {
                 next += source.read(next, piece.clear());
-                writeAll(out, piece.flip());
+                out.write(piece.array(), 0, piece.position());
                 progress.read(next, size);
-            }
-        }
-
-        private static void writeAll(FileChannel out, ByteBuffer bytes) throws IOException {
-            while (bytes.hasRemaining()) {
-                out.write(bytes);
             }
         }
     }
@@ -233,13 +214,10 @@ final class LogSnapshotCommand implements Runnable {
         }
 
         final void print(ExportedSnapshot planted) {
-            PrintWriter out = out();
-            if (json) {
-                out.println(StrictJson.line(LogSnapshotCommand.json(planted.cluster(), planted.info())));
-            } else {
-                out.println("server " + id + " of cluster '" + planted.cluster() + "' starts from the "
-                        + sentence(planted.info()));
-            }
+            output().print(
+                            json(planted.cluster(), planted.info()),
+                            "server " + id + " of cluster '" + planted.cluster() + "' starts from the "
+                                    + sentence(planted.info()));
         }
     }
 }

@@ -44,7 +44,7 @@ final class LogText {
         return lines;
     }
 
-    static String log(StoreReport.Log log) {
+    private static String log(StoreReport.Log log) {
         long first = log.base().index() + 1;
         long last = log.last().index();
         return (first > last
@@ -55,6 +55,14 @@ final class LogText {
                 + (log.segments() == 1 ? " file" : " files") + " of " + log.bytes() + " bytes"
                 + (log.tornRuns() > 0 ? ", " + log.tornRuns() + " torn at the tail" : "")
                 + (log.closed() ? ", closed cleanly" : ", not closed");
+    }
+
+    static String verdict(StoreReport report) {
+        if (report.isSound()) {
+            return "sound: " + log(report.log()) + "; snapshots: "
+                    + report.snapshots().size();
+        }
+        return "damaged: a server " + (report.refusals().isEmpty() ? "can still" : "cannot") + " start with this store";
     }
 
     private static String membership(Membership membership) {

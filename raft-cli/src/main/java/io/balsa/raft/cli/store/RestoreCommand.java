@@ -66,12 +66,10 @@ public final class RestoreCommand extends LogSnapshotCommand.Seeding {
         try {
             group.store(data).forceMembership(alone);
         } catch (StorageException e) {
-            throw new CommandFailure(
-                    ExitCode.FAILED,
-                    e.getMessage() + "; the restore is incomplete: "
-                            + (group.id().isPresent()
-                                    ? "finish it with force-membership --group"
-                                    : "empty " + data + " and repeat it"));
+            throw new CommandFailure(e.getMessage() + "; the restore is incomplete: "
+                    + (group.id().isPresent()
+                            ? "finish it with force-membership --group"
+                            : "empty " + data + " and repeat it"));
         }
         print(backup);
     }

@@ -2,7 +2,6 @@ package io.balsa.raft.cli.store;
 
 import io.balsa.raft.ExportedSnapshot;
 import io.balsa.raft.cli.common.CommandFailure;
-import io.balsa.raft.cli.common.ExitCode;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.storage.file.Disk;
@@ -36,10 +35,8 @@ public final class Seed {
             throws CommandFailure {
         Naming same = exported -> {
             if (cluster.isPresent() && !exported.cluster().equals(cluster.get())) {
-                throw new CommandFailure(
-                        ExitCode.FAILED,
-                        "the snapshot in " + file + " comes from cluster '" + exported.cluster() + "', not from '"
-                                + cluster.get() + "'");
+                throw new CommandFailure("the snapshot in " + file + " comes from cluster '" + exported.cluster()
+                        + "', not from '" + cluster.get() + "'");
             }
             return exported.cluster();
         };
@@ -63,7 +60,7 @@ public final class Seed {
             return exported;
         } catch (IOException e) {
             String reason = e.getMessage() == null ? e.getClass().getSimpleName() : e.getMessage();
-            throw new CommandFailure(ExitCode.FAILED, "the snapshot in " + file + " cannot be used: " + reason);
+            throw new CommandFailure("the snapshot in " + file + " cannot be used: " + reason);
         }
     }
 

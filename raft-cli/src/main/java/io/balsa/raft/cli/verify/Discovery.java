@@ -2,7 +2,6 @@ package io.balsa.raft.cli.verify;
 
 import io.balsa.raft.cli.common.ClusterOptions;
 import io.balsa.raft.cli.common.CommandFailure;
-import io.balsa.raft.cli.common.ExitCode;
 import io.balsa.raft.cli.common.Survey;
 import io.balsa.raft.cli.host.GroupView;
 import io.balsa.raft.cli.host.Hosts;
@@ -43,8 +42,7 @@ final class Discovery {
             }
         }
         if (replicas.isEmpty()) {
-            throw new CommandFailure(
-                    ExitCode.FAILED, errors.isEmpty() ? "the hosts have no groups" : String.join("; ", errors));
+            throw new CommandFailure(errors.isEmpty() ? "the hosts have no groups" : String.join("; ", errors));
         }
     }
 

@@ -7,9 +7,9 @@ import io.balsa.raft.Outcome;
 import io.balsa.raft.examples.Directories;
 import io.balsa.raft.examples.kvstore.client.KvClient;
 import io.balsa.raft.examples.kvstore.demo.LocalCluster;
-import io.balsa.raft.examples.kvstore.protocol.Json;
 import io.balsa.raft.remote.admin.HttpAnswer;
 import io.balsa.raft.remote.admin.HttpCallException;
+import io.balsa.raft.remote.admin.json.StrictJson;
 import io.balsa.raft.text.Durations;
 import java.io.IOException;
 import java.net.URI;
@@ -245,12 +245,7 @@ final class OperatedCluster {
                 + attempt(() -> {
                     HttpAnswer answer = client.admin()
                             .http()
-                            .sendLongRunning(
-                                    method,
-                                    path,
-                                    body.isEmpty()
-                                            ? new byte[0]
-                                            : Json.write(body).toArray());
+                            .sendLongRunning(method, path, body.isEmpty() ? new byte[0] : StrictJson.write(body));
                     String reply = new String(answer.body(), UTF_8);
                     assertThat(answer.status())
                             .as("%s %s: %s", method, path, reply)

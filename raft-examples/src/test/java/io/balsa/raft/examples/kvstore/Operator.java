@@ -6,9 +6,9 @@ import io.balsa.raft.Outcome;
 import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.examples.kvstore.client.KvClient;
 import io.balsa.raft.examples.kvstore.demo.LocalCluster;
-import io.balsa.raft.examples.kvstore.protocol.Json;
 import io.balsa.raft.remote.admin.HttpAnswer;
 import io.balsa.raft.remote.admin.HttpCallException;
+import io.balsa.raft.remote.admin.json.StrictJson;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -90,7 +90,7 @@ final class Operator {
         LocalCluster.await(PATIENCE, () -> {
             long leader = awaitLeader();
             KvClient client = new KvClient(List.of(cluster.client(leader)), PATIENCE, KvClient.UnknownOutcome.FAIL);
-            byte[] bytes = body.isEmpty() ? new byte[0] : Json.write(body).toArray();
+            byte[] bytes = body.isEmpty() ? new byte[0] : StrictJson.write(body);
             HttpAnswer answer;
             try {
                 answer = client.admin().http().sendLongRunning(method, path, bytes);

@@ -2,37 +2,28 @@ package io.balsa.raft.examples.kvstore.cli;
 
 import io.balsa.raft.cli.common.ClusterOptions;
 import io.balsa.raft.cli.common.CommandFailure;
-import io.balsa.raft.cli.common.ExitCode;
 import io.balsa.raft.cli.common.ShellText;
+import io.balsa.raft.cli.common.Subcommand;
 import io.balsa.raft.examples.kvstore.client.KvClient;
 import io.balsa.raft.examples.kvstore.client.KvClient.UnknownOutcome;
 import io.balsa.raft.examples.kvstore.protocol.HttpUrls;
 import io.balsa.raft.remote.admin.HttpAnswer;
 import io.balsa.raft.remote.admin.json.StrictJson;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Path;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 import tools.jackson.databind.JsonNode;
 
 /** Base class of the commands that read or write keys. */
-abstract class ClientCommand implements Callable<Integer> {
+abstract class ClientCommand extends Subcommand {
 
     @Mixin
     final ClusterOptions options = new ClusterOptions();
 
     @Option(names = "--json", description = "Print a JSON object.")
     boolean asJson;
-
-    @Spec
-    @SuppressWarnings("NullAway.Init") // set by picocli
-    CommandSpec spec;
 
     /** What those share that are about one key. */
     abstract static class OfKey extends ClientCommand {
@@ -50,23 +41,19 @@ abstract class ClientCommand implements Callable<Integer> {
         }
 
         final CommandFailure noSuchKey() {
-            return new CommandFailure(ExitCode.FAILED, "there is no key " + ShellText.quoted(key));
+            return new CommandFailure("there is no key " + ShellText.quoted(key));
         }
-    }
-
-    final PrintWriter out() {
-        return spec.commandLine().getOut();
     }
 
     final void oneOf(boolean first, boolean second, String sentence) {
         if (first == second) {
-            throw new ParameterException(spec.commandLine(), sentence);
+            throw usageError(sentence);
         }
     }
 
     final KvClient client(UnknownOutcome unknownOutcome) {
         if (options.group() != 0) {
-            throw new ParameterException(spec.commandLine(), "the store has only group 0");
+            throw usageError("the store has only group 0");
         }
         return new KvClient(options.client(), unknownOutcome);
     }
@@ -80,8 +67,7 @@ abstract class ClientCommand implements Callable<Integer> {
     static JsonNode successOf(HttpAnswer answer) throws CommandFailure {
         JsonNode body = answer.json();
         if (answer.status() != 200) {
-            throw new CommandFailure(
-                    ExitCode.FAILED, body.path("error").asString("the server answered " + answer.status()));
+            throw new CommandFailure(body.path("error").asString("the server answered " + answer.status()));
         }
         return body;
     }
@@ -95,9 +81,7 @@ abstract class ClientCommand implements Callable<Integer> {
     }
 
     static CommandFailure cannot(String what, Path file, IOException cause) {
-        return new CommandFailure(
-                ExitCode.FAILED,
-                "the file " + file + " cannot be " + what + " ("
-                        + cause.getClass().getSimpleName() + ")");
+        return new CommandFailure("the file " + file + " cannot be " + what + " ("
+                + cause.getClass().getSimpleName() + ")");
     }
 }

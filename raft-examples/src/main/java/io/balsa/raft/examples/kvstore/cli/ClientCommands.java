@@ -9,6 +9,7 @@ import io.balsa.raft.examples.kvstore.protocol.HttpUrls;
 import io.balsa.raft.examples.kvstore.protocol.Json;
 import io.balsa.raft.examples.kvstore.state.Bytes;
 import io.balsa.raft.remote.admin.HttpAnswer;
+import io.balsa.raft.remote.admin.json.StrictJson;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -119,8 +120,8 @@ public final class ClientCommands {
             if (file == null && !asJson) {
                 String text = Bytes.owned(value.get())
                         .asText()
-                        .orElseThrow(() -> new CommandFailure(
-                                ExitCode.FAILED, "the value is not UTF-8 text; get it with --file or --json"));
+                        .orElseThrow(
+                                () -> new CommandFailure("the value is not UTF-8 text; get it with --file or --json"));
                 out().println(text); // an empty one is a line, too
             }
             return ExitCode.OK;
@@ -179,10 +180,10 @@ public final class ClientCommands {
             Map<String, @Nullable String> body = new LinkedHashMap<>();
             body.put("expect", expectation.expect);
             body.put("value", value);
-            HttpAnswer answer = ask("POST", path("/cas"), Json.write(body).toArray());
+            HttpAnswer answer = ask("POST", path("/cas"), StrictJson.write(body));
             if (answer.status() == 409) {
                 JsonNode mismatch = answer.json();
-                throw new CommandFailure(ExitCode.FAILED, "nothing was changed: " + describe(mismatch));
+                throw new CommandFailure("nothing was changed: " + describe(mismatch));
             }
             print(successOf(answer), "");
             return ExitCode.OK;
@@ -210,7 +211,7 @@ public final class ClientCommands {
 
         @Override
         public Integer call() throws CommandFailure {
-            byte[] body = Json.write(Map.of("by", by)).toArray();
+            byte[] body = StrictJson.write(Map.of("by", by));
             JsonNode answer = successOf(ask("POST", path("/increment"), body));
             print(answer, answer.path("value").asString());
             return ExitCode.OK;
@@ -248,8 +249,7 @@ public final class ClientCommands {
             oneOf(ttl != null, never, "an expire needs DURATION or --never, and not both");
             Map<String, @Nullable Long> body =
                     Collections.singletonMap("ttlMillis", ttl == null ? null : ttl.toMillis());
-            JsonNode answer =
-                    successOf(ask("POST", path("/expire"), Json.write(body).toArray()));
+            JsonNode answer = successOf(ask("POST", path("/expire"), StrictJson.write(body)));
             if (!answer.path("existed").asBoolean(false)) {
                 throw noSuchKey();
             }
@@ -432,7 +432,7 @@ public final class ClientCommands {
         @Override
         public Integer call() throws CommandFailure {
             if (!yes) {
-                throw new ParameterException(spec.commandLine(), "this removes every key; add --yes to confirm");
+                throw usageError("this removes every key; add --yes to confirm");
             }
             print(successOf(ask("POST", "/flush", NOTHING)), "");
             return ExitCode.OK;

@@ -3,6 +3,7 @@ package io.balsa.raft.examples.kvstore.cli;
 import io.balsa.raft.cli.common.CommandFailure;
 import io.balsa.raft.cli.common.CommandLines;
 import io.balsa.raft.cli.common.ExitCode;
+import io.balsa.raft.cli.common.Subcommand;
 import io.balsa.raft.event.EventLevel;
 import io.balsa.raft.event.EventLogConfig;
 import io.balsa.raft.examples.kvstore.http.ClientSecurity;
@@ -24,21 +25,18 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** {@code kvstore server}: runs one server until SIGTERM or Ctrl-C. */
 @Command(name = "server", description = "Runs one server of a cluster, until SIGTERM or Ctrl-C.")
-public final class ServerCommand implements Callable<Integer> {
+public final class ServerCommand extends Subcommand {
 
     private final Function<ServerSettings, KvServer.Parts> parts;
 
@@ -164,10 +162,6 @@ public final class ServerCommand implements Callable<Integer> {
     @Option(names = "--stop-with-stdin", hidden = true, description = "Stop when standard input ends.")
     private boolean stopWithStdin;
 
-    @Spec
-    @SuppressWarnings("NullAway.Init") // set by picocli
-    private CommandSpec spec;
-
     /** The server that users run. */
     public ServerCommand() {
         this(KvServer.Parts::usual);
@@ -189,7 +183,7 @@ public final class ServerCommand implements Callable<Integer> {
             if (stopWithStdin) {
                 stopWithStdin();
             }
-            PrintWriter out = spec.commandLine().getOut();
+            PrintWriter out = out();
             String answers = server.clientAddress().toString();
             out.println(
                     json
@@ -203,7 +197,7 @@ public final class ServerCommand implements Callable<Integer> {
             return ExitCode.OK;
         } catch (CompletionException e) {
             Throwable cause = e.getCause() == null ? e : e.getCause();
-            throw new CommandFailure(ExitCode.FAILED, "the server failed: " + cause.getMessage());
+            throw new CommandFailure("the server failed: " + cause.getMessage());
         }
     }
 

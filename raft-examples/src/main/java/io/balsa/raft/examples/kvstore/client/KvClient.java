@@ -2,10 +2,10 @@ package io.balsa.raft.examples.kvstore.client;
 
 import io.balsa.raft.examples.kvstore.protocol.HttpContract;
 import io.balsa.raft.examples.kvstore.protocol.HttpUrls;
-import io.balsa.raft.examples.kvstore.protocol.Json;
 import io.balsa.raft.remote.admin.AdminClient;
 import io.balsa.raft.remote.admin.ClusterHttpClient;
 import io.balsa.raft.remote.admin.HttpAnswer;
+import io.balsa.raft.remote.admin.json.StrictJson;
 import java.net.URI;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -105,7 +105,7 @@ public final class KvClient {
         Map<String, @Nullable String> body = new LinkedHashMap<>();
         body.put("expect", expect);
         body.put("value", value);
-        HttpAnswer answer = send("POST", pathOf(key) + "/cas", Json.write(body).toArray(), UnknownOutcome.FAIL);
+        HttpAnswer answer = send("POST", pathOf(key) + "/cas", StrictJson.write(body), UnknownOutcome.FAIL);
         if (answer.status() == 409) {
             return Optional.of(answer.json());
         }

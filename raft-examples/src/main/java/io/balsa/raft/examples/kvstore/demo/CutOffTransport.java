@@ -12,21 +12,13 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /** A transport that silently drops all messages, in both directions, while its server is partitioned. */
-public final class CutOffTransport implements Transport {
+public record CutOffTransport(Transport network, BooleanSupplier isCutOff) implements Transport {
 
     /** On a demo server's standard input, starts the partition. */
     public static final byte CUT_OFF = '-';
 
     /** Ends the partition. */
     public static final byte HEAL = '+';
-
-    private final Transport network;
-    private final BooleanSupplier isCutOff;
-
-    public CutOffTransport(Transport network, BooleanSupplier isCutOff) {
-        this.network = network;
-        this.isCutOff = isCutOff;
-    }
 
     @Override
     public void bind() {

@@ -1,6 +1,7 @@
 package io.balsa.raft.examples.kvstore.demo;
 
 import io.balsa.raft.cli.common.ExitCode;
+import io.balsa.raft.cli.common.Subcommand;
 import io.balsa.raft.examples.Directories;
 import io.balsa.raft.remote.admin.json.StrictJson;
 import io.balsa.raft.text.Endpoint;
@@ -9,20 +10,17 @@ import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Help.Ansi;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** {@code kvstore demo}: shows that killing the leader loses no acknowledged write. */
 @Command(
         name = "demo",
         description = "Runs three local servers, kills the leader under load, and checks that no acknowledged"
                 + " write is lost. Takes about 30 seconds. With --serve, you inject the faults from a browser.")
-public final class DemoCommand implements Callable<Integer> {
+public final class DemoCommand extends Subcommand {
 
     @Option(names = "--keep", description = "Keep the servers' files.")
     private boolean keep;
@@ -39,14 +37,9 @@ public final class DemoCommand implements Callable<Integer> {
                     + " authentication (default: ${FALLBACK-VALUE}, any free port).")
     private @Nullable Endpoint serve;
 
-    @Spec
-    @SuppressWarnings("NullAway.Init") // set by picocli
-    private CommandSpec spec;
-
     @Override
     public Integer call() throws IOException {
-        PrintWriter out =
-                json ? spec.commandLine().getErr() : spec.commandLine().getOut();
+        PrintWriter out = json ? spec.commandLine().getErr() : out();
         Path directory = Files.createTempDirectory("balsa-demo-");
         if (serve != null) {
             serve(serve, directory, out);
@@ -67,7 +60,7 @@ public final class DemoCommand implements Callable<Integer> {
             }
         }
         if (json) {
-            spec.commandLine().getOut().println(StrictJson.line(Map.of("everyCheckHeld", held)));
+            out().println(StrictJson.line(Map.of("everyCheckHeld", held)));
         }
         return held ? ExitCode.OK : ExitCode.FAILED;
     }

@@ -1,6 +1,7 @@
 package io.balsa.raft.examples.kvstore.http;
 
 import io.balsa.raft.Applied;
+import io.balsa.raft.examples.kvstore.protocol.HttpContract;
 import io.balsa.raft.examples.kvstore.protocol.Json;
 import io.balsa.raft.examples.kvstore.state.Bytes;
 import io.balsa.raft.examples.kvstore.state.KeyScan;
@@ -8,7 +9,6 @@ import io.balsa.raft.examples.kvstore.state.KvCodec;
 import io.balsa.raft.examples.kvstore.state.KvCommand;
 import io.balsa.raft.examples.kvstore.state.KvEntry;
 import io.balsa.raft.examples.kvstore.state.KvResult;
-import io.balsa.raft.examples.kvstore.state.KvSummary;
 import io.balsa.raft.remote.admin.json.Reply;
 import io.balsa.raft.remote.http.Response;
 import java.nio.charset.StandardCharsets;
@@ -59,7 +59,7 @@ final class KvAnswers {
     /** The most frequent reply needs no JSON library, which is slow until the JIT has compiled it. */
     private static Response position(Applied applied) {
         String json = "{\"index\":" + applied.index() + ",\"term\":" + applied.term() + "}";
-        return Response.of(200, "application/json", json.getBytes(StandardCharsets.US_ASCII));
+        return Response.of(200, HttpContract.JSON, json.getBytes(StandardCharsets.US_ASCII));
     }
 
     private static String reasonIn(KvResult result) {
@@ -115,15 +115,6 @@ final class KvAnswers {
         Json.putValue(json, "value", Optional.of(entry.value()));
         OptionalLong ttl = entry.ttlMillis(now);
         json.put("ttlMillis", ttl.isPresent() ? ttl.getAsLong() : null);
-        return json;
-    }
-
-    static Map<String, Object> summary(KvSummary summary) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("keys", summary.keys());
-        json.put("expiring", summary.expiring());
-        json.put("valueBytes", summary.valueBytes());
-        json.put("timeMillis", summary.timeMillis());
         return json;
     }
 }

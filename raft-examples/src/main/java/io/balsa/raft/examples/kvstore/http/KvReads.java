@@ -52,7 +52,7 @@ record KvReads<T>(Function<KvState, T> query, Function<T, Response> answer, ToLo
             case KEYS -> keys(match(query));
             case SCAN -> scan(match(query), query);
             case SIZE -> new KvReads<>(KvState::summary, summary -> Reply.json(200, Map.of("size", summary.keys())));
-            case STORE -> new KvReads<>(KvState::summary, summary -> Reply.json(200, KvAnswers.summary(summary)));
+            case STORE -> new KvReads<>(KvState::summary, summary -> Reply.json(200, summary));
             case TTL -> ttl(route.key());
             default -> query.wantsJson() ? entry(route.key()) : value(route.key());
         };

@@ -38,7 +38,7 @@ final class KvRequests {
         }
         try {
             return switch (route.kind()) {
-                case CAS -> Json.readCompareAndSet(route.key(), body);
+                case CAS -> Json.compareAndSet(route.key(), StrictJson.object(body, Set.of("expect", "value")));
                 case INCREMENT -> increment(route.key(), StrictJson.optionalObject(body, Set.of("by")));
                 case EXPIRE -> expire(route.key(), StrictJson.object(body, Set.of(TTL)));
                 case BATCH -> StrictJson.parse(body, KvRequests::batch);

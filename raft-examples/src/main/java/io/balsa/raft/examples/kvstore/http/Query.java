@@ -1,6 +1,7 @@
 package io.balsa.raft.examples.kvstore.http;
 
 import io.balsa.raft.examples.kvstore.protocol.HttpUrls;
+import io.balsa.raft.remote.admin.json.QueryParameters;
 import io.balsa.raft.remote.http.HttpProblem;
 import java.net.URI;
 import java.util.ArrayList;
@@ -75,6 +76,6 @@ record Query(Map<String, String> parameters, List<String> names) {
 
     OptionalLong number(String name) {
         String text = parameters.get(name);
-        return text == null ? OptionalLong.empty() : OptionalLong.of(Route.number(name, text));
+        return text == null ? OptionalLong.empty() : OptionalLong.of(QueryParameters.number(name, text));
     }
 }

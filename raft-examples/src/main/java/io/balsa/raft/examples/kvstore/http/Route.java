@@ -4,7 +4,6 @@ import io.balsa.raft.examples.kvstore.protocol.HttpUrls;
 import io.balsa.raft.remote.admin.AdminApi;
 import io.balsa.raft.remote.http.HttpProblem;
 import io.balsa.raft.remote.http.Right;
-import io.balsa.raft.text.Numbers;
 import java.net.URI;
 import java.util.List;
 import java.util.Map;
@@ -118,23 +117,5 @@ public record Route(Kind kind, String key) {
         } catch (IllegalArgumentException e) {
             throw new HttpProblem(400, String.valueOf(e.getMessage()));
         }
-    }
-
-    /**
-     * A whole number in a query.
-     *
-     * @throws HttpProblem if it is something else
-     */
-    static long number(String name, String text) {
-        long number;
-        try {
-            number = Numbers.parseLong(text);
-        } catch (IllegalArgumentException e) {
-            number = -1;
-        }
-        if (number < 0) {
-            throw new HttpProblem(400, name + " must be a number, not '" + text + "'");
-        }
-        return number;
     }
 }

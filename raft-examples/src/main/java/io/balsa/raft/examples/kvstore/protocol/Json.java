@@ -2,11 +2,9 @@ package io.balsa.raft.examples.kvstore.protocol;
 
 import io.balsa.raft.examples.kvstore.state.Bytes;
 import io.balsa.raft.examples.kvstore.state.KvCommand;
-import io.balsa.raft.remote.admin.json.StrictJson;
 import java.util.Base64;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
@@ -14,15 +12,6 @@ import tools.jackson.databind.JsonNode;
 public final class Json {
 
     private Json() {}
-
-    public static Bytes write(Object value) {
-        return Bytes.owned(StrictJson.write(value));
-    }
-
-    /** What {@code POST /kv/{key}/cas} asks for: {@code {"expect": …, "value": …}}, both a string or null. */
-    public static KvCommand.CompareAndSet readCompareAndSet(String key, byte[] json) {
-        return compareAndSet(key, StrictJson.object(json, Set.of("expect", "value")));
-    }
 
     public static KvCommand.CompareAndSet compareAndSet(String key, JsonNode body) {
         return new KvCommand.CompareAndSet(key, textOrNull(body, "expect"), textOrNull(body, "value"));

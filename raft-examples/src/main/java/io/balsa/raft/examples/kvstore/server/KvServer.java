@@ -2,7 +2,6 @@ package io.balsa.raft.examples.kvstore.server;
 
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.cli.common.CommandFailure;
-import io.balsa.raft.cli.common.ExitCode;
 import io.balsa.raft.cli.store.Seed;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.examples.kvstore.http.KvApi;
@@ -35,21 +34,6 @@ public final class KvServer implements AutoCloseable {
     private final ExpiryTicker ticker;
     private final URI clientAddress;
     private final Optional<ServerPage> page;
-
-    private KvServer(
-            RaftNode node,
-            KvHttpServer http,
-            LeaderAnnouncer announcer,
-            ExpiryTicker ticker,
-            URI clientAddress,
-            Optional<ServerPage> page) {
-        this.node = node;
-        this.http = http;
-        this.announcer = announcer;
-        this.ticker = ticker;
-        this.clientAddress = clientAddress;
-        this.page = page;
-    }
 
     /**
      * What a server is made of, besides its settings: where tests put other parts in.
@@ -90,18 +74,19 @@ public final class KvServer implements AutoCloseable {
                         parts.disk(),
                         (bytes, total) -> {});
             }
-            return start(settings, parts, http);
+            return new KvServer(settings, parts, http);
         } catch (RuntimeException | CommandFailure e) {
             http.close();
             throw e;
         }
     }
 
-    private static KvServer start(ServerSettings settings, Parts parts, KvHttpServer http) {
+    private KvServer(ServerSettings settings, Parts parts, KvHttpServer http) {
+        this.http = http;
         NodeAssembly.Assembled assembled = NodeAssembly.assemble(settings, parts);
-        RaftNode node = assembled.node();
+        node = assembled.node();
         AddressBook addresses = id -> addressOf(id, node, parts.state());
-        Optional<ServerPage> page = // before the start, not to miss the first election
+        page = // before the start, not to miss the first election
                 settings.serving().page() ? Optional.of(ServerPage.start(node, 0, addresses)) : Optional.empty();
         try {
             node.start();
@@ -112,12 +97,12 @@ public final class KvServer implements AutoCloseable {
         }
         // A leader cut off from its majority gives up within two election timeouts, and says so better than a timeout.
         Duration deadline = settings.timing().electionTimeout().multipliedBy(2).plus(GRACE);
-        URI clientAddress = settings.clientAddress(http.port());
+        clientAddress = settings.clientAddress(http.port());
         KvApi api = new KvApi(node, parts.state(), deadline, addresses, settings.data(), assembled.transport()::links);
         page.ifPresent(live -> api.serve(LivePage.readOnly(live.stream())));
         http.start(api);
-        ExpiryTicker ticker = ExpiryTicker.start(node, parts.state());
-        return new KvServer(node, http, LeaderAnnouncer.start(node, clientAddress), ticker, clientAddress, page);
+        ticker = ExpiryTicker.start(node, parts.state());
+        announcer = LeaderAnnouncer.start(node, clientAddress);
     }
 
     /** The replicated address is current for the leader, whatever its release, but may be stale for a former one. */
@@ -131,17 +116,13 @@ public final class KvServer implements AutoCloseable {
     }
 
     private static KvHttpServer bindHttp(ServerSettings settings) throws CommandFailure {
+        Endpoint address = settings.ports().clients();
         try {
-            return KvHttpServer.bind(
-                    settings.ports().clients(), settings.ports().clientSecurity());
+            return KvHttpServer.bind(address, settings.ports().clientSecurity());
         } catch (IOException | IllegalArgumentException e) {
-            throw cannotListen("--http", settings.ports().clients(), e);
+            String reason = e.getMessage() == null ? "unknown host" : e.getMessage();
+            throw new CommandFailure("cannot listen on --http " + address + ": " + reason);
         }
-    }
-
-    private static CommandFailure cannotListen(String option, Endpoint address, Exception cause) {
-        String reason = cause.getMessage() == null ? "unknown host" : cause.getMessage();
-        return new CommandFailure(ExitCode.FAILED, "cannot listen on " + option + " " + address + ": " + reason);
     }
 
     /** Where clients reach it. */

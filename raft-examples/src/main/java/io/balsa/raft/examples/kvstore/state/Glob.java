@@ -1,6 +1,7 @@
 package io.balsa.raft.examples.kvstore.state;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
@@ -50,7 +51,7 @@ public final class Glob {
     private int one(int[] pattern, int at) {
         if (pattern[at] == '[') {
             plain = false;
-            CharacterClass read = CharacterClass.read(pattern, at + 1);
+            CharacterClass read = new CharacterClass(pattern, at + 1);
             characters.add(read);
             return read.end();
         }
@@ -112,10 +113,7 @@ public final class Glob {
     }
 
     private long[] wordsOf(BitSet bits) {
-        long[] words = new long[characters.size() / Long.SIZE + 1];
-        long[] set = bits.toLongArray();
-        System.arraycopy(set, 0, words, 0, set.length);
-        return words;
+        return Arrays.copyOf(bits.toLongArray(), characters.size() / Long.SIZE + 1);
     }
 
     /** The {@code [a-z]} of a {@link Glob}: characters and ranges of them, or, after a {@code !} or {@code ^}, all others. */
@@ -144,11 +142,6 @@ public final class Glob {
                 ranges.add(new Range(first, last));
             } while (!at(']'));
             next++;
-        }
-
-        /** Reads what follows a {@code [}. */
-        static CharacterClass read(int[] pattern, int start) {
-            return new CharacterClass(pattern, start);
         }
 
         private boolean at(char character) {

@@ -8,17 +8,9 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
 /** Applies commands deterministically: results depend only on the table and the command. */
-final class KvApplier implements KvCommand.Handler<KvResult> {
+record KvApplier(KvTable table, Consumer<KvCommand.Announce> announcements) implements KvCommand.Handler<KvResult> {
 
     private static final Pattern WHOLE_NUMBER = Pattern.compile("-?[0-9]{1,19}");
-
-    private final KvTable table;
-    private final Consumer<KvCommand.Announce> announcements;
-
-    KvApplier(KvTable table, Consumer<KvCommand.Announce> announcements) {
-        this.table = table;
-        this.announcements = announcements;
-    }
 
     @Override
     public KvResult onStamped(KvCommand.Stamped command) {
