@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs backups and restores of many groups in processes with a small heap. It prints the figures of {@code docs/performance.md}. */
+/** Runs backups and restores of many groups in processes with a small heap. It prints their times. */
 @Tag("soak")
 class BackupScaleTest {
 
