@@ -63,12 +63,12 @@ public record MembershipChange(List<Step> steps, OptionalLong expectedIndex) {
 
     /** Adds a learner. */
     public MembershipChange addLearner(Member member) {
-        return and(new Add(member, false));
+        return and(new Add(member, /* asVoter= */ false));
     }
 
     /** Adds a voter, which starts as a learner until it has caught up. */
     public MembershipChange addVoter(Member member) {
-        return and(new Add(member, true));
+        return and(new Add(member, /* asVoter= */ true));
     }
 
     /** Promotes a learner to voter. It must have caught up. */

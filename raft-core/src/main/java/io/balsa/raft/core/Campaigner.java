@@ -53,7 +53,7 @@ abstract sealed class Campaigner extends Role permits PreCandidate, Candidate {
 
     /** Counts a dead voter as having refused, to detect a split vote early. If its vote arrives later, it counts. */
     void countAsRefusal(NodeId voter) {
-        ballot.count(voter, false);
+        ballot.count(voter, /* granted= */ false);
     }
 
     void count(NodeId voter, boolean granted) {

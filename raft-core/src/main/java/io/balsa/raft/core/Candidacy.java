@@ -77,10 +77,9 @@ final class Candidacy {
     }
 
     /**
-     * Whether this server should stop campaigning, given that a peer's committed membership at this index omits it. It
-     * should, unless its own log has a later membership in which it votes. If it does not vote in its own latest
-     * membership either, the index is compared with its last committed membership, because the latest one may never
-     * commit.
+     * Whether this server should stop campaigning. A peer has reported that the membership committed at this index
+     * omits this server. The report is outdated if this server knows a later membership. Its latest membership counts
+     * only if it is a voter there. Otherwise its last committed membership counts, because the latest may never commit.
      */
     boolean provesVoterRemoval(long membershipIndex) {
         boolean isVoterNow = log.membership().isVoter(core.self());
@@ -90,10 +89,10 @@ final class Candidacy {
     }
 
     /**
-     * Whether this voter or learner was removed, given that a peer's committed membership at this index omits it. If
-     * that membership is later than the last one known to be committed here, the server was removed: any uncommitted
-     * membership in its log has been superseded or overwritten. If both are the same membership, the server was removed
-     * unless an uncommitted membership adds it again.
+     * Whether this voter or learner was removed. A peer has reported that the membership committed at this index omits
+     * this server. If the index is above that of this server's last committed membership, the server was removed: any
+     * uncommitted membership in its log has been superseded or overwritten. If the two indexes are equal, the server
+     * was removed unless an uncommitted membership adds it again.
      */
     boolean provesRemoval(long membershipIndex) {
         long committedIndex = committedMembership().index();
@@ -200,7 +199,7 @@ final class Candidacy {
         if ((core.settings().preVote() || isExpedited()) && !isOnlyVoter()) {
             core.become(new PreCandidate(core));
         } else {
-            core.becomeCandidate(false);
+            core.becomeCandidate(/* transfer= */ false);
         }
     }
 

@@ -40,7 +40,7 @@ final class Candidate extends Campaigner {
     void onPersisted(long number) {
         if (number >= ownVoteReadyNumber) {
             ownVoteDurable = true;
-            count(core.self(), true);
+            count(core.self(), /* granted= */ true);
         }
     }
 

@@ -111,39 +111,39 @@ final class ChangedMembership {
     }
 
     /**
-     * Rebases a waiting change: applies the differences between {@code base} and {@code requested} to {@code inEffect},
-     * the membership after the changes that overtook it.
+     * Rebases a waiting change: applies the differences between {@code original} and {@code requested} to
+     * {@code inEffect}, the membership after the changes that overtook it.
      *
      * @param voting the members that must be voters in the result
-     * @param steps the steps that must hold in the result, even if they made no difference to {@code base}
+     * @param steps the steps that must hold in the result, even if they made no difference to {@code original}
      */
     static Membership rebased(
-            Membership base,
+            Membership original,
             Membership requested,
             Set<NodeId> voting,
             List<MembershipChange.Step> steps,
             Membership inEffect)
             throws Refused {
         ChangedMembership changed = new ChangedMembership(inEffect);
-        for (NodeId id : base.members().keySet()) {
+        for (NodeId id : original.members().keySet()) {
             if (!requested.contains(id) && inEffect.contains(id)) {
                 changed.apply(new MembershipChange.Remove(id));
             }
         }
         for (Member member : requested.members().values()) {
             NodeId id = member.id();
-            Member old = base.members().get(id);
+            Member old = original.members().get(id);
             if (old == null) {
-                changed.apply(new MembershipChange.Add(member, false));
-            } else if (!old.equals(member) || base.isVoter(id) != requested.isVoter(id) || voting.contains(id)) {
+                changed.apply(new MembershipChange.Add(member, /* asVoter= */ false));
+            } else if (!old.equals(member) || original.isVoter(id) != requested.isVoter(id) || voting.contains(id)) {
                 changed.applyAttributeChanges(old, member);
-                if (voting.contains(id) || base.isVoter(id) != requested.isVoter(id)) {
+                if (voting.contains(id) || original.isVoter(id) != requested.isVoter(id)) {
                     changed.setRole(id, requested);
                 }
             }
         }
         for (MembershipChange.Step step : steps) {
-            changed.reapply(step, base, requested);
+            changed.reapply(step, original, requested);
         }
         for (Member member : changed.members.values()) {
             if (!member.address()
@@ -158,7 +158,7 @@ final class ChangedMembership {
      * Restores what a step asked for. A priority can change without superseding a waiting change, and the leader can
      * promote a learner by itself. An address is never moved back, because that could cut the server off.
      */
-    private void reapply(MembershipChange.Step step, Membership base, Membership requested) throws Refused {
+    private void reapply(MembershipChange.Step step, Membership original, Membership requested) throws Refused {
         NodeId id = PendingChange.serverOf(step);
         Member wanted = requested.members().get(id);
         if (wanted == null) {
@@ -168,7 +168,7 @@ final class ChangedMembership {
         require(member.address().equals(wanted.address()), ChangeRefusal.SUPERSEDED);
         // A new voter has had its priority since it became a learner, so a later priority follows the addition.
         boolean repeatsPriority =
-                step instanceof MembershipChange.Add add && add.member().priority() != 0 && base.isVoter(id);
+                step instanceof MembershipChange.Add add && add.member().priority() != 0 && original.isVoter(id);
         if (step instanceof MembershipChange.Alter || repeatsPriority) {
             members.put(id, member.withPriority(wanted.priority()));
         } else if (step instanceof MembershipChange.Demote) {

@@ -46,6 +46,12 @@ public record CoreOptions(
     }
 
     /** No leases, and no limit on sync time, silence or the snapshot transfer rate. */
-    public static final CoreOptions DEFAULT =
-            new CoreOptions(0, Long.MAX_VALUE / 4, Long.MAX_VALUE / 4, 300_000_000_000L, 0, 1 << 20, 0);
+    public static final CoreOptions DEFAULT = new CoreOptions(
+            /* leaseNanos= */ 0,
+            /* maxSyncNanos= */ Long.MAX_VALUE / 4,
+            /* silenceNanos= */ Long.MAX_VALUE / 4,
+            /* catchUpNanos= */ 300_000_000_000L,
+            /* trailingEntries= */ 0,
+            /* chunkBytes= */ 1 << 20,
+            /* snapshotBytesPerSecond= */ 0);
 }

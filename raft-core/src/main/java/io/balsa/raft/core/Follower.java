@@ -199,7 +199,7 @@ final class Follower extends Role {
     /** Reports lost entries without waiting for an AppendEntries, which an idle leader would never send. */
     private void reportLostEntries(NodeId leader) {
         core.send(new AppendEntriesRejected(
-                core.currentTerm(), core.self(), leader, log.lastIndex() + 1, log.last(), true));
+                core.currentTerm(), core.self(), leader, log.lastIndex() + 1, log.last(), /* lost= */ true));
     }
 
     /**
@@ -276,7 +276,7 @@ final class Follower extends Role {
     @Override
     public void onTimeoutNow(TimeoutNow request) {
         if (request.from().equals(leader) && core.candidacy().mayAcceptTransfer()) {
-            core.becomeCandidate(true);
+            core.becomeCandidate(/* transfer= */ true);
         }
     }
 

@@ -179,7 +179,7 @@ final class Leader extends Role {
     @Override
     void onProposed(Input.Proposed input) {
         if (transfer.pausesCommands() || core.disk().isFull()) {
-            core.emit(new Notice.ProposalsRefused(input.batch(), 0, transfer.refusal()));
+            core.emit(new Notice.ProposalsRefused(input.batch(), 0, transfer.proposalRefusal()));
             return;
         }
         List<byte[]> commands = input.commands();

@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  * once the joint one is committed.
  *
  * <p>At most one membership entry is uncommitted. A change that is <em>waiting</em> for its learners to catch up does
- * not block other changes (ADR 101).
+ * not block other changes (ADR 101). A <em>repeatable</em> request is idempotent: it also succeeds if an earlier
+ * attempt has already made some or all of its steps.
  */
 final class MembershipChanger {
 

@@ -15,7 +15,7 @@ final class PendingChange {
     final Input.ChangeRequested input;
     final long deadlineNanos;
 
-    /** The new voters. They must catch up before the change is appended, or is reported as already in effect. */
+    /** The new voters. Until they have caught up, the leader does not append the change or report it as in effect. */
     final SortedSet<NodeId> awaited = new TreeSet<>();
 
     /** Whether the change has appended a membership, and so can no longer be reported as having had no effect. */
@@ -30,7 +30,7 @@ final class PendingChange {
      */
     Notice.@Nullable ChangeDone foundInEffect;
 
-    private final Membership base;
+    private final Membership original; // the membership when the change was accepted
     private final Membership requested;
     private Membership target;
     private long targetBasisIndex; // the index of the membership that the target was computed from
@@ -40,7 +40,7 @@ final class PendingChange {
         this.input = input;
         this.deadlineNanos = deadlineNanos;
         this.requested = requested;
-        base = log.membership();
+        original = log.membership();
         target = requested;
         targetBasisIndex = log.membershipIndex();
     }
@@ -53,11 +53,11 @@ final class PendingChange {
     Membership target(RaftLog log) throws ChangedMembership.Refused {
         if (targetBasisIndex != log.membershipIndex()) {
             if (input.change().expectedIndex().isPresent()) {
-                ChangedMembership.requireSameExceptStores(base, log.membership());
+                ChangedMembership.requireSameExceptStores(original, log.membership());
             }
             List<MembershipChange.Step> steps =
                     foundInEffect == null ? input.change().steps() : List.of();
-            target = ChangedMembership.rebased(base, requested, awaited, steps, log.membership());
+            target = ChangedMembership.rebased(original, requested, awaited, steps, log.membership());
             targetBasisIndex = log.membershipIndex();
         }
         return target;

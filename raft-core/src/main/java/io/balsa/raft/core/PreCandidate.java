@@ -27,7 +27,7 @@ final class PreCandidate extends Campaigner {
     @Override
     void begin() {
         super.begin();
-        count(core.self(), true);
+        count(core.self(), /* granted= */ true);
     }
 
     @Override
@@ -78,7 +78,7 @@ final class PreCandidate extends Campaigner {
 
     @Override
     void onWon() {
-        core.becomeCandidate(false);
+        core.becomeCandidate(/* transfer= */ false);
     }
 
     @Override

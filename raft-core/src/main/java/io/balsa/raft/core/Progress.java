@@ -179,7 +179,7 @@ final class Progress {
     }
 
     /** Compares the follower's store with the one that a new membership records. */
-    void compareStoreWith(long recordedStore) {
+    void updateLostStore(long recordedStore) {
         lostStore = recordedStore != 0 && storeId != 0 && recordedStore != storeId;
     }
 

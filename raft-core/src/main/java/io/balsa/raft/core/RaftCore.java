@@ -114,9 +114,9 @@ public final class RaftCore implements Input.Handler {
         return hardStateUnwritten
                 || log.hasUnwritten()
                 || log.hasUnwrittenRepairEnd()
-                || log.hasCommitted()
+                || log.hasNewlyCommitted()
                 || !outbox.isEmpty()
-                || !snapshots.isEmpty();
+                || snapshots.hasChunkToStore();
     }
 
     /** Takes the pending work. Each item is returned only once. */

@@ -379,13 +379,13 @@ final class RaftLog {
         recent.trim(Math.min(durableIndex, deliveredIndex), 0);
     }
 
-    boolean hasCommitted() {
+    boolean hasNewlyCommitted() {
         return commitIndex > deliveredIndex;
     }
 
     /** The cached runs with entries committed since the last call. Older entries may already have been evicted. */
     List<EntryRun> takeCommitted() {
-        if (!hasCommitted()) {
+        if (!hasNewlyCommitted()) {
             return List.of();
         }
         List<EntryRun> taken = recent.covering(deliveredIndex + 1, commitIndex);

@@ -46,7 +46,7 @@ final class Replicator {
         for (Member member : membership.members().values()) {
             if (!member.id().equals(core.self())) {
                 Progress follower = followers.computeIfAbsent(member.id(), this::newProgress);
-                (follower.isLeaving() ? readmit(follower) : follower).compareStoreWith(member.storeId());
+                (follower.isLeaving() ? readmit(follower) : follower).updateLostStore(member.storeId());
             }
         }
         for (Progress follower : followers.values()) {
@@ -138,7 +138,10 @@ final class Replicator {
         return true;
     }
 
-    /** An awaited commit gets its own message only when the log is all committed. Until then, new entries may carry it. */
+    /**
+     * Whether the follower needs entries, a probe or a commit index that it is waiting for. The commit index is sent by
+     * itself only once the whole log is committed. Until then, the next message with entries may carry it.
+     */
     private boolean hasMessageFor(Progress follower) {
         return follower.nextIndex() <= log.lastIndex()
                 || follower.mode() == Progress.Mode.PROBE

@@ -195,7 +195,7 @@ abstract sealed class Role implements Message.Handler permits Follower, Campaign
         long removedAt = ignored ? removedAt(request.from()) : 0;
         if (removedAt > 0) {
             core.send(new RequestVoteReply(
-                    core.currentTerm(), core.self(), request.from(), false, core.storeId(), removedAt));
+                    core.currentTerm(), core.self(), request.from(), /* granted= */ false, core.storeId(), removedAt));
         }
         return ignored;
     }

@@ -74,8 +74,8 @@ final class Snapshots {
         return urgentIndex;
     }
 
-    boolean isEmpty() {
-        return chunk.isEmpty();
+    boolean hasChunkToStore() {
+        return chunk.isPresent();
     }
 
     /** Takes the snapshot work for the next Ready. */

@@ -39,7 +39,8 @@ final class StaleMessageHandler implements Message.Handler {
 
     @Override
     public void onRequestVote(RequestVote request) {
-        core.send(new PreVoteReply(core.currentTerm(), core.self(), request.from(), request.term(), false));
+        core.send(new PreVoteReply(
+                core.currentTerm(), core.self(), request.from(), request.term(), /* granted= */ false));
     }
 
     @Override

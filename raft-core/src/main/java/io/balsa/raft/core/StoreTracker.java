@@ -78,7 +78,7 @@ final class StoreTracker {
                 return Optional.of(updated);
             }
             if (membership.voters().size() > 1) {
-                return Optional.of(withRole(updated, member.id(), false));
+                return Optional.of(withRole(updated, member.id(), /* voter= */ false));
             }
         }
         return Optional.empty();
@@ -88,7 +88,7 @@ final class StoreTracker {
     private Optional<Membership> withPromoted(Membership membership) {
         for (NodeId id : membership.learners()) {
             if (membership.storeOf(id) != 0 && leader.hasCaughtUp(id)) {
-                return Optional.of(withKnownStores(withRole(membership, id, true)));
+                return Optional.of(withKnownStores(withRole(membership, id, /* voter= */ true)));
             }
         }
         return Optional.empty();

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Transfer {
 
-    /** The search accepts only the best-ranked voter until an election timeout divided by this has passed. */
+    /** For the first quarter of an election timeout, the search accepts only the best-ranked voter. */
     private static final int PREFERRED_WAIT_DIVISOR = 4;
 
     /** A successor must confirm a round after {@code round}, and have the log up to {@code index}. */
@@ -198,7 +198,7 @@ final class Transfer {
         return search != null && deadlineNanos - otherNanos < 0 ? deadlineNanos : otherNanos;
     }
 
-    Notice.Refusal refusal() {
+    Notice.Refusal proposalRefusal() {
         return pausesCommands() ? Notice.Refusal.TRANSFER_IN_PROGRESS : Notice.Refusal.DISK_FULL;
     }
 

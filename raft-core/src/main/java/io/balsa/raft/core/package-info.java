@@ -36,6 +36,7 @@
  *   <li>A <em>store</em> is a server's storage. Its random id changes when the disk is wiped.
  *   <li>A log is <em>under repair</em> if it lost acknowledged entries to corruption and no leader has resent them yet.
  *   <li>A <em>host</em> runs the servers of many Raft groups. It stops the timers of an idle, <em>quiescent</em> group.
+ *       It is <em>crowded</em> while many of its groups are not quiescent.
  * </ul>
  *
  * <p>Types enforce the rule of section 3.8: a message that depends on persistent state is an

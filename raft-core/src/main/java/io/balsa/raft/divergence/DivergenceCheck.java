@@ -75,7 +75,7 @@ public final class DivergenceCheck {
         recentReports.values().forEach(reports -> removed.addAll(reports.hashes.keySet()));
         removed.addAll(replacedAt.keySet());
         removed.removeIf(next::contains);
-        removed.forEach(this::forget);
+        removed.forEach(this::resetIgnoringDelayedReports);
         removed.forEach(replacedAt::remove);
     }
 
@@ -220,14 +220,14 @@ public final class DivergenceCheck {
      * Discards a server's reports because its state was replaced. Its reports for the checkpoints known so far may be
      * delayed ones and are ignored, so comparison resumes at the next checkpoint.
      */
-    public void forget(NodeId server) {
+    public void resetIgnoringDelayedReports(NodeId server) {
         reset(server);
         replacedAt.put(server, recentReports.isEmpty() ? discardedUpTo : recentReports.lastKey());
     }
 
     /**
-     * Discards a server's reports because its state was replaced. Unlike with {@link #forget}, new reports count
-     * immediately, so the caller must filter out those of the old state.
+     * Discards a server's reports because its state was replaced. Unlike with {@link #resetIgnoringDelayedReports}, new
+     * reports count immediately, so the caller must filter out those of the old state.
      */
     public void reset(NodeId server) {
         replacedAt.remove(server);

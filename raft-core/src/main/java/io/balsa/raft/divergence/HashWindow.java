@@ -68,17 +68,17 @@ public final class HashWindow {
 
     /** The window of a server that has applied nothing yet. */
     public static HashWindow atStart(int interval) {
-        return new HashWindow(interval, 0, RollingHash.START, true);
+        return new HashWindow(interval, 0, RollingHash.START, /* isKnown= */ true);
     }
 
     /** The window of a server restored from a snapshot that ends at {@code index} and has no hashes. */
     public static HashWindow unknownAfter(long index, int interval) {
-        return new HashWindow(interval, index, 0, false);
+        return new HashWindow(interval, index, 0, /* isKnown= */ false);
     }
 
     /** The window of a server that resumes after the entry at {@code index}, and knows only that entry's hash. */
     public static HashWindow resumedAfter(long index, long hash, int interval) {
-        HashWindow window = new HashWindow(interval, index, hash, true);
+        HashWindow window = new HashWindow(interval, index, hash, /* isKnown= */ true);
         window.ring[window.lastSlot] = hash;
         window.count = 1;
         return window;
@@ -188,7 +188,7 @@ public final class HashWindow {
         check(
                 lastIndex >= 0 && count >= 0 && count <= Math.min(lastIndex, HashSpan.MAX_COUNT),
                 "there are " + count + " hashes up to index " + lastIndex);
-        HashWindow window = new HashWindow(interval, lastIndex, lastHash, true);
+        HashWindow window = new HashWindow(interval, lastIndex, lastHash, /* isKnown= */ true);
         window.growTo(count);
         for (long index = lastIndex - count + 1; index <= lastIndex; index++) {
             window.ring[window.slotOf(index)] = in.readLong(); // newer hashes overwrite older ones

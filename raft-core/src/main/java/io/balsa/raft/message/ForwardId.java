@@ -1,9 +1,9 @@
 package io.balsa.raft.message;
 
 /**
- * Identifies a forwarded proposal uniquely among those of its sender.
+ * Identifies a forwarded proposal uniquely among those that one follower forwards.
  *
- * @param incarnation a random number for the sender's incarnation, so that ids from before a restart never match
+ * @param incarnation a random number for the follower's incarnation, so that ids from before a restart never match
  * @param number the proposal's sequence number within that incarnation, from 1
  */
 public record ForwardId(long incarnation, long number) {

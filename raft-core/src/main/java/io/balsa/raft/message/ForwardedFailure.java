@@ -7,7 +7,7 @@ import java.util.Optional;
  * The reply to a {@link ForwardedProposal} that failed or whose outcome is unknown.
  *
  * @param id the proposal's id
- * @param leader the current leader, if the reason is {@link Reason#NOT_LEADER} and the sender knows it
+ * @param leader the current leader, if the reason is {@link Reason#NOT_LEADER} and the replying server knows it
  */
 public record ForwardedFailure(long term, NodeId from, NodeId to, ForwardId id, Reason reason, Optional<NodeId> leader)
         implements NodeMessage {
@@ -16,17 +16,17 @@ public record ForwardedFailure(long term, NodeId from, NodeId to, ForwardId id, 
      * The reason and its wire code. All but {@link #UNKNOWN} mean that the proposal was not and will not be appended.
      */
     public enum Reason {
-        /** The proposal may have been appended, and the sender will not learn its outcome. */
+        /** The proposal may have been appended, and the replying server will not learn its outcome. */
         UNKNOWN(0),
-        /** The sender is not the leader of the term in which the proposal was forwarded. */
+        /** The replying server is not the leader of the term in which the proposal was forwarded. */
         NOT_LEADER(1),
-        /** The sender has too many pending requests. */
+        /** The replying server has too many pending requests. */
         OVERLOADED(2),
         /** A leadership transfer is in progress. */
         TRANSFER_IN_PROGRESS(3),
-        /** The command is longer than the sender allows. */
+        /** The command is longer than the replying server allows. */
         TOO_LARGE(4),
-        /** The sender's disk is full. */
+        /** The replying server's disk is full. */
         DISK_FULL(5);
 
         private final int code;

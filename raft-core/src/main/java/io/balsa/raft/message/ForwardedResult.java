@@ -6,7 +6,7 @@ import java.util.Arrays;
 import java.util.Objects;
 
 /**
- * The reply to a {@link ForwardedProposal} that the sender has committed and applied.
+ * The leader's reply to a {@link ForwardedProposal}, once it has committed and applied the proposal.
  *
  * @param id the proposal's id
  * @param entry the proposal's position in the log

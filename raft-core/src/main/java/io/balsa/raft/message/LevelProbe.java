@@ -14,7 +14,7 @@ import io.balsa.raft.storage.LogPosition;
  */
 public final class LevelProbe {
 
-    /** The nonce of a probe or reply that belongs to no survey. */
+    /** The lowest nonce. A probe or reply that is not part of a survey of all members uses it. */
     public static final long NO_SURVEY = 1L << 61;
 
     private LevelProbe() {}
@@ -31,12 +31,12 @@ public final class LevelProbe {
 
     /** The reply to a probe. */
     public static PreVoteReply reply(NodeId from, NodeId to, long nonce) {
-        return new PreVoteReply(0, from, to, nonce, true, 0);
+        return new PreVoteReply(0, from, to, nonce, /* granted= */ true, 0);
     }
 
     /** An unsolicited reply, which says that the two servers' logs come from different bootstraps of the cluster. */
     public static PreVoteReply refusal(NodeId from, NodeId to) {
-        return new PreVoteReply(0, from, to, NO_SURVEY, false, 0);
+        return new PreVoteReply(0, from, to, NO_SURVEY, /* granted= */ false, 0);
     }
 
     /** Whether the message is a probe, a reply to one or a refusal. */

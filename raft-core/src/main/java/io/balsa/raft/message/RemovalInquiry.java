@@ -12,7 +12,7 @@ import io.balsa.raft.storage.LogPosition;
  */
 public final class RemovalInquiry {
 
-    private static final long FIRST_NONCE = LevelProbe.NO_SURVEY / 2;
+    private static final long FIRST_NONCE = LevelProbe.NO_SURVEY / 2; // half of a level probe's lowest nonce
 
     private RemovalInquiry() {}
 

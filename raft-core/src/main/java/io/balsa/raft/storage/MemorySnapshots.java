@@ -39,7 +39,7 @@ final class MemorySnapshots {
     synchronized SnapshotSink begin(LogPosition last, long membershipIndex, Membership membership) {
         // Validate the metadata now rather than at commit. The size and checksum are not known yet.
         SnapshotInfo unfinished = new SnapshotInfo(last, membershipIndex, membership, 0, 0);
-        return register(new Sink(unfinished, new ByteArrayOutputStream(), false));
+        return register(new Sink(unfinished, new ByteArrayOutputStream(), /* isReceived= */ false));
     }
 
     synchronized SnapshotSink receive(SnapshotInfo announced) {
@@ -47,7 +47,7 @@ final class MemorySnapshots {
         if (partial == null || !partial.announced.equals(announced)) {
             partial = new PartialSnapshot(announced, new ByteArrayOutputStream());
         }
-        return register(new Sink(announced, partial.bytes, true));
+        return register(new Sink(announced, partial.bytes, /* isReceived= */ true));
     }
 
     private SnapshotSink register(Sink sink) {

@@ -104,7 +104,7 @@ public final class SnapshotFile {
         return hasher.finish(name);
     }
 
-    // Wraps unchecked exceptions, because the node would treat one as a storage failure and stop.
+    // Wraps unchecked exceptions, because the node would treat them as a storage failure and stop.
     private InputStream open() throws IOException {
         try {
             return content.open();

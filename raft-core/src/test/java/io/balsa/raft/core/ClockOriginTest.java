@@ -30,7 +30,7 @@ class ClockOriginTest {
     private static List<String> eventsFrom(long origin) {
         TestServer server = Setup.cluster(3).withoutPreVote().server(1);
         server.setClock(origin);
-        server.restart(1);
+        server.restartWithSeed(1);
         server.advanceToDeadline();
         server.sync();
         server.takeSent(RequestVote.class).forEach(request -> Setup.grant(server, request));

@@ -42,9 +42,16 @@ class CoreBoundsTest {
     private static final int KIB = 1 << 10;
 
     private static CoreSettings settings(int maxBatchBytes, long maxUncommittedBytes, long recentBytes) {
-        SendWindow window = new SendWindow(256, 1 << 20, 1 << 24);
+        SendWindow window = new SendWindow(/* maxMessages= */ 256, /* maxEntries= */ 1 << 20, /* maxBytes= */ 1 << 24);
         return new CoreSettings(
-                1_000_000_000, 100_000_000, false, true, maxBatchBytes, window, maxUncommittedBytes, recentBytes);
+                /* electionTimeoutNanos= */ 1_000_000_000,
+                /* heartbeatIntervalNanos= */ 100_000_000,
+                /* preVote= */ false,
+                /* checkQuorum= */ true,
+                maxBatchBytes,
+                window,
+                maxUncommittedBytes,
+                recentBytes);
     }
 
     private static RaftCore core(CoreSettings settings, StoredState stored) {
@@ -59,7 +66,7 @@ class CoreBoundsTest {
     private static void elect(RaftCore core) {
         core.step(new Input.TimePassed(3_000_000_000L));
         core.step(new Input.Persisted(core.takeReady().number()));
-        core.step(new Input.Received(new RequestVoteReply(core.currentTerm(), N2, N1, true)));
+        core.step(new Input.Received(new RequestVoteReply(core.currentTerm(), N2, N1, /* granted= */ true)));
         assertThat(core.role()).isEqualTo(RaftRole.LEADER);
         core.step(new Input.Persisted(core.takeReady().number()));
         accept(core, N2);
@@ -157,7 +164,9 @@ class CoreBoundsTest {
 
     @Test
     void readRoundsDoNotResendAProbe() {
-        RaftCore core = core(settings(64 * KIB, 1 << 20, 1 << 20), empty());
+        RaftCore core = core(
+                settings(/* maxBatchBytes= */ 64 * KIB, /* maxUncommittedBytes= */ 1 << 20, /* recentBytes= */ 1 << 20),
+                empty());
         elect(core);
         core.step(new Input.Proposed(1, List.of(new byte[32 * KIB])));
         core.takeReady();

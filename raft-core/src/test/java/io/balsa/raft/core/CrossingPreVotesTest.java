@@ -18,9 +18,25 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class CrossingPreVotesTest {
 
     private static final long TIMEOUT = 1000;
-    private static final CoreOptions HOSTED = new CoreOptions(0, TIMEOUT, TIMEOUT, TIMEOUT, 0, 1024, 0, true);
-    private static final CoreSettings SETTINGS =
-            new CoreSettings(TIMEOUT, TIMEOUT / 10, true, true, 1024, new SendWindow(1, 1, 1024), 1024, 1024, HOSTED);
+    private static final CoreOptions HOSTED = new CoreOptions(
+            /* leaseNanos= */ 0,
+            /* maxSyncNanos= */ TIMEOUT,
+            /* silenceNanos= */ TIMEOUT,
+            /* catchUpNanos= */ TIMEOUT,
+            /* trailingEntries= */ 0,
+            /* chunkBytes= */ 1024,
+            /* snapshotBytesPerSecond= */ 0,
+            /* hosted= */ true);
+    private static final CoreSettings SETTINGS = new CoreSettings(
+            /* electionTimeoutNanos= */ TIMEOUT,
+            /* heartbeatIntervalNanos= */ TIMEOUT / 10,
+            /* preVote= */ true,
+            /* checkQuorum= */ true,
+            /* maxBatchBytes= */ 1024,
+            new SendWindow(/* maxMessages= */ 1, /* maxEntries= */ 1, /* maxBytes= */ 1024),
+            /* maxUncommittedBytes= */ 1024,
+            /* recentBytes= */ 1024,
+            HOSTED);
 
     @ParameterizedTest
     @CsvSource({"5, 2", "6, 1"})

@@ -15,10 +15,15 @@ import org.junit.jupiter.api.Test;
 @DisplayName("A follower's progress")
 class ProgressTest {
 
-    private static final SnapshotInfo SNAPSHOT =
-            new SnapshotInfo(new LogPosition(8, 1), 0, Membership.ofVoters(List.of(Member.of(1, "n1"))), 100, 0);
+    private static final SnapshotInfo SNAPSHOT = new SnapshotInfo(
+            new LogPosition(8, 1),
+            /* membershipIndex= */ 0,
+            Membership.ofVoters(List.of(Member.of(1, "n1"))),
+            /* sizeBytes= */ 100,
+            /* checksum= */ 0);
 
-    private static final SendWindow WINDOW = new SendWindow(2, 10, 100);
+    private static final SendWindow WINDOW =
+            new SendWindow(/* maxMessages= */ 2, /* maxEntries= */ 10, /* maxBytes= */ 100);
 
     private static Progress probing(long nextIndex) {
         return new Progress(NodeId.of(2), nextIndex, 0, Setup.cluster(3).settings());
@@ -164,8 +169,8 @@ class ProgressTest {
     void neverLowersTheConfirmedRound() {
         Progress follower = probing(3);
 
-        follower.confirm(7, false);
-        follower.confirm(5, false);
+        follower.confirm(7, /* hasLeasePromise= */ false);
+        follower.confirm(5, /* hasLeasePromise= */ false);
 
         assertThat(follower.confirmedRound()).isEqualTo(7);
     }

@@ -118,15 +118,15 @@ class QuorumTest {
         Membership membership = Setup.membership(Set.of(1L, 2L, 3L), Set.of(), Set.of(4L));
         Ballot ballot = new Ballot();
 
-        ballot.count(NodeId.of(2), true);
-        ballot.count(NodeId.of(2), true);
-        ballot.count(NodeId.of(2), false);
-        ballot.count(NodeId.of(1), false);
-        ballot.count(NodeId.of(4), true);
+        ballot.count(NodeId.of(2), /* granted= */ true);
+        ballot.count(NodeId.of(2), /* granted= */ true);
+        ballot.count(NodeId.of(2), /* granted= */ false);
+        ballot.count(NodeId.of(1), /* granted= */ false);
+        ballot.count(NodeId.of(4), /* granted= */ true);
 
         assertThat(ballot.isWon(membership)).isFalse();
         assertThat(ballot.isLost(membership)).isFalse();
-        ballot.count(NodeId.of(3), true);
+        ballot.count(NodeId.of(3), /* granted= */ true);
         assertThat(ballot.isWon(membership)).isTrue();
     }
 }

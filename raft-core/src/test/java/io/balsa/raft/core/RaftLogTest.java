@@ -184,8 +184,8 @@ class RaftLogTest {
     }
 
     @Test
-    @DisplayName("returns every committed entry once, in order")
-    void returnsEachCommittedEntryOnce() {
+    @DisplayName("returns the whole runs that hold newly committed entries, so a partly committed run comes again")
+    void returnsTheRunsWithNewlyCommittedEntries() {
         RaftLog log = emptyLog(LogPosition.ZERO);
         log.append(Setup.run(1, 1, "a", "b", "c"));
         log.append(Setup.run(4, 1, "d"));
@@ -197,6 +197,6 @@ class RaftLogTest {
 
         assertThat(first).containsExactly(Setup.run(1, 1, "a", "b", "c"));
         assertThat(second).containsExactly(Setup.run(1, 1, "a", "b", "c"), Setup.run(4, 1, "d"));
-        assertThat(log.hasCommitted()).isFalse();
+        assertThat(log.hasNewlyCommitted()).isFalse();
     }
 }

@@ -135,12 +135,14 @@ final class ScriptedCluster {
     }
 
     private void startServer(NodeId id, Membership membership, TestDisk disk) {
-        Setup setup = Setup.of(membership).maxBatchBytes(batchBytes).snapshots(0, 100, 0);
+        Setup setup = Setup.of(membership)
+                .maxBatchBytes(batchBytes)
+                .snapshots(/* trailingEntries= */ 0, /* chunkBytes= */ 100, /* bytesPerSecond= */ 0);
         setup = preVote ? setup : setup.withoutPreVote();
         if (stores && disk.storeId() == 0) {
             disk.storeId(Setup.storeOf(id.value()));
         }
-        Membership initialMembership = stores ? setup.stores().initialMembership() : membership;
+        Membership initialMembership = stores ? setup.withStoreIds().initialMembership() : membership;
         servers.put(id.value(), new TestServer(id, setup.settings(), initialMembership, disk, id.value()));
     }
 
@@ -231,7 +233,7 @@ final class ScriptedCluster {
 
     private void restart(long id) {
         crashed.remove(id);
-        server(id).restart(id + 1_000);
+        server(id).restartWithSeed(id + 1_000);
     }
 
     /** Runs the disks and the network until they are idle. No time passes. */

@@ -44,7 +44,8 @@ public final class Setup {
     private long currentTerm = 1;
     private boolean preVote = true;
     private boolean checkQuorum = true;
-    private SendWindow window = new SendWindow(1_000, 1 << 20, 1 << 20);
+    private SendWindow window =
+            new SendWindow(/* maxMessages= */ 1_000, /* maxEntries= */ 1 << 20, /* maxBytes= */ 1 << 20);
     private long maxUncommittedBytes = 1 << 20;
     private long recentBytes = 1 << 20;
     private int maxBatchBytes = 1 << 10;
@@ -174,6 +175,11 @@ public final class Setup {
         return this;
     }
 
+    /** Sets the entries retained behind a snapshot. Snapshots are sent in chunks of 100 bytes, with no rate limit. */
+    public Setup trailingEntries(long entries) {
+        return snapshots(entries, 100, 0);
+    }
+
     /** Sets the entries retained behind a snapshot, the chunk size and the transfer rate. */
     public Setup snapshots(long trailingEntries, int chunkBytes, long bytesPerSecond) {
         options = new CoreOptions(
@@ -188,12 +194,12 @@ public final class Setup {
     }
 
     /** Gives each server the store id {@link #storeOf}, and records the voters' ids in the membership. */
-    public Setup stores() {
+    public Setup withStoreIds() {
         stores = true;
         return this;
     }
 
-    /** The store id that {@link #stores} gives a server. */
+    /** The store id that {@link #withStoreIds} gives a server. */
     public static long storeOf(long id) {
         return 100 + id;
     }
@@ -256,7 +262,8 @@ public final class Setup {
         TestServer server = server(id);
         server.advanceToDeadline();
         for (PreVote request : server.takeSent(PreVote.class)) {
-            server.receive(new PreVoteReply(request.term(), request.to(), server.self(), request.term(), true));
+            server.receive(
+                    new PreVoteReply(request.term(), request.to(), server.self(), request.term(), /* granted= */ true));
         }
         server.sync();
         return server;
@@ -264,7 +271,7 @@ public final class Setup {
 
     /** Grants a vote. */
     public static void grant(TestServer server, RequestVote request) {
-        server.receive(new RequestVoteReply(request.term(), request.to(), server.self(), true));
+        server.receive(new RequestVoteReply(request.term(), request.to(), server.self(), /* granted= */ true));
     }
 
     /** Acknowledges the whole log from every follower. */

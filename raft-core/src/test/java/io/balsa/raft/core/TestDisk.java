@@ -16,15 +16,15 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** A naive in-memory storage for tests. The <em>chain value</em> of an index is a hash of the log up to it. */
+/** A naive in-memory storage for tests. The <em>prefix hash</em> of an index is a hash of the log up to it. */
 public final class TestDisk {
 
     private LogPosition base;
-    private long baseChain;
+    private long basePrefixHash;
     private final List<LogEntry> entries = new ArrayList<>();
-    private final List<Long> chain = new ArrayList<>();
+    private final List<Long> prefixHashes = new ArrayList<>();
     private final List<LogEntry> memberships = new ArrayList<>();
-    private final SortedMap<Long, Long> snapshotChains = new TreeMap<>(); // by index
+    private final SortedMap<Long, Long> snapshotPrefixHashes = new TreeMap<>(); // by index
     private HardState hardState = HardState.INITIAL;
     private Optional<SnapshotInfo> snapshot = Optional.empty();
     private long storeId;
@@ -33,17 +33,17 @@ public final class TestDisk {
     /** A disk whose log begins after {@code base}. */
     public TestDisk(LogPosition base) {
         this.base = base;
-        baseChain = base.hashCode();
+        basePrefixHash = base.hashCode();
     }
 
     /** A disk with the same content. */
     public TestDisk copy() {
         TestDisk copy = new TestDisk(base);
-        copy.baseChain = baseChain;
+        copy.basePrefixHash = basePrefixHash;
         copy.entries.addAll(entries);
-        copy.chain.addAll(chain);
+        copy.prefixHashes.addAll(prefixHashes);
         copy.memberships.addAll(memberships);
-        copy.snapshotChains.putAll(snapshotChains);
+        copy.snapshotPrefixHashes.putAll(snapshotPrefixHashes);
         copy.hardState = hardState;
         copy.snapshot = snapshot;
         copy.storeId = storeId;
@@ -65,9 +65,11 @@ public final class TestDisk {
         return storeId;
     }
 
-    /** Adds a snapshot, which is durable at once. {@code chainValue} is that of the log that it covers. */
-    public void add(SnapshotInfo added, long chainValue) {
-        snapshotChains.put(added.index(), chainValue);
+    /**
+     * Adds a snapshot, which is durable at once. {@code prefixHash} is the prefix hash of the entries that it covers.
+     */
+    public void add(SnapshotInfo added, long prefixHash) {
+        snapshotPrefixHashes.put(added.index(), prefixHash);
         if (snapshot.isEmpty() || snapshot.get().index() < added.index()) {
             snapshot = Optional.of(added);
         }
@@ -78,9 +80,10 @@ public final class TestDisk {
         return snapshot;
     }
 
-    /** The chain value of the log that a snapshot covers. */
-    public long chainOf(SnapshotInfo stored) {
-        return snapshotChains.getOrDefault(stored.index(), (long) stored.last().hashCode());
+    /** The prefix hash of the log that a snapshot covers. */
+    public long prefixHashOf(SnapshotInfo stored) {
+        return snapshotPrefixHashes.getOrDefault(
+                stored.index(), (long) stored.last().hashCode());
     }
 
     /** Replaces the log up to the snapshot's last entry. */
@@ -89,10 +92,10 @@ public final class TestDisk {
             compactTo(installed.index());
         } else if (installed.index() > base.index()) {
             entries.clear();
-            chain.clear();
+            prefixHashes.clear();
             memberships.clear();
             base = installed.last();
-            baseChain = chainOf(installed);
+            basePrefixHash = prefixHashOf(installed);
         }
     }
 
@@ -108,10 +111,10 @@ public final class TestDisk {
             return;
         }
         int count = Math.toIntExact(index - base.index());
-        baseChain = chainAt(index);
+        basePrefixHash = prefixHashAt(index);
         base = new LogPosition(index, termAt(index));
         entries.subList(0, count).clear();
-        chain.subList(0, count).clear();
+        prefixHashes.subList(0, count).clear();
         memberships.removeIf(entry -> entry.index() <= index);
     }
 
@@ -126,13 +129,13 @@ public final class TestDisk {
         }
         while (lastIndex() >= run.firstIndex()) {
             entries.remove(entries.size() - 1);
-            chain.remove(chain.size() - 1);
+            prefixHashes.remove(prefixHashes.size() - 1);
         }
         memberships.removeIf(entry -> entry.index() >= run.firstIndex());
         for (LogEntry entry : run.entries()) {
-            long before = chain.isEmpty() ? baseChain : chain.get(chain.size() - 1);
+            long before = prefixHashes.isEmpty() ? basePrefixHash : prefixHashes.get(prefixHashes.size() - 1);
             entries.add(entry);
-            chain.add(before * 1_000_003 + entry.hashCode());
+            prefixHashes.add(before * 1_000_003 + entry.hashCode());
             if (entry.kind() == EntryKind.MEMBERSHIP) {
                 memberships.add(entry);
             }
@@ -147,7 +150,7 @@ public final class TestDisk {
                 .orElse(last));
         while (lastIndex() >= fromIndex) {
             entries.remove(entries.size() - 1);
-            chain.remove(chain.size() - 1);
+            prefixHashes.remove(prefixHashes.size() - 1);
         }
         memberships.removeIf(entry -> entry.index() >= fromIndex);
     }
@@ -186,9 +189,9 @@ public final class TestDisk {
         return entries.get(Math.toIntExact(index - base.index() - 1));
     }
 
-    /** The chain value of this index. */
-    public long chainAt(long index) {
-        return index == base.index() ? baseChain : chain.get(Math.toIntExact(index - base.index() - 1));
+    /** The prefix hash of this index. */
+    public long prefixHashAt(long index) {
+        return index == base.index() ? basePrefixHash : prefixHashes.get(Math.toIntExact(index - base.index() - 1));
     }
 
     /** The terms of all entries. */
@@ -226,7 +229,8 @@ public final class TestDisk {
         repairTarget = repairTarget.filter(before -> !last.isAtLeastAsUpToDateAs(before));
         Optional<SnapshotInfo> newest = snapshot;
         if (newest.isEmpty() && base.index() > 0) {
-            newest = Optional.of(new SnapshotInfo(base, 0, initialMembership, 0, 0));
+            newest = Optional.of(new SnapshotInfo(
+                    base, /* membershipIndex= */ 0, initialMembership, /* sizeBytes= */ 0, /* checksum= */ 0));
         }
         return new StoredState(
                 new NodeIdentity("test", self, storeId),

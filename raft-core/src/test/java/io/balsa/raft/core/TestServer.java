@@ -99,7 +99,7 @@ public final class TestServer {
     }
 
     /** Restarts, losing everything that is not durable. */
-    public void restart(long seed) {
+    public void restartWithSeed(long seed) {
         unsynced.clear();
         received.forget();
         sent = new ArrayList<>();
@@ -114,19 +114,19 @@ public final class TestServer {
     public void restartWiped(long newStoreId, long seed) {
         durable = new TestDisk(LogPosition.ZERO);
         durable.storeId(newStoreId);
-        restart(seed);
+        restartWithSeed(seed);
     }
 
     /** Restarts after losing the entries from this index on to corruption. */
     public void restartCorrupted(long fromIndex, long seed) {
         durable.corruptFrom(fromIndex);
-        restart(seed);
+        restartWithSeed(seed);
     }
 
     /** Like {@link #restartCorrupted}, but without a record of where the log ended. */
     public void restartWithUnknownLoss(long fromIndex, long seed) {
         durable.corruptWithUnknownEnd(fromIndex);
-        restart(seed);
+        restartWithSeed(seed);
     }
 
     // --- the runtime's part ---
@@ -227,13 +227,13 @@ public final class TestServer {
                 inEffect.membership(),
                 sizeBytes,
                 checksum);
-        addSnapshot(snapshot, written.chainAt(index));
+        addSnapshot(snapshot, written.prefixHashAt(index));
         handle(new Input.SnapshotTaken(snapshot, settings.options().trailingEntries(), 0));
     }
 
-    private void addSnapshot(SnapshotInfo snapshot, long chain) {
-        durable.add(snapshot, chain);
-        written.add(snapshot, chain);
+    private void addSnapshot(SnapshotInfo snapshot, long prefixHash) {
+        durable.add(snapshot, prefixHash);
+        written.add(snapshot, prefixHash);
     }
 
     /** Stores the received snapshot chunks, and reports each to the core. */

@@ -10,7 +10,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Generates and checks snapshot contents. They begin with the log's chain value (see {@link TestDisk}). The other bytes
+ * Generates and checks snapshot contents. They begin with the log's prefix hash (see {@link TestDisk}). The other bytes
  * depend on that value, their offset and the snapshot's checksum, so that a misplaced chunk is detected.
  */
 final class TestSnapshots {
@@ -19,12 +19,12 @@ final class TestSnapshots {
     private byte[] bytes = {};
     private int received;
 
-    /** The bytes of a snapshot of a log with this chain value. */
-    static ByteBuffer bytes(SnapshotInfo snapshot, long chain) {
+    /** The bytes of a snapshot of a log with this prefix hash. */
+    static ByteBuffer bytes(SnapshotInfo snapshot, long prefixHash) {
         byte[] bytes = new byte[Math.toIntExact(snapshot.sizeBytes())];
         for (int i = 0; i < bytes.length; i++) {
             long salt = i < Long.BYTES ? 0 : (long) snapshot.checksum() * 31 + i / Long.BYTES;
-            bytes[i] = (byte) ((chain + salt) >>> (8 * (i % Long.BYTES)));
+            bytes[i] = (byte) ((prefixHash + salt) >>> (8 * (i % Long.BYTES)));
         }
         return ByteBuffer.wrap(bytes);
     }
@@ -33,7 +33,7 @@ final class TestSnapshots {
     static Optional<SnapshotBytes> read(TestDisk disk, Load.Chunk chunk) {
         return disk.snapshot()
                 .filter(chunk.snapshot()::equals)
-                .map(snapshot -> bytes(snapshot, disk.chainOf(snapshot)))
+                .map(snapshot -> bytes(snapshot, disk.prefixHashOf(snapshot)))
                 .map(all -> SnapshotBytes.of(all.slice(Math.toIntExact(chunk.offset()), chunk.length())));
     }
 
@@ -58,18 +58,18 @@ final class TestSnapshots {
         return received;
     }
 
-    /** Verifies the received snapshot, discards it and returns its chain value. */
+    /** Verifies the received snapshot, discards it and returns its prefix hash. */
     long finish() {
         SnapshotInfo snapshot = Objects.requireNonNull(receiving);
         boolean tiny = bytes.length < Long.BYTES;
-        long chain = tiny
+        long prefixHash = tiny
                 ? snapshot.last().hashCode()
                 : Long.reverseBytes(ByteBuffer.wrap(bytes).getLong());
-        if (!tiny && !Arrays.equals(bytes, bytes(snapshot, chain).array())) {
+        if (!tiny && !Arrays.equals(bytes, bytes(snapshot, prefixHash).array())) {
             throw new AssertionError(snapshot + " was assembled from the wrong chunks");
         }
         receiving = null;
-        return chain;
+        return prefixHash;
     }
 
     /** Discards a partial snapshot. */

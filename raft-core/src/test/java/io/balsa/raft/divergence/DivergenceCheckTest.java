@@ -230,7 +230,7 @@ class DivergenceCheckTest extends DivergenceFixture {
         @DisplayName("discards its earlier reports, and delayed ones for known checkpoints")
         void discardsEarlierReports() {
             divergeAt(8);
-            check.forget(NodeId.of(3));
+            check.resetIgnoringDelayedReports(NodeId.of(3));
 
             assertThat(check.diverged()).isEmpty();
             assertThat(report(3, 8, WRONG)).isEmpty();
@@ -254,7 +254,7 @@ class DivergenceCheckTest extends DivergenceFixture {
         @DisplayName("detects a new divergence at a later checkpoint")
         void detectsANewDivergence() {
             divergeAt(8);
-            check.forget(NodeId.of(3));
+            check.resetIgnoringDelayedReports(NodeId.of(3));
             report(1, 16, RIGHT);
             report(2, 16, RIGHT);
 

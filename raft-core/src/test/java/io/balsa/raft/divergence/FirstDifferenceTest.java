@@ -9,6 +9,8 @@ import org.junit.jupiter.api.Test;
 @DisplayName("The divergence check locates the first differing index")
 class FirstDifferenceTest extends DivergenceFixture {
 
+    // span(first, last, divergesFrom) is a server's window of hashes, which are wrong from divergesFrom on.
+
     @Test
     @DisplayName("exactly, when both windows include the last agreed checkpoint")
     void findsTheExactIndex() {
@@ -16,7 +18,8 @@ class FirstDifferenceTest extends DivergenceFixture {
         divergeAt(16);
 
         assertThat(sendSpan(3, span(1, 16, 11))).isEmpty();
-        assertThat(sendSpan(1, span(3, 18, NEVER))).containsExactly(difference(3, 11, 11));
+        assertThat(sendSpan(1, span(3, 18, NEVER)))
+                .containsExactly(difference(/* server= */ 3, /* from= */ 11, /* to= */ 11));
     }
 
     @Test
@@ -26,7 +29,8 @@ class FirstDifferenceTest extends DivergenceFixture {
         divergeAt(16);
 
         assertThat(sendSpan(2, span(3, 18, NEVER))).isEmpty();
-        assertThat(sendSpan(3, span(1, 16, 9))).containsExactly(difference(3, 9, 9));
+        assertThat(sendSpan(3, span(1, 16, 9)))
+                .containsExactly(difference(/* server= */ 3, /* from= */ 9, /* to= */ 9));
     }
 
     @Test
@@ -35,7 +39,7 @@ class FirstDifferenceTest extends DivergenceFixture {
         divergeAt(8);
         sendSpan(1, span(1, 8, NEVER));
 
-        assertThat(sendSpan(3, span(1, 8, 8))).containsExactly(difference(3, 8, 8));
+        assertThat(sendSpan(3, span(1, 8, 8))).containsExactly(difference(/* server= */ 3, /* from= */ 8, /* to= */ 8));
         assertThat(sendSpan(3, span(1, 8, 8))).isEmpty();
         assertThat(sendSpan(1, span(1, 8, NEVER))).isEmpty();
     }
@@ -47,7 +51,8 @@ class FirstDifferenceTest extends DivergenceFixture {
         divergeAt(24);
         sendSpan(1, span(17, 32, NEVER));
 
-        assertThat(sendSpan(3, span(17, 32, 12))).containsExactly(difference(3, 9, 17));
+        assertThat(sendSpan(3, span(17, 32, 12)))
+                .containsExactly(difference(/* server= */ 3, /* from= */ 9, /* to= */ 17));
     }
 
     @Test
@@ -57,7 +62,8 @@ class FirstDifferenceTest extends DivergenceFixture {
         divergeAt(16);
         sendSpan(1, span(40, 55, NEVER));
 
-        assertThat(sendSpan(3, span(1, 16, 12))).containsExactly(difference(3, 9, 16));
+        assertThat(sendSpan(3, span(1, 16, 12)))
+                .containsExactly(difference(/* server= */ 3, /* from= */ 9, /* to= */ 16));
     }
 
     @Test
@@ -72,7 +78,10 @@ class FirstDifferenceTest extends DivergenceFixture {
         sendSpan(4, span(1, 8, 3));
         sendSpan(5, span(1, 8, 6));
 
-        assertThat(sendSpan(1, span(1, 8, NEVER))).containsExactly(difference(4, 3, 3), difference(5, 6, 6));
+        assertThat(sendSpan(1, span(1, 8, NEVER)))
+                .containsExactly(
+                        difference(/* server= */ 4, /* from= */ 3, /* to= */ 3),
+                        difference(/* server= */ 5, /* from= */ 6, /* to= */ 6));
     }
 
     @Test
@@ -86,7 +95,8 @@ class FirstDifferenceTest extends DivergenceFixture {
         sendSpan(4, span(1, 8, 3));
 
         assertThat(sendSpan(5, span(1, 8, 2))).isEmpty();
-        assertThat(sendSpan(1, span(1, 8, NEVER))).containsExactly(difference(4, 3, 3));
+        assertThat(sendSpan(1, span(1, 8, NEVER)))
+                .containsExactly(difference(/* server= */ 4, /* from= */ 3, /* to= */ 3));
     }
 
     @Test
@@ -98,7 +108,8 @@ class FirstDifferenceTest extends DivergenceFixture {
         assertThat(report(3, 8, WRONG)).isEmpty();
         sendSpan(1, span(1, 16, NEVER));
 
-        assertThat(sendSpan(3, span(1, 16, 5))).containsExactly(difference(3, 5, 5));
+        assertThat(sendSpan(3, span(1, 16, 5)))
+                .containsExactly(difference(/* server= */ 3, /* from= */ 5, /* to= */ 5));
     }
 
     @Test

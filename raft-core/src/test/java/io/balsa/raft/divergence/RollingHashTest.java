@@ -35,11 +35,15 @@ class RollingHashTest {
         ByteBuffer direct = ByteBuffer.allocateDirect(100).position(3);
         direct.put(command).limit(direct.position()).position(3);
         ByteBuffer readOnly = ByteBuffer.wrap(command).asReadOnlyBuffer();
-        long expected = RollingHash.next(1, 2, 0, ByteBuffer.wrap(command), NOTHING);
+        long expected =
+                RollingHash.next(/* previous= */ 1, /* index= */ 2, /* kind= */ 0, ByteBuffer.wrap(command), NOTHING);
 
-        assertThat(RollingHash.next(1, 2, 0, direct, NOTHING)).isEqualTo(expected);
-        assertThat(RollingHash.next(1, 2, 0, readOnly, NOTHING)).isEqualTo(expected);
-        assertThat(RollingHash.next(1, 2, 0, readOnly.order(RollingHash.ORDER), NOTHING))
+        assertThat(RollingHash.next(/* previous= */ 1, /* index= */ 2, /* kind= */ 0, direct, NOTHING))
+                .isEqualTo(expected);
+        assertThat(RollingHash.next(/* previous= */ 1, /* index= */ 2, /* kind= */ 0, readOnly, NOTHING))
+                .isEqualTo(expected);
+        assertThat(RollingHash.next(
+                        /* previous= */ 1, /* index= */ 2, /* kind= */ 0, readOnly.order(RollingHash.ORDER), NOTHING))
                 .isEqualTo(expected);
         assertThat(direct.position()).isEqualTo(3);
     }
@@ -70,13 +74,16 @@ class RollingHashTest {
         for (int length = 1; length <= 110; length++) {
             byte[] command = new byte[length];
             random.nextBytes(command);
-            long expected = RollingHash.next(5, 6, 0, ByteBuffer.wrap(command), command);
+            long expected = RollingHash.next(
+                    /* previous= */ 5, /* index= */ 6, /* kind= */ 0, ByteBuffer.wrap(command), command);
             long changedBits = 0;
             for (int bit = 0; bit < Byte.SIZE * length; bit++) {
                 byte[] other = Arrays.copyOf(command, length);
                 other[bit / Byte.SIZE] ^= (byte) (1 << bit % Byte.SIZE);
-                long inCommand = RollingHash.next(5, 6, 0, ByteBuffer.wrap(other), command);
-                long inResult = RollingHash.next(5, 6, 0, ByteBuffer.wrap(command), other);
+                long inCommand = RollingHash.next(
+                        /* previous= */ 5, /* index= */ 6, /* kind= */ 0, ByteBuffer.wrap(other), command);
+                long inResult = RollingHash.next(
+                        /* previous= */ 5, /* index= */ 6, /* kind= */ 0, ByteBuffer.wrap(command), other);
                 assertThat(new long[] {inCommand, inResult})
                         .as("bit %d of %d bytes, seed %d", bit, length, seed)
                         .doesNotContain(expected);

@@ -46,7 +46,7 @@ final class CanonicalText {
      * The reference points for a server's times and Ready numbers.
      *
      * @param now the time on the server's clock
-     * @param oldestNumber the number of the oldest Ready that waits for the disk, or else of the next Ready
+     * @param oldestNumber the number of the oldest Ready that waits for the disk; if no Ready waits, the next number
      * @param maxAge the age beyond which all timestamps are equivalent
      * @param ignoresSilence whether the time of the last contact with a peer is irrelevant
      */
@@ -73,7 +73,10 @@ final class CanonicalText {
 
     /** Returns the canonical text of a message. */
     static String of(Object message, Renaming renaming) {
-        return of(message, renaming, new Origin(0, 0, 0, false));
+        return of(
+                message,
+                renaming,
+                new Origin(/* now= */ 0, /* oldestNumber= */ 0, /* maxAge= */ 0, /* ignoresSilence= */ false));
     }
 
     private void write(@Nullable Object value) {

@@ -6,7 +6,7 @@ final class Event {
     /** The core's next deadline is reached. */
     static final int TIMEOUT = 1;
     /** The minimum election timeout has passed, but the server's own deadline has not. */
-    static final int SILENCE = 2;
+    static final int MIN_TIMEOUT_PASSED = 2;
     /** The server loses its unsynced writes and restarts. */
     static final int CRASH = 3;
     /** The runtime processes the Ready that the last inputs produced. */
@@ -69,7 +69,7 @@ final class Event {
         }
         return switch (event) {
             case TIMEOUT -> "times out";
-            case SILENCE -> "hears nothing for an election timeout";
+            case MIN_TIMEOUT_PASSED -> "hears nothing for an election timeout";
             case CRASH -> "crashes and restarts";
             case PROCESS_READY -> "processes its Ready";
             default -> throw new IllegalArgumentException("unknown event: " + event);

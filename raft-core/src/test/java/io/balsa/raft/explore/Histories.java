@@ -33,12 +33,12 @@ final class Histories {
             return new History(next, committedLogId, commitTerms);
         }
 
-        History withCommitted(int log, int length, long term) {
+        History withCommitted(int logId, int length, long term) {
             List<Long> next = new ArrayList<>(commitTerms);
             while (next.size() < length) {
                 next.add(term);
             }
-            return new History(leaders, log, next);
+            return new History(leaders, logId, next);
         }
     }
 

@@ -25,21 +25,21 @@ final class LogTree {
     private final Map<String, Integer> numbers = new HashMap<>();
 
     LogTree() {
-        nodes.add(new Node(EMPTY, 0, 0, "", 0));
+        nodes.add(new Node(EMPTY, /* term= */ 0, /* length= */ 0, "", /* hash= */ 0));
     }
 
     /** The log on a disk. */
     int of(TestDisk disk) {
-        int log = EMPTY;
+        int logId = EMPTY;
         for (long index = 1; index <= disk.lastIndex(); index++) {
-            log = append(log, disk.entry(index));
+            logId = append(logId, disk.entry(index));
         }
-        return log;
+        return logId;
     }
 
-    private int append(int log, LogEntry entry) {
+    private int append(int logId, LogEntry entry) {
         String command = new String(entry.data(), StandardCharsets.UTF_8);
-        String text = nodes.get(log).text
+        String text = nodes.get(logId).text
                 + ' '
                 + entry.term()
                 + ':'
@@ -48,30 +48,30 @@ final class LogTree {
         if (known != null) {
             return known;
         }
-        nodes.add(new Node(log, entry.term(), nodes.get(log).length + 1, text, Hashing.of(text)));
+        nodes.add(new Node(logId, entry.term(), nodes.get(logId).length + 1, text, Hashing.of(text)));
         return nodes.size() - 1;
     }
 
-    int length(int log) {
-        return nodes.get(log).length;
+    int length(int logId) {
+        return nodes.get(logId).length;
     }
 
     /** The term of the last entry. */
-    long lastTerm(int log) {
-        return nodes.get(log).term;
+    long lastTerm(int logId) {
+        return nodes.get(logId).term;
     }
 
     /** The part of a log up to {@code index}, or all of it if it is shorter. */
-    int upTo(int log, long index) {
-        int prefix = log;
+    int upTo(int logId, long index) {
+        int prefix = logId;
         while (nodes.get(prefix).length > index) {
             prefix = nodes.get(prefix).parent;
         }
         return prefix;
     }
 
-    boolean isPrefix(int prefix, int log) {
-        return upTo(log, nodes.get(prefix).length) == prefix;
+    boolean isPrefix(int prefix, int logId) {
+        return upTo(logId, nodes.get(prefix).length) == prefix;
     }
 
     /** "If two logs contain an entry with the same index and term, then the logs are identical up to it" (figure 3.2). */
@@ -90,11 +90,11 @@ final class LogTree {
     }
 
     /** The hash of a log. */
-    long hash(int log) {
-        return nodes.get(log).hash;
+    long hash(int logId) {
+        return nodes.get(logId).hash;
     }
 
-    String text(int log) {
-        return "[" + nodes.get(log).text.strip() + "]";
+    String text(int logId) {
+        return "[" + nodes.get(logId).text.strip() + "]";
     }
 }

@@ -32,7 +32,7 @@ final class Server {
     private static final RandomGenerator CONSTANT_RANDOM = () -> Long.MAX_VALUE / 2;
 
     /** The longest log that the server has acknowledged in this term. */
-    private record Acknowledged(long term, int log) {}
+    private record Acknowledged(long term, int logId) {}
 
     private final NodeId self;
     private final Scope scope;
@@ -89,7 +89,9 @@ final class Server {
             byte[] command = ("c" + Event.proposalOf(event)).getBytes(StandardCharsets.UTF_8);
             return new Input.Proposed(Event.proposalOf(event), List.of(command));
         }
-        now = event == Event.SILENCE ? now + scope.settings().electionTimeoutNanos() : core.nextDeadlineNanos();
+        now = event == Event.MIN_TIMEOUT_PASSED
+                ? now + scope.settings().electionTimeoutNanos()
+                : core.nextDeadlineNanos();
         return new Input.TimePassed(now);
     }
 
@@ -192,8 +194,8 @@ final class Server {
             ready.entries().forEach(durable::write);
         }
         if (durable.hardState().currentTerm() == acknowledged.term
-                && !logs.isPrefix(acknowledged.log, logs.of(durable))) {
-            throw new Violation("D4: " + self + " acknowledged " + logs.text(acknowledged.log) + " in term "
+                && !logs.isPrefix(acknowledged.logId, logs.of(durable))) {
+            throw new Violation("D4: " + self + " acknowledged " + logs.text(acknowledged.logId) + " in term "
                     + acknowledged.term + " and overwrites it with " + logs.text(logs.of(durable)));
         }
         for (int i = 0; i < batch.size() && scope.behaviour() != RuntimeBehaviour.SENDS_BEFORE_SYNC; i++) {
@@ -237,11 +239,11 @@ final class Server {
     }
 
     private void recordAcknowledgement(AppendEntriesAccepted accepted) {
-        int log = logs.upTo(logs.of(durable), accepted.matchIndex());
+        int logId = logs.upTo(logs.of(durable), accepted.matchIndex());
         boolean extendsEarlier =
-                accepted.term() > acknowledged.term || logs.length(log) > logs.length(acknowledged.log);
+                accepted.term() > acknowledged.term || logs.length(logId) > logs.length(acknowledged.logId);
         if (accepted.term() >= acknowledged.term && extendsEarlier) {
-            acknowledged = new Acknowledged(accepted.term(), log);
+            acknowledged = new Acknowledged(accepted.term(), logId);
         }
     }
 
@@ -300,6 +302,6 @@ final class Server {
         }
         text.append(inputsSinceReady).append(' ').append(appliedIndex);
         boolean inCurrentTerm = acknowledged.term == durable.hardState().currentTerm();
-        return text.append(inCurrentTerm ? logs.text(acknowledged.log) : "").toString();
+        return text.append(inCurrentTerm ? logs.text(acknowledged.logId) : "").toString();
     }
 }

@@ -246,7 +246,7 @@ final class ServerGraph {
             events.add(Event.TIMEOUT);
         }
         if (server.canLoseLeaderContact()) {
-            events.add(Event.SILENCE);
+            events.add(Event.MIN_TIMEOUT_PASSED);
         }
         for (int command = 1; leads && command <= scope.bound(Scope.Budget.PROPOSALS); command++) {
             events.add(Event.proposal(command));

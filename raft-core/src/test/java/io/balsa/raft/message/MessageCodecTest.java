@@ -44,11 +44,14 @@ class MessageCodecTest {
         return Stream.of(
                 Arguments.of(new PreVote(5, ONE, TWO, LAST), "0101" + TERM_FROM_TO_HEX + LAST_HEX),
                 Arguments.of(
-                        new PreVoteReply(5, ONE, TWO, 7, true, 6),
+                        new PreVoteReply(5, ONE, TWO, 7, /* granted= */ true, /* removedAt= */ 6),
                         "0102" + TERM_FROM_TO_HEX + "000000000000000701" + "0000000000000006"),
-                Arguments.of(new RequestVote(5, ONE, TWO, LAST, true), "0103" + TERM_FROM_TO_HEX + LAST_HEX + "01"),
                 Arguments.of(
-                        new RequestVoteReply(5, ONE, TWO, false, -2, 6),
+                        new RequestVote(5, ONE, TWO, LAST, /* transfer= */ true),
+                        "0103" + TERM_FROM_TO_HEX + LAST_HEX + "01"),
+                Arguments.of(
+                        new RequestVoteReply(
+                                /* term= */ 5, ONE, TWO, /* granted= */ false, /* storeId= */ -2, /* removedAt= */ 6),
                         "0104" + TERM_FROM_TO_HEX + "00" + STORE_HEX + "0000000000000006"),
                 Arguments.of(
                         new AppendEntries(5, ONE, TWO, LAST, List.of(), 8),
@@ -57,27 +60,33 @@ class MessageCodecTest {
                         new AppendEntries(5, ONE, TWO, LAST, List.of(commands, noOp), 8),
                         "0105" + TERM_FROM_TO_HEX + LAST_HEX + "0000000000000008" + COMMANDS_HEX + NO_OP_HEX),
                 Arguments.of(
-                        new AppendEntriesAccepted(5, ONE, TWO, 7, -2),
+                        new AppendEntriesAccepted(/* term= */ 5, ONE, TWO, /* matchIndex= */ 7, /* storeId= */ -2),
                         "0106" + TERM_FROM_TO_HEX + "0000000000000007" + STORE_HEX),
                 Arguments.of(
                         new AppendEntriesRejected(5, ONE, TWO, 12, LAST),
                         "0107" + TERM_FROM_TO_HEX + "000000000000000c" + LAST_HEX + "00"),
                 Arguments.of(
-                        new AppendEntriesRejected(5, ONE, TWO, 12, LAST, true),
+                        new AppendEntriesRejected(5, ONE, TWO, 12, LAST, /* lost= */ true),
                         "0107" + TERM_FROM_TO_HEX + "000000000000000c" + LAST_HEX + "01"),
                 Arguments.of(
                         new Heartbeat(5, ONE, TWO, 7, 3),
                         "0108" + TERM_FROM_TO_HEX + "00000000000000070000000000000003"),
                 Arguments.of(
-                        new HeartbeatReply(5, ONE, TWO, 3, -2, 1000),
+                        new HeartbeatReply(
+                                /* term= */ 5,
+                                ONE,
+                                TWO,
+                                /* round= */ 3,
+                                /* storeId= */ -2,
+                                /* leasePromiseNanos= */ 1000),
                         "0109" + TERM_FROM_TO_HEX + "0000000000000003" + STORE_HEX + "00000000000003e8"),
                 Arguments.of(new ReadRequest(5, ONE, TWO, -3), "010a" + TERM_FROM_TO_HEX + "fffffffffffffffd"),
                 Arguments.of(
-                        new ReadReply(5, ONE, TWO, -3, 7),
+                        new ReadReply(/* term= */ 5, ONE, TWO, /* id= */ -3, /* index= */ 7),
                         "010b" + TERM_FROM_TO_HEX + "fffffffffffffffd0000000000000007"),
                 Arguments.of(new RepairRequest(5, ONE, TWO, -3), "010f" + TERM_FROM_TO_HEX + "fffffffffffffffd"),
                 Arguments.of(
-                        new RepairReply(5, ONE, TWO, -3, 7),
+                        new RepairReply(/* term= */ 5, ONE, TWO, /* id= */ -3, /* lastIndex= */ 7),
                         "0110" + TERM_FROM_TO_HEX + "fffffffffffffffd0000000000000007"),
                 Arguments.of(
                         new InstallSnapshot(
@@ -100,14 +109,22 @@ class MessageCodecTest {
                         new ForwardedFailure(5, ONE, TWO, FORWARDED, Reason.UNKNOWN, Optional.empty()),
                         "0142" + TERM_FROM_TO_HEX + FORWARDED_HEX + "00" + "0000000000000000"),
                 Arguments.of(
-                        new HashReport(5, ONE, TWO, 7, -3, -2),
+                        new HashReport(/* term= */ 5, ONE, TWO, /* index= */ 7, /* hash= */ -3, /* incarnation= */ -2),
                         "0144" + TERM_FROM_TO_HEX + "0000000000000007" + "fffffffffffffffd" + "fffffffffffffffe"),
                 Arguments.of(new HashRequest(5, ONE, TWO, 7), "0145" + TERM_FROM_TO_HEX + "0000000000000007"),
                 Arguments.of(
                         new HashReply(5, ONE, TWO, -2, new byte[] {1, 2, 3}),
                         "0146" + TERM_FROM_TO_HEX + "fffffffffffffffe" + "00000003" + "010203"),
                 Arguments.of(
-                        new StateDiverged(5, ONE, TWO, -2, TWO, 8, 3, 4),
+                        new StateDiverged(
+                                /* term= */ 5,
+                                ONE,
+                                TWO,
+                                /* incarnation= */ -2,
+                                TWO,
+                                /* index= */ 8,
+                                /* firstIndex= */ 3,
+                                /* lastIndex= */ 4),
                         "0147" + TERM_FROM_TO_HEX + "fffffffffffffffe" + "0000000000000002" + "0000000000000008"
                                 + "0000000000000003" + "0000000000000004"));
     }
@@ -117,8 +134,12 @@ class MessageCodecTest {
 
     private static final String STORE_HEX = "fffffffffffffffe";
 
-    private static final SnapshotInfo SNAPSHOT =
-            new SnapshotInfo(LAST, 3, Membership.ofVoters(List.of(new Member(ONE, "a", 2, -2))), 1000, 0x12345678);
+    private static final SnapshotInfo SNAPSHOT = new SnapshotInfo(
+            LAST,
+            /* membershipIndex= */ 3,
+            Membership.ofVoters(List.of(new Member(ONE, "a", 2, -2))),
+            /* sizeBytes= */ 1000,
+            /* checksum= */ 0x12345678);
 
     // position, size, checksum, membership index and length, then format, count, id, role, priority, store, address
     private static final String SNAPSHOT_HEX = LAST_HEX + "00000000000003e8" + "12345678" + "0000000000000003"

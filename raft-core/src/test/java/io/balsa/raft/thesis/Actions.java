@@ -93,7 +93,7 @@ final class Actions {
     /** These followers reply to the latest heartbeat, as a transfer requires of its target. */
     static void confirmLatestRound(TestServer leader, long... followers) {
         for (long follower : followers) {
-            replyToHeartbeat(leader, follower, leader.core().heartbeatRound(), 0);
+            replyToHeartbeat(leader, follower, leader.core().heartbeatRound(), /* storeId= */ 0);
         }
     }
 

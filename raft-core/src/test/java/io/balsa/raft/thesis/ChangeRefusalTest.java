@@ -162,6 +162,7 @@ class ChangeRefusalTest {
     @DisplayName("only for a new address conflict, and not for an address that is already shared")
     void keepsASharedAddress() {
         TestServer leader = Setup.cluster(1).catchUp(ELECTION_TIMEOUT).leader(1);
+        // This change times out after adding server 2 as a learner, before server 1 moves. Both then have address n1.
         change(leader, begin().alter(Member.of(1, "new")).addVoter(Member.of(2, "n1")));
         syncAndAcknowledge(leader);
         leader.advanceTime(ELECTION_TIMEOUT);
@@ -225,7 +226,7 @@ class ChangeRefusalTest {
         TestServer leader = leaderWithLearner();
         for (int i = 0; i < 5; i++) {
             leader.advanceTime(ELECTION_TIMEOUT / 4);
-            replyToHeartbeat(leader, 2, 1, 0);
+            replyToHeartbeat(leader, 2, /* round= */ 1, /* storeId= */ 0);
         }
 
         assertRefused(leader, server -> change(server, begin().promote(id(4))), ChangeRefusal.LAGS);
@@ -269,7 +270,7 @@ class ChangeRefusalTest {
         transfer(leader, 2);
         leader.advanceTime(ELECTION_TIMEOUT / 2);
         acknowledge(leader, 3, leader.core().lastIndex());
-        replyToHeartbeat(leader, 3, 1, 0);
+        replyToHeartbeat(leader, 3, /* round= */ 1, /* storeId= */ 0);
 
         assertRefused(leader, server -> server.advanceTime(ELECTION_TIMEOUT / 2), ChangeRefusal.TRANSFER_TIMED_OUT);
 

@@ -83,8 +83,8 @@ class FullDiskTest {
 
         for (int i = 0; i < 3; i++) {
             leader.advanceTime(HEARTBEAT);
-            replyToHeartbeat(leader, 2, 1, 0);
-            replyToHeartbeat(leader, 3, 1, 0);
+            replyToHeartbeat(leader, 2, /* round= */ 1, /* storeId= */ 0);
+            replyToHeartbeat(leader, 3, /* round= */ 1, /* storeId= */ 0);
         }
 
         assertThat(leader.takeSent(TimeoutNow.class)).extracting(TimeoutNow::to).containsExactly(TWO, THREE, TWO);
@@ -97,11 +97,11 @@ class FullDiskTest {
     @DisplayName("redirects a read to the leader if it cannot store the entries that the read needs")
     void redirectsAReadThatItCannotServe() {
         TestServer follower = Setup.cluster(3).log(1, 1).currentTerm(1).server(2);
-        follower.receive(new Heartbeat(1, ONE, TWO, 2, 1));
+        follower.receive(new Heartbeat(1, ONE, TWO, /* leaderCommit= */ 2, 1));
         fillDisk(follower);
 
         for (long readIndex = 2; readIndex <= 3; readIndex++) {
-            follower.handle(new Input.ReadRequested(readIndex, false));
+            follower.handle(new Input.ReadRequested(readIndex, /* lease= */ false));
             long id = follower.takeSent(ReadRequest.class).get(0).id();
             follower.receive(new ReadReply(1, ONE, TWO, id, readIndex));
         }
@@ -223,7 +223,7 @@ class FullDiskTest {
 
         for (long waited = 0; waited < 3 * ELECTION_TIMEOUT; waited += HEARTBEAT) {
             assertThat(leader.core().role()).isEqualTo(RaftRole.LEADER);
-            replyToHeartbeat(leader, 2, 1, 0);
+            replyToHeartbeat(leader, 2, /* round= */ 1, /* storeId= */ 0);
             leader.advanceTime(HEARTBEAT);
         }
         assertThat(leader.core().role()).isEqualTo(RaftRole.FOLLOWER);

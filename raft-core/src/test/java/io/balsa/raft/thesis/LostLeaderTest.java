@@ -52,7 +52,7 @@ class LostLeaderTest {
     }
 
     private static PreVoteReply refusal(NodeId from) {
-        return new PreVoteReply(1, from, TWO, 1, false);
+        return new PreVoteReply(1, from, TWO, 1, /* granted= */ false);
     }
 
     // --- the leader's process is gone ---
@@ -105,7 +105,9 @@ class LostLeaderTest {
         server.sync();
 
         assertThat(server.takeSent())
-                .containsExactly(new PreVoteReply(1, TWO, THREE, 1, true), new RequestVoteReply(2, TWO, THREE, true));
+                .containsExactly(
+                        new PreVoteReply(1, TWO, THREE, 1, /* granted= */ true),
+                        new RequestVoteReply(2, TWO, THREE, /* granted= */ true));
     }
 
     @Test
@@ -153,7 +155,7 @@ class LostLeaderTest {
         server.receive(new PreVote(1, THREE, TWO, at(2, 1)));
         server.advanceTime(ELECTION_TIMEOUT - 1);
 
-        assertThat(server.takeSent()).containsExactly(new PreVoteReply(1, TWO, THREE, 1, false));
+        assertThat(server.takeSent()).containsExactly(new PreVoteReply(1, TWO, THREE, 1, /* granted= */ false));
     }
 
     @Test
@@ -165,7 +167,7 @@ class LostLeaderTest {
         server.receive(new PreVote(1, THREE, TWO, at(2, 1)));
         server.advanceTime(ELECTION_TIMEOUT - 1);
 
-        assertThat(server.takeSent()).containsExactly(new PreVoteReply(1, TWO, THREE, 1, false));
+        assertThat(server.takeSent()).containsExactly(new PreVoteReply(1, TWO, THREE, 1, /* granted= */ false));
     }
 
     @Test
@@ -179,7 +181,7 @@ class LostLeaderTest {
         server.receive(new PreVote(2, ONE, TWO, at(2, 1)));
         server.advanceTime(ELECTION_TIMEOUT - 1);
 
-        assertThat(server.takeSent()).containsExactly(new PreVoteReply(2, TWO, ONE, 2, false));
+        assertThat(server.takeSent()).containsExactly(new PreVoteReply(2, TWO, ONE, 2, /* granted= */ false));
     }
 
     @Test
@@ -208,7 +210,7 @@ class LostLeaderTest {
         learner.advanceTime(ELECTION_TIMEOUT - 1);
         learner.receive(new PreVote(1, THREE, TWO, at(2, 1)));
 
-        assertThat(learner.takeSent()).containsExactly(new PreVoteReply(1, TWO, THREE, 1, true));
+        assertThat(learner.takeSent()).containsExactly(new PreVoteReply(1, TWO, THREE, 1, /* granted= */ true));
         assertThat(learner.core().leader()).contains(ONE);
     }
 
@@ -223,7 +225,7 @@ class LostLeaderTest {
         server.receive(new PreVote(1, THREE, TWO, at(2, 1)));
         server.receive(new RequestVote(2, THREE, TWO, at(2, 1)));
 
-        assertThat(server.takeSent()).containsExactly(new PreVoteReply(1, TWO, THREE, 1, false));
+        assertThat(server.takeSent()).containsExactly(new PreVoteReply(1, TWO, THREE, 1, /* granted= */ false));
         assertThat(server.core().currentTerm()).isEqualTo(1);
     }
 
@@ -281,7 +283,7 @@ class LostLeaderTest {
         List<PreVoteReply> repliesDuringTheLease = server.takeSent(PreVoteReply.class);
         server.advanceTime(SOON);
 
-        assertThat(repliesDuringTheLease).containsExactly(new PreVoteReply(1, TWO, THREE, 1, false));
+        assertThat(repliesDuringTheLease).containsExactly(new PreVoteReply(1, TWO, THREE, 1, /* granted= */ false));
         assertThat(server.takeSent(PreVote.class)).hasSize(2);
     }
 
@@ -304,7 +306,7 @@ class LostLeaderTest {
         TestServer server = setup.server(2);
         server.handle(new Input.Started());
         server.advanceTime(SOON);
-        server.receive(new PreVoteReply(1, THREE, TWO, 1, true));
+        server.receive(new PreVoteReply(1, THREE, TWO, 1, /* granted= */ true));
         server.sync();
         refuseVotes(server);
         return server;
@@ -312,8 +314,8 @@ class LostLeaderTest {
 
     private static void refuseVotes(TestServer server) {
         long term = server.core().currentTerm();
-        server.receive(new RequestVoteReply(term, ONE, TWO, false));
-        server.receive(new RequestVoteReply(term, THREE, TWO, false));
+        server.receive(new RequestVoteReply(term, ONE, TWO, /* granted= */ false));
+        server.receive(new RequestVoteReply(term, THREE, TWO, /* granted= */ false));
         server.takeSent();
     }
 
@@ -332,7 +334,7 @@ class LostLeaderTest {
     private static TestServer candidateAfterADeadLeader() {
         TestServer server = followerOfADeadLeader(cluster());
         server.advanceTime(SOON);
-        server.receive(new PreVoteReply(1, THREE, TWO, 1, true));
+        server.receive(new PreVoteReply(1, THREE, TWO, 1, /* granted= */ true));
         server.sync();
         server.takeSent();
         return server;
@@ -343,7 +345,7 @@ class LostLeaderTest {
     void detectsASplitVoteWithoutTheLostLeader() {
         TestServer server = candidateAfterADeadLeader();
 
-        server.receive(new RequestVoteReply(2, THREE, TWO, false));
+        server.receive(new RequestVoteReply(2, THREE, TWO, /* granted= */ false));
         server.advanceTime(SOON);
 
         assertThat(server.takeSent(PreVote.class)).hasSize(2);
@@ -355,7 +357,7 @@ class LostLeaderTest {
     void countsTheVoteOfALeaderPresumedGone() {
         TestServer server = candidateAfterADeadLeader();
 
-        server.receive(new RequestVoteReply(2, ONE, TWO, true));
+        server.receive(new RequestVoteReply(2, ONE, TWO, /* granted= */ true));
 
         assertThat(server.core().role()).isEqualTo(RaftRole.LEADER);
     }
@@ -382,7 +384,7 @@ class LostLeaderTest {
             pause = server.core().nextDeadlineNanos() - server.nowNanos();
             server.advanceToDeadline();
             server.receive(new PreVoteReply(
-                    server.core().currentTerm(), THREE, TWO, server.core().currentTerm(), true));
+                    server.core().currentTerm(), THREE, TWO, server.core().currentTerm(), /* granted= */ true));
             server.sync();
             refuseVotes(server);
         }

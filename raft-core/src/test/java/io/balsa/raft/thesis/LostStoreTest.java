@@ -146,7 +146,7 @@ class LostStoreTest {
     @Test
     @DisplayName("is detected at its first reply, if the membership records the lost store")
     void isDetectedFromTheMembership() {
-        TestServer leader = Setup.cluster(3).stores().log(1, 1).leader(1);
+        TestServer leader = Setup.cluster(3).withStoreIds().log(1, 1).leader(1);
         leader.takeNotices();
 
         replyFromThree(leader, 1, NEW_STORE);
@@ -161,7 +161,7 @@ class LostStoreTest {
 
     /** A new leader. Its predecessor demoted server 3 to a learner, and recorded that server's new store id. */
     private static TestServer successor() {
-        TestServer predecessor = Setup.cluster(3).stores().log(1, 1).leader(1);
+        TestServer predecessor = Setup.cluster(3).withStoreIds().log(1, 1).leader(1);
         replyFromThree(predecessor, 1, NEW_STORE);
         predecessor.advanceTime(HEARTBEAT);
         Membership demoted = predecessor.core().membership();
@@ -197,7 +197,7 @@ class LostStoreTest {
     @Test
     @DisplayName("is promoted automatically, unlike a learner that an operator demoted or added")
     void othersStayLearners() {
-        TestServer leader = Setup.cluster(3).stores().log(1, 1).leader(1);
+        TestServer leader = Setup.cluster(3).withStoreIds().log(1, 1).leader(1);
         change(leader, begin().demote(id(3)));
         assertThat(leader.core().membership().storeOf(THREE)).isZero();
         syncAndAcknowledge(leader, 2);
@@ -215,7 +215,7 @@ class LostStoreTest {
     @DisplayName("keeps its recorded store id until the joint membership that demotes it ends")
     void keepsItsStoreIdDuringAJointDemotion() {
         TestServer leader = Setup.of(Setup.membership(Set.of(1L, 2L, 3L, 4L, 5L), Set.of(), Set.of()))
-                .stores()
+                .withStoreIds()
                 .leader(1);
 
         change(leader, begin().demote(id(4)).demote(id(5)));

@@ -27,7 +27,7 @@ class RepairBoundTest {
             Setup.cluster(3).withoutPreVote().log(1, 2, 2).currentTerm(2).server(2);
 
     RepairBoundTest() {
-        server.restartWithUnknownLoss(3, 7);
+        server.restartWithUnknownLoss(/* fromIndex= */ 3, /* seed= */ 7);
     }
 
     private long triggerRepairRequest() {
@@ -40,7 +40,7 @@ class RepairBoundTest {
     }
 
     private boolean grantsVote() {
-        server.receive(new RequestVote(3, THREE, TWO, at(3, 2), true));
+        server.receive(new RequestVote(3, THREE, TWO, at(3, 2), /* transfer= */ true));
         server.sync();
         return server.takeSent(RequestVoteReply.class).get(0).granted();
     }
@@ -63,7 +63,7 @@ class RepairBoundTest {
         server.receive(new RepairReply(2, ONE, TWO, triggerRepairRequest(), 3));
         server.sync();
 
-        server.restart(8);
+        server.restartWithSeed(8);
 
         assertThat(grantsVote()).isTrue();
     }
@@ -80,7 +80,7 @@ class RepairBoundTest {
     @Test
     void ignoresAReplyToAnEarlierIncarnation() {
         long earlier = triggerRepairRequest();
-        server.restart(8);
+        server.restartWithSeed(8);
         triggerRepairRequest();
 
         server.receive(new RepairReply(2, ONE, TWO, earlier, 2));

@@ -41,12 +41,13 @@ class RepairTest {
     private static TestServer corrupted(long fromIndex) {
         TestServer server =
                 Setup.cluster(3).withoutPreVote().log(1, 1, 2).currentTerm(2).server(2);
-        server.restartCorrupted(fromIndex, 7);
+        server.restartCorrupted(fromIndex, /* seed= */ 7);
         return server;
     }
 
     private static boolean votesFor(TestServer server, long term, LogPosition last) {
-        server.receive(new RequestVote(term, THREE, TWO, last, true)); // a transfer vote ignores leader stickiness
+        // A transfer vote ignores leader stickiness.
+        server.receive(new RequestVote(term, THREE, TWO, last, /* transfer= */ true));
         server.sync();
         return server.takeSent(RequestVoteReply.class).get(0).granted();
     }
@@ -93,7 +94,7 @@ class RepairTest {
         @DisplayName("it does not campaign even as the only voter, because committed entries would be lost")
         void doesNotCampaignAsTheOnlyVoter() {
             TestServer server = Setup.cluster(1).log(1, 1, 2).currentTerm(2).server(1);
-            server.restartCorrupted(2, 7);
+            server.restartCorrupted(/* fromIndex= */ 2, /* seed= */ 7);
 
             server.advanceToDeadline();
             server.advanceToDeadline();
@@ -138,11 +139,11 @@ class RepairTest {
             server.receive(append(2, at(1, 1), 0, run(2, 1, "x")));
             server.sync();
 
-            server.restart(8);
+            server.restartWithSeed(8);
             assertThat(votesFor(server, 3, at(9, 2))).isFalse();
             server.receive(append(3, at(2, 1), 0, run(3, 2, "y")));
             server.sync();
-            server.restart(9);
+            server.restartWithSeed(9);
 
             assertThat(votesFor(server, 4, at(9, 3))).isTrue();
         }
@@ -163,8 +164,8 @@ class RepairTest {
 
             assertThat(server.takeSent(AppendEntriesRejected.class))
                     .containsExactly(
-                            new AppendEntriesRejected(2, TWO, ONE, 3, at(1, 1), true),
-                            new AppendEntriesRejected(2, TWO, ONE, 2, at(1, 1), true));
+                            new AppendEntriesRejected(2, TWO, ONE, 3, at(1, 1), /* lost= */ true),
+                            new AppendEntriesRejected(2, TWO, ONE, 2, at(1, 1), /* lost= */ true));
         }
 
         @Test
@@ -210,7 +211,7 @@ class RepairTest {
         }
 
         private void reportLoss(LogPosition hint) {
-            leader.receive(new AppendEntriesRejected(term, TWO, ONE, hint.index() + 1, hint, true));
+            leader.receive(new AppendEntriesRejected(term, TWO, ONE, hint.index() + 1, hint, /* lost= */ true));
         }
 
         private List<AppendEntries> sentTo(NodeId follower) {
@@ -261,7 +262,7 @@ class RepairTest {
                     .leader(1);
             syncAndAcknowledge(withLearner, 2);
             long leaderTerm = withLearner.core().currentTerm();
-            withLearner.receive(new AppendEntriesRejected(leaderTerm, TWO, ONE, 2, at(1, 1), true));
+            withLearner.receive(new AppendEntriesRejected(leaderTerm, TWO, ONE, 2, at(1, 1), /* lost= */ true));
             withLearner.receive(new AppendEntriesAccepted(leaderTerm, TWO, ONE, 2));
 
             change(withLearner, begin().promote(TWO));

@@ -45,7 +45,7 @@ class RepeatedChangeTest {
     }
 
     private void changeRepeatably(MembershipChange change) {
-        leader.handle(new Input.ChangeRequested(++requests, change, true));
+        leader.handle(new Input.ChangeRequested(++requests, change, /* repeatable= */ true));
     }
 
     /** Leaves a change waiting for node 4, which is a committed learner. */
@@ -58,7 +58,7 @@ class RepeatedChangeTest {
     private void replyToNextHeartbeat(long... followers) {
         long round = Actions.nextRound(leader);
         for (long follower : followers) {
-            replyToHeartbeat(leader, follower, round, 0);
+            replyToHeartbeat(leader, follower, round, /* storeId= */ 0);
         }
     }
 
@@ -138,7 +138,7 @@ class RepeatedChangeTest {
         @DisplayName("demotes a learner whose vote the leader has restored since the request")
         void demotesARestoredVoter() {
             recordStores();
-            replyToHeartbeat(leader, 3, Actions.nextRound(leader), 34);
+            replyToHeartbeat(leader, 3, Actions.nextRound(leader), /* storeId= */ 34);
             replyToNextHeartbeat(2);
             acknowledgeUntilIdle(2);
             assertThat(learners(leader)).containsExactly(3L);
@@ -283,7 +283,7 @@ class RepeatedChangeTest {
             startAndAwaitLearner(ADD);
             recordStores();
 
-            replyToHeartbeat(leader, 3, Actions.nextRound(leader), 99);
+            replyToHeartbeat(leader, 3, Actions.nextRound(leader), /* storeId= */ 99);
             leader.advanceTime(HEARTBEAT);
             assertThat(voters(leader)).containsExactly(1L, 2L);
             acknowledgeUntilIdle(2, 3);
@@ -298,8 +298,8 @@ class RepeatedChangeTest {
     private void recordStores() {
         for (long waited = 0; waited <= 2 * ELECTION_TIMEOUT; waited += HEARTBEAT) {
             long round = Actions.nextRound(leader);
-            replyToHeartbeat(leader, 2, round, 22);
-            replyToHeartbeat(leader, 3, round, 33);
+            replyToHeartbeat(leader, 2, round, /* storeId= */ 22);
+            replyToHeartbeat(leader, 3, round, /* storeId= */ 33);
         }
         acknowledgeUntilIdle(2, 3);
         assertThat(leader.core().membership().storeOf(id(3))).isEqualTo(33);
@@ -407,7 +407,7 @@ class RepeatedChangeTest {
 
             changeRepeatably(begin().addVoter(member(3)));
             replyToNextHeartbeat(2);
-            replyToHeartbeat(leader, 3, Actions.nextRound(leader), 99);
+            replyToHeartbeat(leader, 3, Actions.nextRound(leader), /* storeId= */ 99);
             replyToNextHeartbeat(2, 3);
             acknowledgeUntilIdle(2);
             assertThat(outcomes()).isEmpty();

@@ -52,7 +52,7 @@ class Section10_2_PipelineTest {
     void probes() {
         TestServer leader = Setup.cluster(3).log(1).candidate(1);
         leader.takeSent();
-        leader.receive(new RequestVoteReply(2, TWO, ONE, true));
+        leader.receive(new RequestVoteReply(2, TWO, ONE, /* granted= */ true));
 
         propose(leader, "x");
         propose(leader, "y");
@@ -101,8 +101,9 @@ class Section10_2_PipelineTest {
     @Test
     @DisplayName("limits the entries in flight to one follower, even if they were appended together")
     void boundsEntries() {
-        TestServer leader =
-                Setup.cluster(3).inflight(new SendWindow(100, 3, 1 << 20)).leader(1);
+        TestServer leader = Setup.cluster(3)
+                .inflight(new SendWindow(/* maxMessages= */ 100, /* maxEntries= */ 3, /* maxBytes= */ 1 << 20))
+                .leader(1);
 
         propose(leader, "a", "b", "c", "d", "e");
         List<AppendEntries> first = sentToTwo(leader);
@@ -116,7 +117,7 @@ class Section10_2_PipelineTest {
     @DisplayName("also limits the entries in flight when it reads old ones from the disk")
     void boundsOldEntries() {
         TestServer leader = Setup.cluster(3)
-                .inflight(new SendWindow(100, 2, 1 << 20))
+                .inflight(new SendWindow(/* maxMessages= */ 100, /* maxEntries= */ 2, /* maxBytes= */ 1 << 20))
                 .log(1, 1, 1, 1, 1)
                 .newlyElected(1);
         leader.takeSent();
@@ -125,7 +126,8 @@ class Section10_2_PipelineTest {
         List<Load> loads = leader.loads();
         leader.completeLoads();
 
-        assertThat(loads).containsExactly(new Load.Entries(TWO, 2, 3, 1 << 10));
+        assertThat(loads)
+                .containsExactly(new Load.Entries(TWO, /* fromIndex= */ 2, /* toIndex= */ 3, /* maxBytes= */ 1 << 10));
         assertThat(sentToTwo(leader)).extracting(AppendEntries::lastIndex).containsExactly(3L);
     }
 
@@ -167,7 +169,8 @@ class Section10_2_PipelineTest {
         propose(leader, "y");
         leader.takeSent();
 
-        leader.handle(new Input.WindowChanged(new SendWindow(2, 100, 1 << 20)));
+        leader.handle(new Input.WindowChanged(
+                new SendWindow(/* maxMessages= */ 2, /* maxEntries= */ 100, /* maxBytes= */ 1 << 20)));
 
         assertThat(sentToTwo(leader)).extracting(AppendEntries::lastIndex).containsExactly(3L);
     }
@@ -180,7 +183,8 @@ class Section10_2_PipelineTest {
         propose(leader, "x");
         leader.takeSent();
 
-        leader.handle(new Input.WindowChanged(new SendWindow(1, 100, 1 << 20)));
+        leader.handle(new Input.WindowChanged(
+                new SendWindow(/* maxMessages= */ 1, /* maxEntries= */ 100, /* maxBytes= */ 1 << 20)));
         propose(leader, "y");
         acknowledge(leader, 2, 2);
         List<AppendEntries> early = sentToTwo(leader);
@@ -323,7 +327,8 @@ class Section10_2_PipelineTest {
         List<Load> loads = leader.loads();
         leader.completeLoads();
 
-        assertThat(loads).containsExactly(new Load.Entries(TWO, 2, 4, 1 << 10));
+        assertThat(loads)
+                .containsExactly(new Load.Entries(TWO, /* fromIndex= */ 2, /* toIndex= */ 4, /* maxBytes= */ 1 << 10));
         assertThat(sentToTwo(leader)).extracting(AppendEntries::previous).containsExactly(at(1, 1));
     }
 

@@ -120,7 +120,7 @@ class Section3_10_TransferTest {
         transfer(leader, 2);
         confirmLatestRound(leader, 2);
         leader.advanceTime(ELECTION_TIMEOUT / 2);
-        replyToHeartbeat(leader, 3, 1, 0);
+        replyToHeartbeat(leader, 3, /* round= */ 1, /* storeId= */ 0);
         leader.advanceTime(ELECTION_TIMEOUT / 2);
         assertThat(refusal(leader)).contains(ChangeRefusal.TRANSFER_TIMED_OUT);
         leader.takeSent();
@@ -140,7 +140,7 @@ class Section3_10_TransferTest {
         confirmLatestRound(leader, 2);
 
         for (int i = 0; i < 20 && leader.core().role() == RaftRole.LEADER; i++) {
-            replyToHeartbeat(leader, 3, 1, 0);
+            replyToHeartbeat(leader, 3, /* round= */ 1, /* storeId= */ 0);
             leader.advanceToDeadline();
             if (refusal(leader).isPresent()) {
                 assertThat(leader.nowNanos()).isEqualTo(due);
@@ -157,7 +157,7 @@ class Section3_10_TransferTest {
         TestServer leader = leader();
         transfer(leader, 2);
         confirmLatestRound(leader, 2);
-        leader.receive(new RequestVote(3, TWO, ONE, new LogPosition(3, 2), true));
+        leader.receive(new RequestVote(3, TWO, ONE, new LogPosition(3, 2), /* transfer= */ true));
         assertThat(notices(leader, Notice.TransferDone.class)).isEmpty();
 
         leader.receive(new Heartbeat(4, THREE, ONE, 0, 1));
@@ -172,7 +172,7 @@ class Section3_10_TransferTest {
         TestServer leader = leader();
         transfer(leader, 2);
         confirmLatestRound(leader, 2);
-        leader.receive(new RequestVote(3, TWO, ONE, new LogPosition(3, 2), true));
+        leader.receive(new RequestVote(3, TWO, ONE, new LogPosition(3, 2), /* transfer= */ true));
         leader.takeNotices();
 
         leader.advanceTime(2 * ELECTION_TIMEOUT);
@@ -206,8 +206,8 @@ class Section3_10_TransferTest {
                 .leader(1);
         for (int i = 0; i < 4; i++) {
             leader.advanceTime(ELECTION_TIMEOUT / 4);
-            replyToHeartbeat(leader, 3, 1, 0);
-            replyToHeartbeat(leader, 4, 1, 0);
+            replyToHeartbeat(leader, 3, /* round= */ 1, /* storeId= */ 0);
+            replyToHeartbeat(leader, 4, /* round= */ 1, /* storeId= */ 0);
         }
         leader.takeSent();
 
@@ -230,8 +230,8 @@ class Section3_10_TransferTest {
 
         assertThat(follower.takeSent(RequestVote.class))
                 .containsExactly(
-                        new RequestVote(2, TWO, ONE, new LogPosition(1, 1), true),
-                        new RequestVote(2, TWO, THREE, new LogPosition(1, 1), true));
+                        new RequestVote(2, TWO, ONE, new LogPosition(1, 1), /* transfer= */ true),
+                        new RequestVote(2, TWO, THREE, new LogPosition(1, 1), /* transfer= */ true));
     }
 
     @Test
@@ -239,7 +239,7 @@ class Section3_10_TransferTest {
     void overridesLeaderStickiness() {
         TestServer follower = follower();
 
-        follower.receive(new RequestVote(2, THREE, TWO, new LogPosition(1, 1), true));
+        follower.receive(new RequestVote(2, THREE, TWO, new LogPosition(1, 1), /* transfer= */ true));
         follower.sync();
 
         assertThat(follower.takeSent(RequestVoteReply.class)).hasSize(1).allMatch(RequestVoteReply::granted);

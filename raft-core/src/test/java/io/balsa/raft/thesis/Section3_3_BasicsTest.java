@@ -62,7 +62,7 @@ class Section3_3_BasicsTest {
                 new AppendEntriesRejected(9, ONE, TWO, 0, LogPosition.ZERO),
                 new AppendEntriesAccepted(9, ONE, TWO, 0),
                 new HeartbeatReply(9, ONE, TWO, 1),
-                new RequestVoteReply(9, ONE, TWO, false));
+                new RequestVoteReply(9, ONE, TWO, /* granted= */ false));
     }
 
     @ParameterizedTest
@@ -104,13 +104,13 @@ class Section3_3_BasicsTest {
     }
 
     @Test
-    @DisplayName("replies to a stale RequestVote with its current term, in a form that no election counts")
+    @DisplayName("answers a stale RequestVote with a PreVoteReply, which gives its term but cannot count as a vote")
     void rejectsStaleRequestVote() {
         TestServer server = Setup.cluster(3).currentTerm(5).server(2);
 
         server.receive(new RequestVote(4, ONE, TWO, at(9, 4)));
 
-        assertThat(server.takeSent()).containsExactly(new PreVoteReply(5, TWO, ONE, 4, false));
+        assertThat(server.takeSent()).containsExactly(new PreVoteReply(5, TWO, ONE, 4, /* granted= */ false));
     }
 
     @Test

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 class Section3_4_ElectionTest {
 
     private static RequestVoteReply vote(long term, NodeId from, NodeId to) {
-        return new RequestVoteReply(term, from, to, true);
+        return new RequestVoteReply(term, from, to, /* granted= */ true);
     }
 
     @Test
@@ -165,7 +165,7 @@ class Section3_4_ElectionTest {
     void aPreVoteDoesNotCountAsAVote() {
         TestServer server = Setup.cluster(3).candidate(2);
 
-        server.receive(new PreVoteReply(2, ONE, TWO, 2, true));
+        server.receive(new PreVoteReply(2, ONE, TWO, 2, /* granted= */ true));
 
         assertThat(server.core().role()).isEqualTo(RaftRole.CANDIDATE);
     }
@@ -207,7 +207,9 @@ class Section3_4_ElectionTest {
         server.sync();
 
         assertThat(server.takeSent())
-                .containsExactly(new RequestVoteReply(2, TWO, ONE, true), new RequestVoteReply(2, TWO, THREE, false));
+                .containsExactly(
+                        new RequestVoteReply(2, TWO, ONE, /* granted= */ true),
+                        new RequestVoteReply(2, TWO, THREE, /* granted= */ false));
     }
 
     @Test
@@ -279,9 +281,9 @@ class Section3_4_ElectionTest {
     void losesAnElection() {
         TestServer server = Setup.cluster(3).candidate(2);
 
-        server.receive(new RequestVoteReply(2, ONE, TWO, false));
+        server.receive(new RequestVoteReply(2, ONE, TWO, /* granted= */ false));
         RaftRole withOneRefusal = server.core().role();
-        server.receive(new RequestVoteReply(2, THREE, TWO, false));
+        server.receive(new RequestVoteReply(2, THREE, TWO, /* granted= */ false));
 
         assertThat(withOneRefusal).isEqualTo(RaftRole.CANDIDATE);
         assertThat(server.core().role()).isEqualTo(RaftRole.FOLLOWER);
@@ -292,7 +294,7 @@ class Section3_4_ElectionTest {
     void aGrantOverridesARefusal() {
         TestServer server = Setup.cluster(3).candidate(2);
 
-        server.receive(new RequestVoteReply(2, ONE, TWO, false));
+        server.receive(new RequestVoteReply(2, ONE, TWO, /* granted= */ false));
         server.receive(vote(2, ONE, TWO));
 
         assertThat(server.core().role()).isEqualTo(RaftRole.LEADER);
@@ -308,7 +310,7 @@ class Section3_4_ElectionTest {
         TestServer candidate = Setup.cluster(3).candidate(2);
 
         late.forEach(candidate::receive);
-        candidate.receive(new RequestVoteReply(2, THREE, TWO, false));
+        candidate.receive(new RequestVoteReply(2, THREE, TWO, /* granted= */ false));
 
         assertThat(late)
                 .singleElement()

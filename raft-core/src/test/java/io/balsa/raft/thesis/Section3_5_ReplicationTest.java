@@ -46,7 +46,9 @@ class Section3_5_ReplicationTest {
         AppendEntries request = new AppendEntries(2, ONE, TWO, at(1, 2), List.of(run(2, 2, "x", "y")), 1);
         assertThat(leader.takeSent())
                 .containsExactly(request, new AppendEntries(2, ONE, THREE, request.previous(), request.runs(), 1));
-        assertThat(leader.takeNotices()).containsExactly(new Notice.Appended(7, 2, 2, 2));
+        assertThat(leader.takeNotices())
+                .containsExactly(
+                        new Notice.Appended(/* batch= */ 7, /* firstIndex= */ 2, /* term= */ 2, /* count= */ 2));
     }
 
     @Test
@@ -161,8 +163,11 @@ class Section3_5_ReplicationTest {
 
         assertThat(whenFull)
                 .containsExactly(
-                        new Notice.Appended(7, 2, 2, 2), new Notice.ProposalsRefused(7, 2, Notice.Refusal.OVERLOADED));
-        assertThat(leader.takeNotices()).containsExactly(new Notice.Appended(7, 4, 2, 1));
+                        new Notice.Appended(/* batch= */ 7, /* firstIndex= */ 2, /* term= */ 2, /* count= */ 2),
+                        new Notice.ProposalsRefused(7, 2, Notice.Refusal.OVERLOADED));
+        assertThat(leader.takeNotices())
+                .containsExactly(
+                        new Notice.Appended(/* batch= */ 7, /* firstIndex= */ 4, /* term= */ 2, /* count= */ 1));
     }
 
     // --- the follower ---
@@ -281,7 +286,7 @@ class Section3_5_ReplicationTest {
         TestServer follower = Setup.cluster(3).log(1, 1).server(2);
         follower.receive(append(1, at(2, 1), 0));
 
-        follower.receive(new Heartbeat(1, ONE, TWO, 2, 1));
+        follower.receive(new Heartbeat(1, ONE, TWO, /* leaderCommit= */ 2, 1));
 
         assertThat(follower.core().commitIndex()).isEqualTo(2);
     }

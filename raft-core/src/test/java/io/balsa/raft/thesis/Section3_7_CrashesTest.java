@@ -54,7 +54,7 @@ class Section3_7_CrashesTest {
 
         follower.receive(request);
         follower.sync();
-        follower.restart(2);
+        follower.restartWithSeed(2);
         follower.takeSent();
         follower.receive(request);
         follower.sync();
@@ -71,12 +71,12 @@ class Section3_7_CrashesTest {
 
         voter.receive(request);
         voter.sync();
-        voter.restart(2);
+        voter.restartWithSeed(2);
         voter.takeSent();
         voter.receive(request);
         voter.sync();
 
-        assertThat(voter.takeSent()).containsExactly(new RequestVoteReply(1, TWO, ONE, true));
+        assertThat(voter.takeSent()).containsExactly(new RequestVoteReply(1, TWO, ONE, /* granted= */ true));
     }
 
     @Test
@@ -87,7 +87,7 @@ class Section3_7_CrashesTest {
         candidate.sync();
         long term = candidate.core().currentTerm();
 
-        candidate.restart(2);
+        candidate.restartWithSeed(2);
 
         assertThat(candidate.core().role()).isEqualTo(RaftRole.FOLLOWER);
         assertThat(candidate.core().currentTerm()).isEqualTo(term);

@@ -81,7 +81,7 @@ class Section3_8_PersistenceTest {
         TestServer server = Setup.cluster(3).withoutPreVote().server(2);
         server.advanceToDeadline();
 
-        server.receive(new RequestVoteReply(2, ONE, TWO, true));
+        server.receive(new RequestVoteReply(2, ONE, TWO, /* granted= */ true));
         RaftRole before = server.core().role();
         server.sync();
 
@@ -110,9 +110,9 @@ class Section3_8_PersistenceTest {
     void anEarlierWriteDoesNotMakeItsVoteCount() {
         TestServer server = Setup.cluster(3).withoutPreVote().server(2);
         server.advanceToDeadline();
-        server.receive(new RequestVoteReply(4, ONE, TWO, false));
+        server.receive(new RequestVoteReply(4, ONE, TWO, /* granted= */ false));
         server.advanceToDeadline();
-        server.receive(new RequestVoteReply(5, ONE, TWO, true));
+        server.receive(new RequestVoteReply(5, ONE, TWO, /* granted= */ true));
 
         server.sync(1);
 
@@ -130,7 +130,8 @@ class Section3_8_PersistenceTest {
 
         assertThat(server.hasPendingWrites()).isTrue();
         assertThat(server.takeSent())
-                .containsExactly(new PreVoteReply(1, TWO, THREE, 1, true), new HeartbeatReply(7, TWO, ONE, 4));
+                .containsExactly(
+                        new PreVoteReply(1, TWO, THREE, 1, /* granted= */ true), new HeartbeatReply(7, TWO, ONE, 4));
     }
 
     @Test
@@ -199,7 +200,7 @@ class Section3_8_PersistenceTest {
         server.step(new Input.Received(new RequestVote(3, THREE, TWO, LogPosition.ZERO)));
         Ready ready = server.core().takeReady();
 
-        assertThat(ready.messagesAfterSync()).containsExactly(new RequestVoteReply(3, TWO, THREE, true));
+        assertThat(ready.messagesAfterSync()).containsExactly(new RequestVoteReply(3, TWO, THREE, /* granted= */ true));
         assertThat(ready.hardState()).contains(new HardState(3, Optional.of(THREE)));
     }
 
@@ -223,10 +224,10 @@ class Section3_8_PersistenceTest {
         server.receive(new RequestVote(2, ONE, TWO, LogPosition.ZERO));
         server.sync();
 
-        server.restart(1);
+        server.restartWithSeed(1);
         server.receive(new RequestVote(2, THREE, TWO, LogPosition.ZERO));
 
-        assertThat(server.takeSent()).containsExactly(new RequestVoteReply(2, TWO, THREE, false));
+        assertThat(server.takeSent()).containsExactly(new RequestVoteReply(2, TWO, THREE, /* granted= */ false));
     }
 
     @Test
@@ -235,11 +236,11 @@ class Section3_8_PersistenceTest {
         TestServer server = Setup.cluster(3).server(2);
         server.receive(new RequestVote(2, ONE, TWO, LogPosition.ZERO));
 
-        server.restart(1);
+        server.restartWithSeed(1);
         server.receive(new RequestVote(2, THREE, TWO, LogPosition.ZERO));
         server.sync();
 
-        assertThat(server.takeSent()).containsExactly(new RequestVoteReply(2, TWO, THREE, true));
+        assertThat(server.takeSent()).containsExactly(new RequestVoteReply(2, TWO, THREE, /* granted= */ true));
     }
 
     @Test
@@ -249,7 +250,7 @@ class Section3_8_PersistenceTest {
         server.receive(append(1, at(2, 1), 2, run(3, 1, "x")));
         server.sync();
 
-        server.restart(1);
+        server.restartWithSeed(1);
         long afterRestart = server.core().commitIndex();
         server.receive(append(1, at(3, 1), 3));
 

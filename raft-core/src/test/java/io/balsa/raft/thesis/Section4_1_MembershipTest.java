@@ -93,7 +93,7 @@ class Section4_1_MembershipTest {
         follower.receive(append(1, LogPosition.ZERO, 0, membershipEntry(1, 1, ofVoters(1, 2))));
         follower.sync();
 
-        follower.restart(1);
+        follower.restartWithSeed(1);
 
         assertThat(voters(follower)).containsExactly(1L, 2L);
         assertThat(follower.core().membershipIndex()).isEqualTo(1);

@@ -59,7 +59,7 @@ class Section4_2_AvailabilityTest {
         syncAndAcknowledge(leader, 2, 3);
         assertThat(voters(leader)).containsExactly(1L, 2L, 3L);
         assertThat(learners(leader)).containsExactly(4L, 5L);
-        replyToHeartbeat(leader, 5, 1, 0);
+        replyToHeartbeat(leader, 5, /* round= */ 1, /* storeId= */ 0);
         acknowledge(leader, 5, leader.core().lastIndex());
 
         assertThat(voters(leader)).containsExactly(1L, 2L, 3L, 5L);
@@ -91,7 +91,7 @@ class Section4_2_AvailabilityTest {
         leader.sync();
         for (int i = 0; i < 4; i++) {
             leader.advanceTime(ELECTION_TIMEOUT / 2);
-            replyToHeartbeat(leader, 2, 1, 0);
+            replyToHeartbeat(leader, 2, /* round= */ 1, /* storeId= */ 0);
         }
 
         acknowledge(leader, 5, roundEndIndex);
@@ -170,7 +170,7 @@ class Section4_2_AvailabilityTest {
                 new AppendEntries(1, ONE, TWO, LogPosition.ZERO, List.of(membershipEntry(1, 1, ofVoters(1, 2))), 1));
         server.receive(append(1, new LogPosition(1, 1), 1, membershipEntry(2, 1, demoted)));
         server.sync();
-        server.restart(1);
+        server.restartWithSeed(1);
         assertThat(server.core().commitIndex()).isZero();
 
         server.advanceToDeadline();
@@ -185,14 +185,14 @@ class Section4_2_AvailabilityTest {
         server.receive(append(1, LogPosition.ZERO, 0, membershipEntry(1, 1, ofVoters(1, 3))));
         server.sync();
         server.advanceToDeadline();
-        server.receive(new PreVoteReply(1, ONE, TWO, 1, true));
+        server.receive(new PreVoteReply(1, ONE, TWO, 1, /* granted= */ true));
         assertThat(server.core().role())
                 .as("one of two voters; its own vote does not count")
                 .isEqualTo(RaftRole.PRE_CANDIDATE);
-        server.receive(new PreVoteReply(1, THREE, TWO, 1, true));
+        server.receive(new PreVoteReply(1, THREE, TWO, 1, /* granted= */ true));
         server.sync();
-        server.receive(new RequestVoteReply(2, ONE, TWO, true));
-        server.receive(new RequestVoteReply(2, THREE, TWO, true));
+        server.receive(new RequestVoteReply(2, ONE, TWO, /* granted= */ true));
+        server.receive(new RequestVoteReply(2, THREE, TWO, /* granted= */ true));
         assertThat(server.core().role()).isEqualTo(RaftRole.LEADER);
 
         syncAndAcknowledge(server, 1, 3);
@@ -214,11 +214,11 @@ class Section4_2_AvailabilityTest {
         leader.advanceTime(ELECTION_TIMEOUT / 2);
         assertThat(leader.takeSent(Heartbeat.class)).extracting(Heartbeat::to).contains(THREE);
         for (int i = 0; i < 6; i++) {
-            replyToHeartbeat(leader, 2, 1, 0);
+            replyToHeartbeat(leader, 2, /* round= */ 1, /* storeId= */ 0);
             leader.advanceTime(ELECTION_TIMEOUT / 2);
         }
         leader.takeSent();
-        replyToHeartbeat(leader, 2, 1, 0);
+        replyToHeartbeat(leader, 2, /* round= */ 1, /* storeId= */ 0);
         leader.advanceTime(ELECTION_TIMEOUT / 2);
 
         assertThat(leader.takeSent(Heartbeat.class)).extracting(Heartbeat::to).doesNotContain(THREE);
@@ -271,14 +271,14 @@ class Section4_2_AvailabilityTest {
         removed.advanceToDeadline();
         removed.takeSent();
 
-        removed.receive(new PreVoteReply(1, ONE, THREE, 1, false, 7));
+        removed.receive(new PreVoteReply(1, ONE, THREE, 1, /* granted= */ false, /* removedAt= */ 7));
         removed.advanceDeadlines(10);
 
         assertThat(removed.takeSent()).isEmpty();
     }
 
     @Test
-    @DisplayName("is reported to a removed server that campaigns without a pre-vote, by voters that ignore it")
+    @DisplayName("is reported to a removed server in the reply to its RequestVote, if PreVote is off")
     void aRemovedCandidateStopsCampaigning() {
         TestServer voter = Setup.of(ofVoters(1, 2)).server(2);
         voter.receive(
@@ -289,8 +289,8 @@ class Section4_2_AvailabilityTest {
 
         voter.receive(new RequestVote(removed.core().currentTerm(), THREE, TWO, LogPosition.ZERO));
         List<RequestVoteReply> replies = voter.takeSent(RequestVoteReply.class);
-        replies.forEach(reply -> removed.receive(
-                new RequestVoteReply(reply.term(), TWO, THREE, false, reply.storeId(), reply.removedAt())));
+        replies.forEach(reply -> removed.receive(new RequestVoteReply(
+                reply.term(), TWO, THREE, /* granted= */ false, reply.storeId(), reply.removedAt())));
         removed.takeSent();
         removed.advanceDeadlines(10);
 
@@ -308,11 +308,11 @@ class Section4_2_AvailabilityTest {
         removed.receive(
                 new AppendEntries(1, ONE, THREE, LogPosition.ZERO, List.of(membershipEntry(1, 1, ofVoters(1, 2))), 1));
         removed.sync();
-        removed.restart(1);
+        removed.restartWithSeed(1);
         removed.advanceToDeadline();
         assertThat(removed.takeSent(PreVote.class)).isNotEmpty();
 
-        removed.receive(new PreVoteReply(1, ONE, THREE, 1, false, 1));
+        removed.receive(new PreVoteReply(1, ONE, THREE, 1, /* granted= */ false, /* removedAt= */ 1));
         removed.advanceDeadlines(10);
 
         assertThat(removed.takeSent()).isEmpty();
@@ -333,7 +333,7 @@ class Section4_2_AvailabilityTest {
         removed.advanceToDeadline();
         removed.takeSent();
 
-        removed.receive(new PreVoteReply(1, ONE, THREE, 1, false, 2));
+        removed.receive(new PreVoteReply(1, ONE, THREE, 1, /* granted= */ false, /* removedAt= */ 2));
         removed.advanceDeadlines(10);
 
         assertThat(removed.takeSent()).isEmpty();
@@ -351,7 +351,7 @@ class Section4_2_AvailabilityTest {
         server.advanceToDeadline();
         server.takeSent();
 
-        server.receive(new PreVoteReply(1, ONE, THREE, 1, false, 1));
+        server.receive(new PreVoteReply(1, ONE, THREE, 1, /* granted= */ false, /* removedAt= */ 1));
 
         assertThat(server.core().role()).isEqualTo(RaftRole.PRE_CANDIDATE);
     }
@@ -371,7 +371,7 @@ class Section4_2_AvailabilityTest {
         server.advanceToDeadline();
         server.takeSent();
 
-        server.receive(new PreVoteReply(1, ONE, THREE, 1, false, 1));
+        server.receive(new PreVoteReply(1, ONE, THREE, 1, /* granted= */ false, /* removedAt= */ 1));
 
         assertThat(server.core().role()).isEqualTo(RaftRole.PRE_CANDIDATE);
     }
@@ -381,7 +381,7 @@ class Section4_2_AvailabilityTest {
     void campaignsAgainOnceContacted() {
         TestServer removed = Setup.cluster(3).server(3);
         removed.advanceToDeadline();
-        removed.receive(new PreVoteReply(1, ONE, THREE, 1, false, 7));
+        removed.receive(new PreVoteReply(1, ONE, THREE, 1, /* granted= */ false, /* removedAt= */ 7));
         removed.receive(new Heartbeat(1, ONE, THREE, 0, 1));
         removed.takeSent();
 
@@ -397,7 +397,8 @@ class Section4_2_AvailabilityTest {
 
         voter.receive(new PreVote(1, THREE, TWO, LogPosition.ZERO));
 
-        assertThat(voter.takeSent()).containsExactly(new PreVoteReply(1, TWO, THREE, 1, true, 0));
+        assertThat(voter.takeSent())
+                .containsExactly(new PreVoteReply(1, TWO, THREE, 1, /* granted= */ true, /* removedAt= */ 0));
     }
 
     @Test
@@ -409,7 +410,7 @@ class Section4_2_AvailabilityTest {
         candidate.takeSent();
 
         learner.advanceTime(5 * ELECTION_TIMEOUT);
-        candidate.receive(new RequestVoteReply(2, THREE, ONE, true));
+        candidate.receive(new RequestVoteReply(2, THREE, ONE, /* granted= */ true));
 
         assertThat(learner.takeSent()).isEmpty();
         assertThat(learner.core().role()).isEqualTo(RaftRole.LEARNER);

@@ -53,8 +53,8 @@ class Section4_3_JointConsensusTest {
     }
 
     private static void grantVote(TestServer candidate, long voter) {
-        candidate.receive(
-                new RequestVoteReply(candidate.core().currentTerm(), NodeId.of(voter), candidate.self(), true));
+        candidate.receive(new RequestVoteReply(
+                candidate.core().currentTerm(), NodeId.of(voter), candidate.self(), /* granted= */ true));
     }
 
     @Test
@@ -135,10 +135,10 @@ class Section4_3_JointConsensusTest {
         leader.handle(new Input.ReadRequested(1));
         long round = leader.takeSent(Heartbeat.class).get(0).round();
 
-        replyToHeartbeat(leader, 2, round, 0);
-        replyToHeartbeat(leader, 3, round, 0);
+        replyToHeartbeat(leader, 2, round, /* storeId= */ 0);
+        replyToHeartbeat(leader, 3, round, /* storeId= */ 0);
         assertThat(notices(leader, Notice.ReadReady.class)).isEmpty();
-        replyToHeartbeat(leader, 4, round, 0);
+        replyToHeartbeat(leader, 4, round, /* storeId= */ 0);
 
         assertThat(notices(leader, Notice.ReadReady.class)).hasSize(1);
     }

@@ -38,7 +38,8 @@ class Section5_InstallSnapshotTest {
     private static final Membership SNAPSHOT_MEMBERSHIP = ofVoters(1, 2, 3, 4);
 
     /** A six-byte snapshot up to index 5 of term 2. */
-    private static final SnapshotInfo SNAPSHOT = new SnapshotInfo(at(5, 2), 3, SNAPSHOT_MEMBERSHIP, 6, 0);
+    private static final SnapshotInfo SNAPSHOT = new SnapshotInfo(
+            at(5, 2), /* membershipIndex= */ 3, SNAPSHOT_MEMBERSHIP, /* sizeBytes= */ 6, /* checksum= */ 0);
 
     private static TestServer server(long... terms) {
         return Setup.cluster(3).log(terms).currentTerm(2).server(2);
@@ -171,7 +172,12 @@ class Section5_InstallSnapshotTest {
         server.sync();
         server.takeSent();
 
-        receiveChunk(server, new SnapshotInfo(at(4, 2), 0, SNAPSHOT_MEMBERSHIP, 6, 0), 0, 6);
+        receiveChunk(
+                server,
+                new SnapshotInfo(
+                        at(4, 2), /* membershipIndex= */ 0, SNAPSHOT_MEMBERSHIP, /* sizeBytes= */ 6, /* checksum= */ 0),
+                0,
+                6);
 
         assertThat(server.takeSent()).containsExactly(new AppendEntriesAccepted(2, TWO, ONE, 6));
         assertThat(server.core().lastIndex()).isEqualTo(6);
@@ -183,7 +189,8 @@ class Section5_InstallSnapshotTest {
     void stopsOnAConflictWithCommittedEntries() {
         TestServer server = server(1, 1);
         server.receive(new AppendEntries(2, ONE, TWO, at(2, 1), List.of(run(3, 2, "a", "b", "c", "d")), 6));
-        SnapshotInfo other = new SnapshotInfo(at(4, 1), 0, SNAPSHOT_MEMBERSHIP, 6, 0);
+        SnapshotInfo other = new SnapshotInfo(
+                at(4, 1), /* membershipIndex= */ 0, SNAPSHOT_MEMBERSHIP, /* sizeBytes= */ 6, /* checksum= */ 0);
 
         assertThatThrownBy(() -> receiveChunk(server, other, 0, 6)).isInstanceOf(SafetyViolation.class);
     }
@@ -222,7 +229,7 @@ class Section5_InstallSnapshotTest {
         server.takeSnapshot(3, 10);
         server.receive(new TimeoutNow(2, ONE, TWO));
         server.sync();
-        server.receive(new RequestVoteReply(3, ONE, TWO, true));
+        server.receive(new RequestVoteReply(3, ONE, TWO, /* granted= */ true));
         assertThat(server.core().role()).isEqualTo(RaftRole.LEADER);
 
         server.receive(new AppendEntriesRejected(3, ONE, TWO, 6, LogPosition.ZERO));
@@ -272,7 +279,7 @@ class Section5_InstallSnapshotTest {
         server.sync();
         assertThat(server.core().membership()).isEqualTo(latest);
 
-        server.restart(1);
+        server.restartWithSeed(1);
 
         assertThat(server.core().membership()).isEqualTo(latest);
         assertThat(server.core().membershipIndex()).isEqualTo(6);
@@ -300,7 +307,7 @@ class Section5_InstallSnapshotTest {
         TestServer server = server(1, 1, 1, 1, 1, 1, 1);
         receiveChunk(server, SNAPSHOT, 0, 6);
 
-        server.restart(1);
+        server.restartWithSeed(1);
 
         assertThat(server.core().lastIndex()).isEqualTo(5);
         assertThat(server.core().commitIndex()).isEqualTo(5);
@@ -314,7 +321,7 @@ class Section5_InstallSnapshotTest {
         receiveChunk(server, SNAPSHOT, 0, 6);
         assertThat(server.durable().hardState().currentTerm()).isEqualTo(1);
 
-        server.restart(1);
+        server.restartWithSeed(1);
         server.advanceTime(1);
         server.sync();
 

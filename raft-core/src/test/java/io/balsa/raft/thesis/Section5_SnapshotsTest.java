@@ -45,7 +45,7 @@ class Section5_SnapshotsTest {
      * its offset.
      */
     private static TestServer sendingSnapshot() {
-        TestServer leader = leader(Setup.cluster(3).snapshots(0, 100, 0));
+        TestServer leader = leader(Setup.cluster(3).trailingEntries(0));
         leader.takeSnapshot(4, 250);
         leader.takeSent();
         leader.receive(new AppendEntriesRejected(2, THREE, ONE, 3, LogPosition.ZERO));
@@ -98,7 +98,7 @@ class Section5_SnapshotsTest {
     @Test
     @DisplayName("retains trailing entries behind the snapshot for followers that lag slightly")
     void keepsTrailingEntries() {
-        TestServer leader = leader(Setup.cluster(3).snapshots(2, 100, 0));
+        TestServer leader = leader(Setup.cluster(3).trailingEntries(2));
 
         leader.takeSnapshot(3, 10);
 
@@ -108,7 +108,7 @@ class Section5_SnapshotsTest {
     @Test
     @DisplayName("sends no snapshot to a follower that can be served from the log")
     void prefersTheLog() {
-        TestServer leader = leader(Setup.cluster(3).snapshots(3, 100, 0));
+        TestServer leader = leader(Setup.cluster(3).trailingEntries(3));
         leader.takeSnapshot(4, 10);
         leader.takeSent();
 
@@ -289,7 +289,7 @@ class Section5_SnapshotsTest {
     @Test
     @DisplayName("detects that a follower missed entries, even if they have since been compacted")
     void detectsTheLossOfCompactedEntries() {
-        TestServer leader = leader(Setup.cluster(3).snapshots(0, 100, 0).inflight(1, 1_000));
+        TestServer leader = leader(Setup.cluster(3).trailingEntries(0).inflight(1, 1_000));
         acknowledge(leader, 3, 4);
         propose(leader, "lost");
         propose(leader, "x");
@@ -342,7 +342,7 @@ class Section5_SnapshotsTest {
     @Test
     @DisplayName("respects the transfer rate limit")
     void keepsToTheRate() {
-        TestServer leader = leader(Setup.cluster(3).snapshots(0, 100, 10_000));
+        TestServer leader = leader(Setup.cluster(3).snapshots(0, 100, /* bytesPerSecond= */ 10_000));
         leader.takeSnapshot(4, 250);
         leader.receive(new AppendEntriesRejected(2, THREE, ONE, 3, LogPosition.ZERO));
         reportOffset(leader, 0);
@@ -361,7 +361,7 @@ class Section5_SnapshotsTest {
     @Test
     @DisplayName("gives a snapshot the membership as of its last entry, not a later one")
     void recordsTheMembershipAsOfTheLastEntry() {
-        TestServer leader = leader(Setup.cluster(3).snapshots(100, 100, 0));
+        TestServer leader = leader(Setup.cluster(3).trailingEntries(100));
         leader.takeSent();
         leader.handle(new Input.ChangeRequested(1, MembershipChange.begin().addLearner(Member.of(4, "n4"))));
         assertThat(leader.core().membershipIndex()).isEqualTo(5);

@@ -55,7 +55,7 @@ class Section6_4_1_LeaseTest {
     /** Submits a read and returns the resulting notices. There are none if the read waits for a heartbeat round. */
     private static List<Notice> read(TestServer leader) {
         leader.takeNotices();
-        leader.handle(new Input.ReadRequested(5, true));
+        leader.handle(new Input.ReadRequested(5, /* lease= */ true));
         return leader.takeNotices();
     }
 
@@ -70,7 +70,7 @@ class Section6_4_1_LeaseTest {
     void readsAtOnce() {
         TestServer leader = leader(Setup.cluster(3));
         long sent = leader.nowNanos();
-        replyToHeartbeat(leader, 2, lastRound(leader), 0);
+        replyToHeartbeat(leader, 2, lastRound(leader), /* storeId= */ 0);
 
         assertThat(read(leader))
                 .containsExactly(new Notice.LeaseReady(5, leader.core().commitIndex(), sent + LEASE));
@@ -83,9 +83,9 @@ class Section6_4_1_LeaseTest {
         TestServer leader = leader(Setup.cluster(3));
         long round = lastRound(leader);
         leader.advanceTime(LEASE / 2);
-        replyToHeartbeat(leader, 2, 0, 0);
+        replyToHeartbeat(leader, 2, /* round= */ 0, /* storeId= */ 0);
         leader.advanceTime(LEASE / 2 - 1);
-        replyToHeartbeat(leader, 2, round, 0);
+        replyToHeartbeat(leader, 2, round, /* storeId= */ 0);
         assertThat(readsAtOnce(leader)).isTrue();
 
         leader.advanceTime(1);
@@ -100,7 +100,7 @@ class Section6_4_1_LeaseTest {
         long old = lastRound(leader);
         for (int i = 0; i < 5; i++) {
             leader.advanceTime(HEARTBEAT);
-            replyToHeartbeat(leader, 2, old, 0);
+            replyToHeartbeat(leader, 2, old, /* storeId= */ 0);
         }
 
         assertThat(readsAtOnce(leader)).isFalse();
@@ -111,7 +111,7 @@ class Section6_4_1_LeaseTest {
     void needsAMajority() {
         TestServer leader = leader(Setup.cluster(5));
 
-        replyToHeartbeat(leader, 2, lastRound(leader), 0);
+        replyToHeartbeat(leader, 2, lastRound(leader), /* storeId= */ 0);
 
         assertThat(readsAtOnce(leader)).isFalse();
     }
@@ -120,7 +120,7 @@ class Section6_4_1_LeaseTest {
     @DisplayName("a leader that has committed nothing in its term has no lease")
     void needsAnEntryOfItsTerm() {
         TestServer leader = Setup.cluster(3).leases(LEASE).newlyElected(1);
-        replyToHeartbeat(leader, 2, 1, 0);
+        replyToHeartbeat(leader, 2, /* round= */ 1, /* storeId= */ 0);
 
         assertThat(readsAtOnce(leader)).isFalse();
     }
@@ -130,9 +130,9 @@ class Section6_4_1_LeaseTest {
     void areOffByDefault() {
         TestServer leader = Setup.cluster(3).leader(1);
         leader.advanceTime(HEARTBEAT);
-        replyToHeartbeat(leader, 2, lastRound(leader), 0);
+        replyToHeartbeat(leader, 2, lastRound(leader), /* storeId= */ 0);
         TestServer withoutCheckQuorum = leader(Setup.cluster(3).withoutCheckQuorum());
-        replyToHeartbeat(withoutCheckQuorum, 2, lastRound(withoutCheckQuorum), 0);
+        replyToHeartbeat(withoutCheckQuorum, 2, lastRound(withoutCheckQuorum), /* storeId= */ 0);
 
         assertThat(readsAtOnce(leader)).isFalse();
         assertThat(readsAtOnce(withoutCheckQuorum)).isFalse();
@@ -147,7 +147,7 @@ class Section6_4_1_LeaseTest {
         assertThat(readsAtOnce(leader)).isFalse();
         for (int i = 0; i < 20; i++) {
             leader.advanceTime(HEARTBEAT);
-            replyToHeartbeat(leader, 2, lastRound(leader), 0);
+            replyToHeartbeat(leader, 2, lastRound(leader), /* storeId= */ 0);
         }
 
         assertThat(leader.core().role()).isEqualTo(RaftRole.LEADER);
@@ -161,7 +161,7 @@ class Section6_4_1_LeaseTest {
         Setup.propose(leader, "x");
         transfer(leader, 2);
         leader.advanceTime(HEARTBEAT);
-        replyToHeartbeat(leader, 2, lastRound(leader), 0);
+        replyToHeartbeat(leader, 2, lastRound(leader), /* storeId= */ 0);
 
         assertThat(readsAtOnce(leader)).isTrue();
     }
@@ -171,7 +171,7 @@ class Section6_4_1_LeaseTest {
     void learnersDoNotCount() {
         TestServer leader = leader(Setup.of(Setup.membership(Set.of(1L, 2L, 3L), Set.of(), Set.of(4L))));
 
-        replyToHeartbeat(leader, 4, lastRound(leader), 0);
+        replyToHeartbeat(leader, 4, lastRound(leader), /* storeId= */ 0);
 
         assertThat(readsAtOnce(leader)).isFalse();
     }
@@ -181,15 +181,15 @@ class Section6_4_1_LeaseTest {
     void followsTheMembership() {
         TestServer leader = leader(Setup.of(Setup.membership(Set.of(1L, 2L, 3L), Set.of(), Set.of(4L))));
         long round = lastRound(leader);
-        replyToHeartbeat(leader, 2, round, 0);
-        replyToHeartbeat(leader, 4, 0, 0);
+        replyToHeartbeat(leader, 2, round, /* storeId= */ 0);
+        replyToHeartbeat(leader, 4, /* round= */ 0, /* storeId= */ 0);
         assertThat(readsAtOnce(leader)).isTrue();
 
         change(leader, begin().promote(id(4)));
         assertThat(readsAtOnce(leader))
                 .as("only two of four voters have confirmed the round")
                 .isFalse();
-        replyToHeartbeat(leader, 4, round, 0);
+        replyToHeartbeat(leader, 4, round, /* storeId= */ 0);
 
         assertThat(readsAtOnce(leader)).isTrue();
     }
@@ -220,7 +220,7 @@ class Section6_4_1_LeaseTest {
         TestServer voter = Setup.cluster(3).leases(LEASE).server(2);
         voter.advanceTime(ELECTION_TIMEOUT / 2);
         voter.receive(new Heartbeat(1, ONE, TWO, 0, 1));
-        voter.receive(new PreVoteReply(5, THREE, TWO, 1, false)); // raises its term
+        voter.receive(new PreVoteReply(5, THREE, TWO, 1, /* granted= */ false)); // raises its term
         voter.advanceTime(ELECTION_TIMEOUT - 1);
 
         voter.receive(new RequestVote(6, THREE, TWO, LogPosition.ZERO));
@@ -235,7 +235,7 @@ class Section6_4_1_LeaseTest {
         TestServer voter = Setup.cluster(3).leases(LEASE).server(2);
         voter.receive(new Heartbeat(1, ONE, TWO, 0, 1));
 
-        voter.receive(new RequestVote(2, THREE, TWO, LogPosition.ZERO, true));
+        voter.receive(new RequestVote(2, THREE, TWO, LogPosition.ZERO, /* transfer= */ true));
 
         assertThat(voter.core().votedFor()).contains(THREE);
     }
@@ -258,7 +258,7 @@ class Section6_4_1_LeaseTest {
         Membership alone = ofVoters(2);
         remaining.receive(append(1, LogPosition.ZERO, 0, membershipEntry(1, 1, alone)));
         remaining.sync();
-        remaining.restart(1);
+        remaining.restartWithSeed(1);
 
         remaining.advanceTime(ELECTION_TIMEOUT - 1);
         remaining.sync();
@@ -272,15 +272,15 @@ class Section6_4_1_LeaseTest {
     @Test
     @DisplayName("a follower's replies state how long it withholds its vote, and the lease relies only on that")
     void reliesOnTheReportedDuration() {
-        TestServer withLeases = Setup.cluster(3).stores().leases(LEASE).server(2);
-        TestServer withoutLeases = Setup.cluster(3).stores().server(3);
+        TestServer withLeases = Setup.cluster(3).withStoreIds().leases(LEASE).server(2);
+        TestServer withoutLeases = Setup.cluster(3).withStoreIds().server(3);
         withLeases.receive(new Heartbeat(1, ONE, TWO, 0, 1));
         withoutLeases.receive(new Heartbeat(1, ONE, THREE, 0, 1));
         assertThat(withLeases.takeSent())
                 .containsExactly(new HeartbeatReply(1, TWO, ONE, 1, storeOf(2), ELECTION_TIMEOUT));
         assertThat(withoutLeases.takeSent()).containsExactly(new HeartbeatReply(1, THREE, ONE, 1, storeOf(3), 0));
 
-        TestServer leader = leader(Setup.cluster(3).stores());
+        TestServer leader = leader(Setup.cluster(3).withStoreIds());
         long round = lastRound(leader);
         long term = leader.core().currentTerm();
         leader.receive(new HeartbeatReply(term, TWO, ONE, round, storeOf(2), ELECTION_TIMEOUT - 1));

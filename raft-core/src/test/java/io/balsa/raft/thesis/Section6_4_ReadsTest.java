@@ -263,7 +263,7 @@ class Section6_4_ReadsTest {
     }
 
     @Test
-    @DisplayName("at a follower commits the entries that its answer overtook, up to the read index")
+    @DisplayName("at a follower also commits entries up to the read index that arrive after the reply")
     void theAnswerCommitsLaterEntries() {
         TestServer follower = follower();
         read(follower, 8);
@@ -276,7 +276,7 @@ class Section6_4_ReadsTest {
     }
 
     @Test
-    @DisplayName("at a follower commits no tail of a deposed leader when earlier entries arrive after its answer")
+    @DisplayName("at a follower commits only as far as an AppendEntries confirms, even if the read index is higher")
     void theRememberedAnswerCommitsNoTailOfADeposedLeader() {
         TestServer follower = Setup.cluster(3).log(1, 1, 1).currentTerm(2).server(2);
         follower.receive(append(2, at(1, 1), 0));
@@ -297,7 +297,8 @@ class Section6_4_ReadsTest {
         leader.receive(new ReadRequest(2, TWO, ONE, 44));
         confirm(leader, THREE, lastRound(leader));
 
-        assertThat(leader.takeSent(ReadReply.class)).containsExactly(new ReadReply(2, ONE, TWO, 44, 1));
+        assertThat(leader.takeSent(ReadReply.class))
+                .containsExactly(new ReadReply(/* term= */ 2, ONE, TWO, /* id= */ 44, /* index= */ 1));
     }
 
     @Test
@@ -353,7 +354,7 @@ class Section6_4_ReadsTest {
         TestServer follower = follower();
         read(follower, 8);
         ReadRequest before = follower.takeSent(ReadRequest.class).get(0);
-        follower.restart(77);
+        follower.restartWithSeed(77);
         follower.receive(append(1, at(2, 1), 1, run(3, 1, "x")));
         read(follower, 8);
 

@@ -60,7 +60,7 @@ class Section9_6_PreVoteTest {
     void becomesACandidate() {
         TestServer server = preCandidate();
 
-        server.receive(new PreVoteReply(1, ONE, TWO, 1, true));
+        server.receive(new PreVoteReply(1, ONE, TWO, 1, /* granted= */ true));
 
         assertThat(server.core().role()).isEqualTo(RaftRole.CANDIDATE);
         assertThat(server.core().currentTerm()).isEqualTo(2);
@@ -71,8 +71,8 @@ class Section9_6_PreVoteTest {
     void staysAFollower() {
         TestServer server = preCandidate();
 
-        server.receive(new PreVoteReply(1, ONE, TWO, 1, false));
-        server.receive(new PreVoteReply(1, THREE, TWO, 1, false));
+        server.receive(new PreVoteReply(1, ONE, TWO, 1, /* granted= */ false));
+        server.receive(new PreVoteReply(1, THREE, TWO, 1, /* granted= */ false));
 
         assertThat(server.core().role()).isEqualTo(RaftRole.FOLLOWER);
         assertThat(server.core().currentTerm()).isEqualTo(1);
@@ -94,10 +94,10 @@ class Section9_6_PreVoteTest {
     @DisplayName("a reply to a pre-vote of an earlier term does not count")
     void ignoresAReplyOfAnEarlierTerm() {
         TestServer server = preCandidate();
-        server.receive(new RequestVoteReply(5, ONE, TWO, false));
+        server.receive(new RequestVoteReply(5, ONE, TWO, /* granted= */ false));
         server.advanceToDeadline();
 
-        server.receive(new PreVoteReply(1, ONE, TWO, 1, true));
+        server.receive(new PreVoteReply(1, ONE, TWO, 1, /* granted= */ true));
 
         assertThat(server.core().currentTerm()).isEqualTo(5);
         assertThat(server.core().role()).isEqualTo(RaftRole.PRE_CANDIDATE);
@@ -132,7 +132,7 @@ class Section9_6_PreVoteTest {
     void learnsALaterTerm() {
         TestServer server = preCandidate();
 
-        server.receive(new PreVoteReply(6, ONE, TWO, 1, false));
+        server.receive(new PreVoteReply(6, ONE, TWO, 1, /* granted= */ false));
 
         assertThat(server.core().currentTerm()).isEqualTo(6);
         assertThat(server.core().role()).isEqualTo(RaftRole.FOLLOWER);
@@ -146,7 +146,7 @@ class Section9_6_PreVoteTest {
         voter.advanceTime(ELECTION_TIMEOUT - 1);
         voter.receive(new PreVote(1, THREE, TWO, at(9, 1)));
 
-        assertThat(voter.takeSent()).containsExactly(new PreVoteReply(1, TWO, THREE, 1, false));
+        assertThat(voter.takeSent()).containsExactly(new PreVoteReply(1, TWO, THREE, 1, /* granted= */ false));
     }
 
     @Test
@@ -158,7 +158,7 @@ class Section9_6_PreVoteTest {
         voter.takeSent();
         voter.receive(new PreVote(1, THREE, TWO, at(9, 1)));
 
-        assertThat(voter.takeSent()).containsExactly(new PreVoteReply(1, TWO, THREE, 1, true));
+        assertThat(voter.takeSent()).containsExactly(new PreVoteReply(1, TWO, THREE, 1, /* granted= */ true));
     }
 
     @Test
@@ -205,7 +205,8 @@ class Section9_6_PreVoteTest {
         voter.receive(new RequestVote(7, THREE, TWO, at(9, 6)));
         voter.sync();
 
-        assertThat(voter.takeSent(RequestVoteReply.class)).containsExactly(new RequestVoteReply(7, TWO, THREE, true));
+        assertThat(voter.takeSent(RequestVoteReply.class))
+                .containsExactly(new RequestVoteReply(7, TWO, THREE, /* granted= */ true));
     }
 
     @Test

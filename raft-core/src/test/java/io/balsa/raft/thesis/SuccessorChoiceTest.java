@@ -47,7 +47,8 @@ class SuccessorChoiceTest {
         long earlier = leader.core().heartbeatRound();
         transfer(leader, 2);
 
-        assertRefusedWithoutPause(() -> replyToHeartbeat(leader, 2, earlier, 0), ChangeRefusal.TRANSFER_TIMED_OUT);
+        assertRefusedWithoutPause(
+                () -> replyToHeartbeat(leader, 2, earlier, /* storeId= */ 0), ChangeRefusal.TRANSFER_TIMED_OUT);
     }
 
     @Test

@@ -51,9 +51,9 @@ class WipedVoterTest {
 
     /** The leader of three servers in term 2. It has committed its whole log, and knows both followers' store ids. */
     private static TestServer leader() {
-        TestServer leader = Setup.cluster(3).stores().log(1, 1).leader(1);
-        replyToHeartbeat(leader, 2, 1, storeOf(2));
-        replyToHeartbeat(leader, 3, 1, storeOf(3));
+        TestServer leader = Setup.cluster(3).withStoreIds().log(1, 1).leader(1);
+        replyToHeartbeat(leader, 2, /* round= */ 1, storeOf(2));
+        replyToHeartbeat(leader, 3, /* round= */ 1, storeOf(3));
         return leader;
     }
 
@@ -74,7 +74,7 @@ class WipedVoterTest {
 
     private static void grantVote(TestServer candidate, long voter, long store) {
         candidate.receive(new RequestVoteReply(
-                candidate.core().currentTerm(), NodeId.of(voter), candidate.self(), true, store, 0));
+                candidate.core().currentTerm(), NodeId.of(voter), candidate.self(), /* granted= */ true, store, 0));
     }
 
     // --- is not counted ---
@@ -82,7 +82,7 @@ class WipedVoterTest {
     @Test
     @DisplayName("does not count in an election")
     void doesNotCountInElections() {
-        TestServer candidate = Setup.cluster(3).stores().candidate(1);
+        TestServer candidate = Setup.cluster(3).withStoreIds().candidate(1);
 
         grantVote(candidate, 2, NEW_STORE);
         assertThat(candidate.core().role()).isEqualTo(RaftRole.CANDIDATE);
@@ -137,8 +137,8 @@ class WipedVoterTest {
     @Test
     @DisplayName("is demoted in a cluster of two before it can make the leader step down")
     void isDemotedInAClusterOfTwo() {
-        TestServer leader = Setup.cluster(2).stores().log(1, 1).newlyElected(1);
-        replyToHeartbeat(leader, 2, 1, storeOf(2));
+        TestServer leader = Setup.cluster(2).withStoreIds().log(1, 1).newlyElected(1);
+        replyToHeartbeat(leader, 2, /* round= */ 1, storeOf(2));
         leader.sync();
         acknowledgeWithStore(leader, 2, leader.core().lastIndex(), storeOf(2));
         leader.advanceTime(HEARTBEAT);
@@ -170,16 +170,16 @@ class WipedVoterTest {
     @Test
     @DisplayName("does not count for CheckQuorum, whatever the clock's origin")
     void doesNotCountForCheckQuorumOnAnyClock() {
-        TestServer leader = Setup.cluster(3).stores().server(1);
+        TestServer leader = Setup.cluster(3).withStoreIds().server(1);
         leader.advanceTime(Long.MAX_VALUE / 4 * 3);
         leader.takeSent(PreVote.class)
-                .forEach(request -> leader.receive(new PreVoteReply(1, request.to(), ONE, 1, true)));
+                .forEach(request -> leader.receive(new PreVoteReply(1, request.to(), ONE, 1, /* granted= */ true)));
         leader.sync();
         grantVote(leader, 2, storeOf(2));
         leader.sync();
         assertThat(leader.core().role()).isEqualTo(RaftRole.LEADER);
-        replyToHeartbeat(leader, 2, 1, NEW_STORE);
-        replyToHeartbeat(leader, 3, 1, NEW_STORE + 1);
+        replyToHeartbeat(leader, 2, /* round= */ 1, NEW_STORE);
+        replyToHeartbeat(leader, 3, /* round= */ 1, NEW_STORE + 1);
 
         leader.advanceTime(ELECTION_TIMEOUT);
 
@@ -204,10 +204,10 @@ class WipedVoterTest {
     @Test
     @DisplayName("starts no election once it knows of the loss")
     void doesNotCampaign() {
-        Membership membership = Setup.cluster(3).stores().leader(1).core().membership();
+        Membership membership = Setup.cluster(3).withStoreIds().leader(1).core().membership();
         TestServer server = Setup.cluster(3).server(2);
         server.durable().storeId(NEW_STORE);
-        server.restart(1);
+        server.restartWithSeed(1);
         server.receive(append(1, LogPosition.ZERO, 0, membershipEntry(1, 1, membership)));
         server.sync();
         server.takeSent();
@@ -225,7 +225,8 @@ class WipedVoterTest {
         server.receive(append(1, LogPosition.ZERO, 0, run(1, 1, "of a leader", "long deposed")));
         server.sync();
 
-        server.receive(new Heartbeat(5, THREE, TWO, 2, 1)); // the lost store had acknowledged two other entries
+        // The lost store had acknowledged two other entries.
+        server.receive(new Heartbeat(5, THREE, TWO, /* leaderCommit= */ 2, 1));
 
         assertThat(server.core().commitIndex()).isZero();
     }
@@ -269,14 +270,14 @@ class WipedVoterTest {
     void mustCatchUpAgain() {
         TestServer leader = leader();
         for (int i = 0; i < 5; i++) {
-            replyToHeartbeat(leader, 3, 1, storeOf(3)); // each reply completes a catch-up round
+            replyToHeartbeat(leader, 3, /* round= */ 1, storeOf(3)); // each reply completes a catch-up round
         }
         replyWithStore(leader, 3, NEW_STORE);
         advanceOneHeartbeat(leader);
         leader.sync();
         acknowledgeWithStore(leader, 2, leader.core().lastIndex(), storeOf(2));
 
-        replyToHeartbeat(leader, 3, 1, NEW_STORE);
+        replyToHeartbeat(leader, 3, /* round= */ 1, NEW_STORE);
         advanceOneHeartbeat(leader);
 
         assertThat(voters(leader)).containsExactly(1L, 2L);
@@ -299,9 +300,9 @@ class WipedVoterTest {
     @Test
     @DisplayName("is promoted again even if a late reply from its lost store follows one from its new store")
     void isRestoredIfTheNewStoreRepliesFirst() {
-        TestServer leader = Setup.cluster(3).stores().log(1, 1).newlyElected(1);
+        TestServer leader = Setup.cluster(3).withStoreIds().log(1, 1).newlyElected(1);
         acknowledgeWithStore(leader, 2, leader.core().lastIndex(), storeOf(2));
-        replyToHeartbeat(leader, 3, 1, NEW_STORE);
+        replyToHeartbeat(leader, 3, /* round= */ 1, NEW_STORE);
 
         acknowledgeWithStore(leader, 3, 2, storeOf(3)); // late
         advanceOneHeartbeat(leader);
@@ -335,7 +336,7 @@ class WipedVoterTest {
     @Test
     @DisplayName("is detected by the store id in every vote and acknowledgement")
     void repliesCarryTheStoreId() {
-        TestServer server = Setup.cluster(3).stores().server(2);
+        TestServer server = Setup.cluster(3).withStoreIds().server(2);
 
         server.receive(new RequestVote(5, ONE, TWO, LogPosition.ZERO));
         server.receive(append(5, LogPosition.ZERO, 0, run(1, 5, "x")));
@@ -344,7 +345,7 @@ class WipedVoterTest {
 
         assertThat(server.takeSent())
                 .containsExactlyInAnyOrder(
-                        new RequestVoteReply(5, TWO, ONE, true, storeOf(2), 0),
+                        new RequestVoteReply(5, TWO, ONE, /* granted= */ true, storeOf(2), 0),
                         new AppendEntriesAccepted(5, TWO, ONE, 1, storeOf(2)),
                         new HeartbeatReply(5, TWO, ONE, 3, storeOf(2), 0));
     }
@@ -355,15 +356,15 @@ class WipedVoterTest {
         TestServer leader = Setup.cluster(3).leader(1);
         long before = leader.core().lastIndex();
 
-        replyToHeartbeat(leader, 2, 1, storeOf(2));
+        replyToHeartbeat(leader, 2, /* round= */ 1, storeOf(2));
         leader.advanceTime(HEARTBEAT);
         assertThat(leader.core().lastIndex())
                 .as("one known store id is not a majority")
                 .isEqualTo(before);
-        replyToHeartbeat(leader, 3, 1, storeOf(3));
+        replyToHeartbeat(leader, 3, /* round= */ 1, storeOf(3));
         for (int i = 0; i < 10; i++) {
             leader.advanceTime(HEARTBEAT);
-            replyToHeartbeat(leader, 2, 1, storeOf(2));
+            replyToHeartbeat(leader, 2, /* round= */ 1, storeOf(2));
         }
 
         assertThat(leader.core().lastIndex()).isEqualTo(before + 1);
@@ -374,11 +375,11 @@ class WipedVoterTest {
     @Test
     @DisplayName("is detected by the store id that it had at its promotion")
     void aPromotionRecordsTheStoreId() {
-        TestServer leader = Setup.cluster(1).stores().leader(1);
+        TestServer leader = Setup.cluster(1).withStoreIds().leader(1);
         change(leader, begin().addVoter(member(2)));
         syncAndAcknowledge(leader);
 
-        replyToHeartbeat(leader, 2, 1, storeOf(2));
+        replyToHeartbeat(leader, 2, /* round= */ 1, storeOf(2));
         acknowledgeWithStore(leader, 2, leader.core().lastIndex(), storeOf(2));
 
         assertThat(voters(leader)).containsExactly(1L, 2L);
@@ -401,9 +402,9 @@ class WipedVoterTest {
     @DisplayName("causes no membership change if it is a learner without a recorded store id")
     void aLearnerWithoutARecordedStoreIsLeftAlone() {
         TestServer leader = Setup.of(Setup.membership(Set.of(1L), Set.of(), Set.of(2L)))
-                .stores()
+                .withStoreIds()
                 .leader(1);
-        replyToHeartbeat(leader, 2, 1, storeOf(2));
+        replyToHeartbeat(leader, 2, /* round= */ 1, storeOf(2));
         replyWithStore(leader, 2, NEW_STORE);
         leader.advanceTime(HEARTBEAT);
 

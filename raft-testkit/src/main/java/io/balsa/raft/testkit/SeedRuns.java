@@ -161,7 +161,7 @@ final class SeedRuns<M extends StateMachine> {
                 index,
                 command,
                 plan.toString(),
-                simulation.toRepeat(plan.seed()),
+                simulation.reproducingExpression(plan.seed()),
                 cause);
     }
 }

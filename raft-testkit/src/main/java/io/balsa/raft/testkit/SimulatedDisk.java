@@ -159,7 +159,7 @@ public final class SimulatedDisk implements Disk {
 
     /** An empty disk that ignores syncs, to verify that a durability test notices. */
     public static SimulatedDisk lying(String name, Faults faults) {
-        return new SimulatedDisk(name, faults, false);
+        return new SimulatedDisk(name, faults, /* honoursSyncs= */ false);
     }
 
     /**
@@ -234,7 +234,7 @@ public final class SimulatedDisk implements Disk {
      * @return its location; empty if no file has contents
      */
     public Optional<Rot> rot(Draws draws) {
-        return rot(draws, false);
+        return rot(draws, /* onlyWritten= */ false);
     }
 
     /**
@@ -243,7 +243,7 @@ public final class SimulatedDisk implements Disk {
      * @return its location; empty if nothing was written and synced
      */
     public Optional<Rot> rotWritten(Draws draws) {
-        return rot(draws, true);
+        return rot(draws, /* onlyWritten= */ true);
     }
 
     /**
@@ -297,7 +297,7 @@ public final class SimulatedDisk implements Disk {
      * Calls the fault injector before an operation. If the injector cuts the power, runs {@code partial} and then
      * throws.
      */
-    void before(Operation operation, String file, PartialOperation partial) throws IOException {
+    void injectFault(Operation operation, String file, PartialOperation partial) throws IOException {
         requirePowerOn();
         try {
             faults.before(operation, file);
@@ -314,7 +314,7 @@ public final class SimulatedDisk implements Disk {
 
     /** Performs an atomic operation. */
     void runAtomic(Operation operation, String file, Step step) throws IOException {
-        before(operation, file, fraction -> {
+        injectFault(operation, file, fraction -> {
             if (fraction >= 0.5) {
                 step.run();
             }
@@ -322,7 +322,7 @@ public final class SimulatedDisk implements Disk {
         step.run();
     }
 
-    int atMost(Operation operation, String file, int bytes) {
+    int bytesToTransfer(Operation operation, String file, int bytes) {
         return Math.min(bytes, Math.max(1, faults.atMost(operation, file, bytes)));
     }
 
@@ -439,7 +439,7 @@ public final class SimulatedDisk implements Disk {
     }
 
     List<String> list(String prefix) throws IOException {
-        before(Operation.READ, prefix + ".", fraction -> {});
+        injectFault(Operation.READ, prefix + ".", fraction -> {});
         requireDirectory(prefix);
         return Stream.concat(
                         names.keySet().stream(), directories.stream().map(path -> path.substring(0, path.length() - 1)))

@@ -48,8 +48,8 @@ final class SimulatedHandle implements DiskFile {
     public int read(ByteBuffer into, long position) throws IOException {
         requireOffset(position);
         requireUsable();
-        disk.before(Operation.READ, name, fraction -> {});
-        int maxBytes = disk.atMost(Operation.READ, name, into.remaining());
+        disk.injectFault(Operation.READ, name, fraction -> {});
+        int maxBytes = disk.bytesToTransfer(Operation.READ, name, into.remaining());
         return file.read(
                 into,
                 (int) Math.min(position, Integer.MAX_VALUE),
@@ -60,9 +60,9 @@ final class SimulatedHandle implements DiskFile {
     public int write(ByteBuffer from, long position) throws IOException {
         requireOffset(position);
         requireUsable();
-        disk.before(Operation.WRITE, name, fraction -> write(from, position, (int) (fraction * from.remaining())));
+        disk.injectFault(Operation.WRITE, name, fraction -> write(from, position, (int) (fraction * from.remaining())));
         file.badBlocks().overwrite(position, from.remaining(), file.size());
-        return write(from, position, disk.atMost(Operation.WRITE, name, from.remaining()));
+        return write(from, position, disk.bytesToTransfer(Operation.WRITE, name, from.remaining()));
     }
 
     private int write(ByteBuffer from, long position, int length) throws IOException {
@@ -83,7 +83,8 @@ final class SimulatedHandle implements DiskFile {
     @Override
     public void preallocate(long size) throws IOException {
         requireUsable();
-        disk.before(Operation.WRITE, name, fraction -> grow(file.size() + (long) (fraction * (size - file.size()))));
+        disk.injectFault(
+                Operation.WRITE, name, fraction -> grow(file.size() + (long) (fraction * (size - file.size()))));
         grow(size);
     }
 

@@ -293,7 +293,7 @@ public final class Simulation<M extends StateMachine> {
     }
 
     /** The Java expression that creates this simulation for only this seed. */
-    String toRepeat(long seed) {
+    String reproducingExpression(long seed) {
         return "Simulation.of(...)" + optionsAsSource + ".seeds(" + seed + ", 1)";
     }
 }

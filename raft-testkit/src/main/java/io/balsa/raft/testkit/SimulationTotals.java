@@ -36,7 +36,17 @@ public record SimulationTotals(
 
     /** All zeros. */
     static SimulationTotals none() {
-        return new SimulationTotals(Duration.ZERO, 0, 0, 0, 0, 0, 0, 0, 0, 0);
+        return new SimulationTotals(
+                Duration.ZERO,
+                /* events= */ 0,
+                /* committed= */ 0,
+                /* elections= */ 0,
+                /* faults= */ 0,
+                /* crashes= */ 0,
+                /* acknowledged= */ 0,
+                /* unknown= */ 0,
+                /* refused= */ 0,
+                /* reads= */ 0);
     }
 
     SimulationTotals plus(SimulationTotals more) {

@@ -98,7 +98,7 @@ class BitRotTest {
             SimulatedDisk disk = new SimulatedDisk("disk", Faults.NONE);
             StorageScenario scenario = new StorageScenario(disk, draws);
             scenario.run(1 + draws.nextInt(40));
-            Rot rot = flipBit(disk, draws, true);
+            Rot rot = flipBit(disk, draws, /* onlyWritten= */ true);
             try {
                 assertThat(scenario.readAll()).as("seed %d, %s", seed, rot).isEqualTo(scenario.log());
                 count(Outcome.INTACT, rot);

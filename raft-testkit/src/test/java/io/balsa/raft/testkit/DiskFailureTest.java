@@ -18,14 +18,14 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("A file storage on a disk that fails")
+@DisplayName("A file storage on a faulty disk")
 class DiskFailureTest {
 
     private static final int SEED = 11;
     private static final int STEPS = 60;
 
     @Test
-    @DisplayName("at any operation: reports the file and the cause, and does not retry")
+    @DisplayName("reports the file and the cause of any failed operation, and does not use the disk again")
     void anyOperation() {
         Map<String, Integer> failures = new TreeMap<>();
         for (int operation = 0; ; operation++) {
@@ -70,7 +70,7 @@ class DiskFailureTest {
     }
 
     @Test
-    @DisplayName("in a single read of entries: retries the read and continues")
+    @DisplayName("retries a failed read of entries, and continues")
     void failedRead() {
         FailAt faults = FailAt.error();
         SimulatedDisk disk = new SimulatedDisk("disk", faults);
@@ -89,7 +89,7 @@ class DiskFailureTest {
     }
 
     @Test
-    @DisplayName("during opening: reports it, and can be opened once the disk recovers")
+    @DisplayName("reports a failure while opening, and can be opened once the disk recovers")
     void failedOpening() {
         FailAt faults = FailAt.error().after(0);
         FileStorage storage = StorageScenario.storageOn(new SimulatedDisk("disk", faults));
@@ -105,7 +105,7 @@ class DiskFailureTest {
     }
 
     @Test
-    @DisplayName("because it is full: reports it, is readable after a restart, and writable once there is space")
+    @DisplayName("reports a full disk, is readable after a restart, and is writable once there is space")
     void fullDisk() {
         for (int capacity = 0; capacity < 60_000; capacity += 777) {
             SimulatedDisk disk = new SimulatedDisk("disk", Faults.NONE);
@@ -151,7 +151,7 @@ class DiskFailureTest {
     }
 
     @Test
-    @DisplayName("to complete reads and writes in one call: behaves as usual")
+    @DisplayName("works normally despite short reads and writes")
     void shortReadsAndWrites() {
         for (int seed = 0; seed < 50; seed++) {
             Draws draws = new Draws(seed);
@@ -177,7 +177,7 @@ class DiskFailureTest {
     }
 
     @Test
-    @DisplayName("in a sync whose retry would falsely succeed: never retries it")
+    @DisplayName("never retries a failed sync, because the retry could falsely succeed")
     void failedSyncIsNotRetried() {
         int[] forces = {0};
         SimulatedDisk disk = new SimulatedDisk("disk", (operation, file) -> {

@@ -135,6 +135,7 @@ class FileSetCrashTest {
 
             assertThat(state.snapshot()).isEmpty();
             assertThat(state.last()).isEqualTo(LogPosition.ZERO);
+            // promised() is where the log ended before any loss to corruption.
             assertThat(state.promised()).isEqualTo(new LogPosition(5, 1));
             assertThat(state.hardState().votedFor()).hasValue(NodeId.of(2));
         }

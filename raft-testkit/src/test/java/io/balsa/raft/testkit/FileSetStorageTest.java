@@ -156,7 +156,7 @@ class FileSetStorageTest {
         store.take(1, copied("own", 1));
         store.restart();
 
-        assertThat(store.receive(4, stream, CHUNK)).isLessThan(2 * CHUNK);
+        assertThat(store.receive(4, stream, CHUNK)).as("bytes sent").isLessThan(2 * CHUNK);
 
         assertThat(store.read(4)).isEqualTo(ByteBuffer.wrap(stream));
     }
@@ -167,7 +167,7 @@ class FileSetStorageTest {
         byte[] second = stream(copied("c", 200), copied("renamed", LARGE));
         store.receive(info(1, first), first, CHUNK, first.length - 1);
 
-        assertThat(store.receive(2, second, CHUNK)).isEqualTo(CHUNK);
+        assertThat(store.receive(2, second, CHUNK)).as("bytes sent").isEqualTo(CHUNK);
 
         assertThat(store.read(2)).isEqualTo(ByteBuffer.wrap(second));
         assertThat(store.files("file")).hasSize(2);
@@ -179,7 +179,7 @@ class FileSetStorageTest {
         store.flip("db/a", LARGE - 1);
         byte[] stream = stream(copied("a", LARGE));
 
-        assertThat(store.receive(2, stream, CHUNK)).isEqualTo(stream.length);
+        assertThat(store.receive(2, stream, CHUNK)).as("bytes sent").isEqualTo(stream.length);
 
         assertThat(store.read(2)).isEqualTo(ByteBuffer.wrap(stream));
     }
@@ -269,7 +269,9 @@ class FileSetStorageTest {
         LogPosition last = new LogPosition(3, 2);
         try (Storage first = storages.get()) {
             first.open(FileSetStore.IDENTITY, members);
-            first.receiveSnapshot(new SnapshotInfo(last, 0, members, 0, 0)).commit();
+            first.receiveSnapshot(new SnapshotInfo(
+                            last, /* membershipIndex= */ 0, members, /* sizeBytes= */ 0, /* checksum= */ 0))
+                    .commit();
         }
 
         try (Storage second = storages.get()) {
@@ -277,6 +279,7 @@ class FileSetStorageTest {
             StoredState state = second.open(FileSetStore.IDENTITY, members);
 
             assertThat(state.last()).isEqualTo(voter == 1 ? last : LogPosition.ZERO);
+            // promised() is where the log ended before any loss to corruption.
             assertThat(state.promised()).isEqualTo(last);
             assertThat(state.hardState().currentTerm()).isEqualTo(2);
         }

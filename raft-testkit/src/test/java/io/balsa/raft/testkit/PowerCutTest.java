@@ -41,7 +41,7 @@ class PowerCutTest {
     @Test
     @DisplayName("at 200 random disk operations, nothing acknowledged is missing")
     void losesNothing() {
-        Run run = new Run(20261122, true);
+        Run run = new Run(20261122, /* disksSync= */ true);
 
         run.runWithPowerCuts(CUTS);
 
@@ -57,7 +57,7 @@ class PowerCutTest {
     @Test
     @DisplayName("on disks that ignore syncs, the test detects the loss")
     void noticesAMissingSync() {
-        Run run = new Run(20261122, false);
+        Run run = new Run(20261122, /* disksSync= */ false);
 
         assertThatThrownBy(() -> run.runWithPowerCuts(CUTS))
                 .isInstanceOf(AssertionError.class)

@@ -112,13 +112,13 @@ class SimulationSnapshotsTest {
     @Test
     @DisplayName("passes if the snapshots hold the whole state")
     void passes() {
-        run(Counting::new, true).assertPassed();
+        run(Counting::new, /* withState= */ true).assertPassed();
     }
 
     @Test
     @DisplayName("detects a snapshot that omits part of the state")
     void incompleteSnapshot() {
-        SimulationReport report = run(IncompleteSnapshots::new, true);
+        SimulationReport report = run(IncompleteSnapshots::new, /* withState= */ true);
 
         assertSnapshotFailure(report);
         assertThat(report.failures().get(0).message()).contains("restored from a snapshot", "does not hold all");
@@ -127,7 +127,7 @@ class SimulationSnapshotsTest {
     @Test
     @DisplayName("detects a wrong restore from results alone, without state comparison")
     void restoreAddsToTheState() {
-        SimulationReport report = run(Accumulating::new, false);
+        SimulationReport report = run(Accumulating::new, /* withState= */ false);
 
         assertSnapshotFailure(report);
         assertThat(report.failures().get(0).message()).contains("restored from a snapshot");
@@ -136,13 +136,13 @@ class SimulationSnapshotsTest {
     @Test
     @DisplayName("detects a snapshot that includes commands applied after its capture")
     void lateCapture() {
-        assertSnapshotFailure(run(LateCapture::new, true));
+        assertSnapshotFailure(run(LateCapture::new, /* withState= */ true));
     }
 
     @Test
     @DisplayName("detects a snapshot that cannot be read")
     void unreadable() {
-        SimulationReport report = run(Unreadable::new, false);
+        SimulationReport report = run(Unreadable::new, /* withState= */ false);
 
         assertSnapshotFailure(report);
         assertThat(report.failures().get(0).message()).contains("java.io.IOException: unknown format", "restore");

@@ -139,10 +139,10 @@ class SimulationTest {
 
         assertThat(reported)
                 .containsExactly(
-                        new SimulationProgress(1, 4, 0),
-                        new SimulationProgress(2, 4, 0),
-                        new SimulationProgress(3, 4, 0),
-                        new SimulationProgress(4, 4, 0));
+                        new SimulationProgress(/* done= */ 1, /* of= */ 4, /* failed= */ 0),
+                        new SimulationProgress(/* done= */ 2, /* of= */ 4, /* failed= */ 0),
+                        new SimulationProgress(/* done= */ 3, /* of= */ 4, /* failed= */ 0),
+                        new SimulationProgress(/* done= */ 4, /* of= */ 4, /* failed= */ 0));
     }
 
     @Test

@@ -10,7 +10,7 @@ import io.balsa.raft.remote.client.ClientCore;
 import io.balsa.raft.remote.client.ClientSettings;
 import io.balsa.raft.remote.protocol.Item;
 import io.balsa.raft.testkit.Draws;
-import io.balsa.raft.testkit.cli.HostStack;
+import io.balsa.raft.testkit.cli.HostRunFactory;
 import io.balsa.raft.testkit.cli.TestkitMain;
 import io.balsa.raft.testkit.world.Trace;
 import java.util.Optional;
@@ -31,7 +31,7 @@ public final class RemoteClients implements HostClient.Factory {
 
     /** The testkit's command line, with remote clients in the runs of {@code --hosts}. */
     public static void main(String[] args) {
-        TestkitMain.launch(new HostStack("scripts/simulate", RemoteClients::runOf), args);
+        TestkitMain.launch(new HostRunFactory("scripts/simulate", RemoteClients::runOf), args);
     }
 
     static HostRun runOf(long seed, Optional<Trace> trace) {

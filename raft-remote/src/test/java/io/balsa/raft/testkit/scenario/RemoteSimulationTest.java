@@ -93,7 +93,7 @@ class RemoteSimulationTest {
             random = new Random(new SplittableRandom(seed).nextLong());
             cluster = new LifecycleCluster(seed, Optional.empty());
             IntStream.rangeClosed(1, 4)
-                    .forEach(id -> cluster.start(cluster.newStore(id, 1, 2, 3), SupportedLevels.DEFAULT));
+                    .forEach(id -> cluster.start(cluster.newStore(id, List.of(1, 2, 3)), SupportedLevels.DEFAULT));
             endpoints = new SimulatedEndpoints(cluster, random, seen::add);
         }
 

@@ -16,8 +16,8 @@ import io.balsa.raft.storage.StoredState;
 import io.balsa.raft.storage.file.directory.OpenRequest;
 import io.balsa.raft.storage.file.directory.Settings;
 import io.balsa.raft.storage.file.io.DiskFullException;
+import io.balsa.raft.storage.file.io.FileNameInErrorsDisk;
 import io.balsa.raft.storage.file.io.IoErrors;
-import io.balsa.raft.storage.file.io.NamingDisk;
 import io.balsa.raft.storage.file.log.OpenStore;
 import io.balsa.raft.storage.file.log.RepairMarker;
 import io.balsa.raft.storage.file.log.StoreOpening;
@@ -99,7 +99,8 @@ public final class FileStorage implements Storage {
             throw new IllegalStateException("a FileStorage can be opened only once; create a new one");
         }
         try {
-            OpenStore opened = StoreOpening.open(new NamingDisk(disk), settings, request, identity, initialMembership);
+            OpenStore opened =
+                    StoreOpening.open(new FileNameInErrorsDisk(disk), settings, request, identity, initialMembership);
             recovery = opened.recovery();
             store = opened;
             return opened.state();

@@ -23,8 +23,8 @@ import java.util.SortedMap;
 
 /**
  * Implements {@link OfflineStore#restoreGroups}, opening the store only once for all groups. Each group is restored in
- * two steps: its snapshot is stored, and then its forced membership is appended. A call that is repeated after a crash
- * finds out from the store which steps remain.
+ * two steps: its snapshot is stored, and then a <em>forced membership</em> is appended, which makes this host the only
+ * voter without consulting a quorum. A call that is repeated after a crash finds out from the store which steps remain.
  */
 final class HostRestore {
 
@@ -108,7 +108,7 @@ final class HostRestore {
     }
 
     private static StoredState open(SharedStore store, Storage storage, int group) {
-        IdentityFile owner = store.catalog.entry(group).owner();
+        IdentityFile owner = store.catalog.entry(group).identityFile();
         return storage.open(owner.identity(), owner.initialMembership());
     }
 

@@ -16,8 +16,8 @@ import io.balsa.raft.storage.StoredState;
 import io.balsa.raft.storage.file.directory.FileNames;
 import io.balsa.raft.storage.file.directory.IdentityFile;
 import io.balsa.raft.storage.file.directory.StoreDirectory;
+import io.balsa.raft.storage.file.io.FileNameInErrorsDisk;
 import io.balsa.raft.storage.file.io.IoErrors;
-import io.balsa.raft.storage.file.io.NamingDisk;
 import io.balsa.raft.storage.file.log.StoreCreation;
 import io.balsa.raft.storage.file.shared.CatalogImage;
 import io.balsa.raft.storage.file.shared.SharedOpening;
@@ -85,7 +85,7 @@ public final class OfflineStore {
             if (group.isPresent()) {
                 seedGroup(group.getAsInt(), identity, snapshot, contents);
             } else {
-                new StoreCreation(new NamingDisk(disk))
+                new StoreCreation(new FileNameInErrorsDisk(disk))
                         .seed(identity, snapshot, contents, FileStorage.DEFAULT_SEGMENT_BYTES);
             }
         } catch (IOException e) {
@@ -137,7 +137,8 @@ public final class OfflineStore {
         }
         snapshots.keySet().forEach(SharedFileStorage::requireGroupId);
         try {
-            new HostRestore(new NamingDisk(disk), host, new Member(host.node(), address), snapshots).run(contents);
+            new HostRestore(new FileNameInErrorsDisk(disk), host, new Member(host.node(), address), snapshots)
+                    .run(contents);
         } catch (IOException e) {
             throw new StorageException("cannot restore the groups in " + disk + ": " + IoErrors.reasonOf(e), e);
         }
@@ -152,7 +153,7 @@ public final class OfflineStore {
      *
      * @param identity the owner of the store
      * @param before the previous membership
-     * @param after the forced membership
+     * @param after the membership that was written
      * @param entry the position of the membership entry; all earlier entries commit once the node is elected
      */
     public record ForcedMembership(NodeIdentity identity, Membership before, Membership after, LogPosition entry) {
@@ -247,7 +248,7 @@ public final class OfflineStore {
     }
 
     private IdentityFile identity() {
-        Disk named = new NamingDisk(disk);
+        Disk named = new FileNameInErrorsDisk(disk);
         try {
             if (!named.list().contains(FileNames.IDENTITY)) {
                 StoreDirectory.requireNotRestoring(disk, named.list());
@@ -257,7 +258,7 @@ public final class OfflineStore {
                     ? IdentityFile.read(named)
                     : CatalogImage.read(named, SharedOpening.readIdentity(named), named.list())
                             .requireGroup(disk, group.getAsInt())
-                            .owner();
+                            .identityFile();
         } catch (IOException e) {
             throw new StorageException("the store in " + disk + " cannot be read: " + IoErrors.reasonOf(e), e);
         }

@@ -92,7 +92,8 @@ public record Recovery(
             int deleted) {
 
         /** The report of a store that never had a snapshot. */
-        public static final Snapshots NONE = new Snapshots(Optional.empty(), List.of(), false, Optional.empty(), 0);
+        public static final Snapshots NONE =
+                new Snapshots(Optional.empty(), List.of(), /* logRestarted= */ false, Optional.empty(), 0);
 
         public Snapshots {
             Objects.requireNonNull(newest, "newest");

@@ -7,8 +7,8 @@ import io.balsa.raft.storage.Storage;
 import io.balsa.raft.storage.StorageException;
 import io.balsa.raft.storage.file.directory.IdentityFile;
 import io.balsa.raft.storage.file.directory.Settings;
+import io.balsa.raft.storage.file.io.FileNameInErrorsDisk;
 import io.balsa.raft.storage.file.io.IoErrors;
-import io.balsa.raft.storage.file.io.NamingDisk;
 import io.balsa.raft.storage.file.shared.CatalogEntry;
 import io.balsa.raft.storage.file.shared.GroupStorage;
 import io.balsa.raft.storage.file.shared.SharedOpening;
@@ -73,7 +73,7 @@ public final class SharedFileStorage implements HostStorage {
             throw new IllegalStateException("a SharedFileStorage can be opened only once; create a new one");
         }
         try {
-            store = SharedOpening.open(new NamingDisk(disk), settings, host);
+            store = SharedOpening.open(new FileNameInErrorsDisk(disk), settings, host);
         } catch (IOException e) {
             throw new StorageException("the store in " + disk + " cannot be opened: " + IoErrors.reasonOf(e), e);
         }
@@ -149,6 +149,7 @@ public final class SharedFileStorage implements HostStorage {
     @Override
     public void checkIntact() {
         StoreContext context = opened().context;
+        // The error message is "cannot <action> in <directory>: <reason>".
         context.latch()
                 .run("find the open store, which was deleted, replaced or made unreadable,", context.watch()::check);
     }

@@ -11,9 +11,9 @@ import io.balsa.raft.storage.file.directory.FileNames;
 import io.balsa.raft.storage.file.directory.IdentityFile;
 import io.balsa.raft.storage.file.directory.InspectedDisk;
 import io.balsa.raft.storage.file.directory.StoreDirectory;
+import io.balsa.raft.storage.file.io.FileNameInErrorsDisk;
 import io.balsa.raft.storage.file.io.IoCall;
 import io.balsa.raft.storage.file.io.IoErrors;
-import io.balsa.raft.storage.file.io.NamingDisk;
 import io.balsa.raft.storage.file.io.ReadOnlyDirectory;
 import io.balsa.raft.storage.file.log.Examination;
 import io.balsa.raft.storage.file.log.LogReader;
@@ -109,7 +109,7 @@ public final class StoreInspection implements AutoCloseable {
      * @throws StorageException if there is no such store, or its catalog cannot be read
      */
     public static SortedSet<Integer> groups(Path directory) {
-        Disk disk = new NamingDisk(new ReadOnlyDirectory(Objects.requireNonNull(directory, "directory")));
+        Disk disk = new FileNameInErrorsDisk(new ReadOnlyDirectory(Objects.requireNonNull(directory, "directory")));
         try {
             StoreDirectory.requireNotRestoring(disk, disk.list());
             SortedMap<Integer, CatalogEntry> entries = CatalogImage.read(
@@ -128,7 +128,7 @@ public final class StoreInspection implements AutoCloseable {
     }
 
     private static StoreInspection on(Disk disk, OptionalInt id) {
-        Disk named = new NamingDisk(disk);
+        Disk named = new FileNameInErrorsDisk(disk);
         Optional<Closeable> lock = Optional.empty();
         boolean opened = false;
         try {
@@ -142,7 +142,7 @@ public final class StoreInspection implements AutoCloseable {
             InspectedDisk inspected = new InspectedDisk(named, StoreCreation.unpublished(files), lock.isEmpty());
             Optional<GroupExamination> group =
                     id.isPresent() ? Optional.of(new GroupExamination(inspected, id.getAsInt())) : Optional.empty();
-            IdentityFile owner = group.isPresent() ? group.get().owner() : IdentityFile.read(inspected);
+            IdentityFile owner = group.isPresent() ? group.get().identityFile() : IdentityFile.read(inspected);
             StoreInspection inspection = new StoreInspection(inspected, lock, owner, group);
             opened = true;
             return inspection;
@@ -191,7 +191,7 @@ public final class StoreInspection implements AutoCloseable {
      * @throws StorageException if a read fails
      */
     public StoreReport overview(Progress progress) {
-        return examine(false, progress);
+        return examine(/* verifySnapshots= */ false, progress);
     }
 
     /**
@@ -205,7 +205,7 @@ public final class StoreInspection implements AutoCloseable {
             throw new StorageException(
                     "the store in " + disk + " is in use by a server and cannot be verified; stop that server first");
         }
-        return examine(true, progress);
+        return examine(/* verifySnapshots= */ true, progress);
     }
 
     private StoreReport examine(boolean verifySnapshots, Progress progress) {

@@ -163,7 +163,7 @@ class FileStorageTest {
         open(storage);
         storage.append(run(1, 1, "1"));
         AtomicLong last = new AtomicLong(1);
-        CompletableFuture<Long> reader = CompletableFuture.supplyAsync(() -> readUntilNegative(storage, last));
+        CompletableFuture<Long> reader = CompletableFuture.supplyAsync(() -> readUntilStopped(storage, last));
 
         long next = 2;
         for (int i = 0; i < 3000; i++) {
@@ -171,7 +171,7 @@ class FileStorageTest {
             next = i % 100 == 99 ? next - 50 : next;
             storage.append(run(next, 1 + i / 100, "" + next, "" + (next + 1)));
             next += 2;
-            last.set(next - 60);
+            last.set(Math.max(1, next - 60)); // stays below the entries that the next truncation replaces
             if (i % 10 == 0) {
                 storage.sync();
             }
@@ -182,9 +182,10 @@ class FileStorageTest {
         storage.close();
     }
 
-    private static long readUntilNegative(FileStorage storage, AtomicLong last) {
+    /** Reads the entries just before index {@code last} again and again. A negative index stops it. */
+    private static long readUntilStopped(FileStorage storage, AtomicLong last) {
         long reads = 0;
-        while (last.get() >= 0) {
+        do {
             long from = Math.max(1, last.get() - 20);
             long expected = from;
             for (EntryRun run : storage.read(from, from + 19, 100_000)) {
@@ -195,8 +196,8 @@ class FileStorageTest {
                 }
             }
             reads++;
-        }
-        return reads + 1;
+        } while (last.get() >= 0);
+        return reads;
     }
 
     @Test

@@ -8,7 +8,8 @@ import static io.balsa.raft.storage.file.fixture.Samples.contentsOf;
 import static io.balsa.raft.storage.file.fixture.Samples.open;
 import static io.balsa.raft.storage.file.fixture.Samples.run;
 import static io.balsa.raft.storage.file.fixture.Stores.closedStore;
-import static io.balsa.raft.storage.file.fixture.Stores.crashedStore;
+import static io.balsa.raft.storage.file.fixture.Stores.crashedAfterLastSync;
+import static io.balsa.raft.storage.file.fixture.Stores.crashedBeforeLastSync;
 import static io.balsa.raft.storage.file.fixture.Stores.flip;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -89,7 +90,7 @@ class StoreInspectionTest {
     @Test
     @DisplayName("reports a torn tail, but not as corruption")
     void tornTail() {
-        FaultyDisk disk = crashedStore(true);
+        FaultyDisk disk = crashedAfterLastSync();
         long thirdRecord = SegmentHeader.BYTES
                 + RecordHeader.recordBytes(run(1, 1, "a", "b").sizeBytes())
                 + RecordHeader.recordBytes(run(3, 1, "c", "d").sizeBytes());
@@ -101,13 +102,13 @@ class StoreInspectionTest {
         assertThat(report.log().last()).isEqualTo(new LogPosition(4, 1));
         assertThat(report.log().tornRuns()).isEqualTo(1);
         assertThat(report.log().closed()).isFalse();
-        assertThat(verify(crashedStore(false)).log().last()).isEqualTo(new LogPosition(4, 1));
+        assertThat(verify(crashedBeforeLastSync()).log().last()).isEqualTo(new LogPosition(4, 1));
     }
 
     @Test
     @DisplayName("reports log corruption by file, offset and index, and reads the entries before it")
     void corruptLog() {
-        FaultyDisk disk = crashedStore(true);
+        FaultyDisk disk = crashedAfterLastSync();
         long secondRecord = SegmentHeader.BYTES
                 + RecordHeader.recordBytes(run(1, 1, "a", "b").sizeBytes());
         flip(disk, FIRST_SEGMENT, secondRecord);

@@ -102,8 +102,8 @@ final class ReplayCommand implements Callable<Integer> {
             throw new IllegalArgumentException("--hosts needs --seed and does not support --mermaid");
         }
         PrintWriter out = spec.commandLine().getOut();
-        RunResult result = program.hostStack
-                .runs()
+        RunResult result = program.hostRunFactory
+                .newRun()
                 .apply(source.seed.get(), Optional.of(new TextTrace(out, messages)))
                 .run();
         out.println("settings: " + result.plan().config());

@@ -78,8 +78,8 @@ final class SweepCommand implements Callable<Integer> {
         out.flush();
         Progress progress = new Progress(spec.commandLine().getErr(), count);
         Sweep.Listener listener = listener(out, progress);
-        Sweep.Engine hostEngine =
-                seed -> program.hostStack.runs().apply(seed, Optional.empty()).run();
+        Sweep.Engine hostEngine = seed ->
+                program.hostRunFactory.newRun().apply(seed, Optional.empty()).run();
         SweepResult result = (hosts ? new Sweep(request, hostEngine, listener) : new Sweep(request, listener)).run();
         progress.clear();
         report(out, result);
@@ -101,7 +101,7 @@ final class SweepCommand implements Callable<Integer> {
             @Override
             public void onFailure(Failure failure) {
                 progress.clear();
-                out.print(hosts ? Findings.ofHosts(failure, program.hostStack.command()) : Findings.of(failure));
+                out.print(hosts ? Findings.ofHosts(failure, program.hostRunFactory.command()) : Findings.of(failure));
                 out.flush();
             }
 

@@ -35,34 +35,34 @@ public final class TestkitMain implements Runnable {
     @SuppressWarnings("NullAway.Init") // set by picocli
     private CommandSpec spec;
 
-    final HostStack hostStack;
+    final HostRunFactory hostRunFactory;
 
-    private TestkitMain(HostStack hostStack) {
-        this.hostStack = hostStack;
+    private TestkitMain(HostRunFactory hostRunFactory) {
+        this.hostRunFactory = hostRunFactory;
     }
 
     /** Runs the program and ends the process. */
     public static void main(String[] args) {
-        launch(HostStack.EMBEDDED, args);
+        launch(HostRunFactory.EMBEDDED, args);
     }
 
     /** Like {@link #main}, but {@code --hosts} uses the given kind of run. */
-    public static void launch(HostStack hostStack, String[] args) {
+    public static void launch(HostRunFactory hostRunFactory, String[] args) {
         // The core's assertions are part of the checks, so enable them before its classes load.
         TestkitMain.class.getClassLoader().setPackageAssertionStatus("io.balsa.raft", true);
         // Node logs are not wanted here: the trace of a run is more informative.
         System.setProperty("slf4j.internal.verbosity", "ERROR");
         PrintWriter out = new PrintWriter(new FileOutputStream(FileDescriptor.out), true, StandardCharsets.UTF_8);
-        System.exit(commandLine(hostStack).setOut(out).execute(args));
+        System.exit(commandLine(hostRunFactory).setOut(out).execute(args));
     }
 
     /** Creates the command line for tests. Unlike {@link #main}, it does not configure or exit the JVM. */
     static CommandLine commandLine() {
-        return commandLine(HostStack.EMBEDDED);
+        return commandLine(HostRunFactory.EMBEDDED);
     }
 
-    private static CommandLine commandLine(HostStack hostStack) {
-        return new CommandLine(new TestkitMain(hostStack))
+    private static CommandLine commandLine(HostRunFactory hostRunFactory) {
+        return new CommandLine(new TestkitMain(hostRunFactory))
                 .setParameterExceptionHandler(TestkitMain::onUsageError)
                 .setExecutionExceptionHandler((failure, command, result) -> onFailure(failure, command))
                 .setExitCodeExceptionMapper(failure -> USAGE);

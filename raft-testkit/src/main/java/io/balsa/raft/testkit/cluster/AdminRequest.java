@@ -40,16 +40,16 @@ record AdminRequest(
 
     /** A request that may succeed and does not change the membership. */
     static AdminRequest plain(String description, Function<RaftNode, CompletableFuture<?>> call) {
-        return of(description, call, Optional.empty(), Set.of(), true);
+        return of(description, call, Optional.empty(), Set.of(), /* isLegal= */ true);
     }
 
     /** A request that must be refused, for one of these reasons or a transient one. */
     static AdminRequest illegal(
             String description, Set<ChangeRefusal> refusals, Function<RaftNode, CompletableFuture<?>> call) {
-        return of(description, call, Optional.empty(), refusals, false);
+        return of(description, call, Optional.empty(), refusals, /* isLegal= */ false);
     }
 
-    /** A request that the operator neither retries nor follows by stopping a server. */
+    /** A request with no follow-up: the operator does not retry it, and stops no server afterwards. */
     static AdminRequest of(
             String description,
             Function<RaftNode, CompletableFuture<?>> call,
@@ -60,12 +60,12 @@ record AdminRequest(
                 description,
                 call,
                 target,
-                false,
+                /* mustMatchTarget= */ false,
                 Optional.empty(),
                 refusals,
                 isLegal,
                 new TreeSet<>(),
-                false,
+                /* stopsRemoved= */ false,
                 Optional.empty());
     }
 

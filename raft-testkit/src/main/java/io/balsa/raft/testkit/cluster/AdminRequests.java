@@ -80,7 +80,7 @@ final class AdminRequests {
         for (SimulatedServer server : servers) {
             if (all || draws.nextBoolean()) {
                 server.node().ifPresent(node -> {
-                    node.preVote(restoresOriginal);
+                    node.preVote(restoresOriginal); // on in that case, even if the plan began without it
                     node.pipelining(restoresOriginal ? config.pipelining() : UNPIPELINED);
                     node.batching(restoresOriginal ? config.batching() : DELAYED_BATCHES);
                 });
@@ -136,9 +136,9 @@ final class AdminRequests {
                 conditional,
                 uniqueAddress(intended),
                 EnumSet.noneOf(ChangeRefusal.class),
-                true,
+                /* isLegal= */ true,
                 removed,
-                draws.chance(0.4),
+                /* stopsRemoved= */ draws.chance(0.4),
                 kind == ActionKind.SEVERAL ? Optional.empty() : Optional.of(intended.change())));
     }
 
@@ -189,7 +189,7 @@ final class AdminRequests {
                 });
             case REMOVE -> remove(intended, step, draws);
             case REPLACE -> {
-                if (add(intended, step, true, draws)) {
+                if (add(intended, step, /* voter= */ true, draws)) {
                     remove(intended, step, draws);
                 }
             }

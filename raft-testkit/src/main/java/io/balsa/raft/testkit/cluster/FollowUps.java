@@ -135,7 +135,7 @@ final class FollowUps {
         String description = "ensure " + change.steps();
         world.log("operator", () -> "asks " + server + " to " + description);
         CompletableFuture<Membership> reply = node.get().membership().ensure(change);
-        AdminRequest request = AdminRequest.of(description, ignored -> reply, target, Set.of(), true);
+        AdminRequest request = AdminRequest.of(description, ignored -> reply, target, Set.of(), /* isLegal= */ true);
         resultChecks.send(request, server, node.get(), succeeded -> {
             if (succeeded) {
                 check(change, reply.join(), committedIndex, wiped);

@@ -89,15 +89,22 @@ final class InvalidCommands {
         ledger.propose(command);
         CompletableFuture<?> result = draws.nextBoolean()
                 ? node.propose(command.clone())
-                : node.sessions().propose(new SessionRequest.Command(1, 1, 0, ByteBuffer.wrap(command)).encode());
-        var unused = result.whenComplete((Object done, @Nullable Throwable failure) -> ledger.check(() -> {
-            if (failure != null) {
-                ledger.onFailed(command, failure);
-                if (Ledger.raftException(failure).orElseThrow() instanceof ProposalRefusedException refused
-                        && refused.reason() == ProposalRefusedException.Reason.INVALID) {
-                    run.coverage().count(acceptedBy == 0 ? Counter.INVALID_REFUSED : Counter.INVALID_FORWARDED);
-                }
-            }
-        }));
+                : node.sessions()
+                        .propose(new SessionRequest.Command(
+                                        /* session= */ 1,
+                                        /* sequence= */ 1,
+                                        /* acknowledgedUpTo= */ 0,
+                                        ByteBuffer.wrap(command))
+                                .encode());
+        var unused =
+                result.whenComplete((Object done, @Nullable Throwable failure) -> ledger.runRecordingViolation(() -> {
+                    if (failure != null) {
+                        ledger.onFailed(command, failure);
+                        if (Ledger.raftException(failure).orElseThrow() instanceof ProposalRefusedException refused
+                                && refused.reason() == ProposalRefusedException.Reason.INVALID) {
+                            run.coverage().count(acceptedBy == 0 ? Counter.INVALID_REFUSED : Counter.INVALID_FORWARDED);
+                        }
+                    }
+                }));
     }
 }

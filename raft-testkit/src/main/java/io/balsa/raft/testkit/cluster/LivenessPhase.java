@@ -50,6 +50,7 @@ final class LivenessPhase {
         supervisor = run.nemesis().supervisor();
         integrity = supervisor.integrity();
         boundNanos = BOUND_IN_TIMEOUTS * run.plan().electionTimeoutMaxNanos();
+        // A stream's name is only a salt. Renaming it would change every recorded seed.
         draws = Draws.stream(run.plan().seed(), "peace");
     }
 

@@ -34,7 +34,7 @@ final class Nemesis {
     private final ServerSupervisor supervisor;
     private final Partitions partitions;
     private final LateSnapshots lateSnapshots;
-    private final SnapshotsInsideTail snapshotsInsideTail;
+    private final SnapshotsOfAcknowledgedEntries snapshotsOfAcknowledgedEntries;
     private final Draws draws;
     private final Draws leasePauses;
     private Optional<FigureEight> figureEight = Optional.empty();
@@ -60,7 +60,8 @@ final class Nemesis {
         partitions = new Partitions(world, network, servers);
         lateSnapshots = new LateSnapshots(world, network, Draws.stream(plan.seed(), "late snapshots"));
         leasePauses = Draws.stream(plan.seed(), "lease pauses");
-        snapshotsInsideTail = new SnapshotsInsideTail(world, network, this, Draws.stream(plan.seed(), "inside tail"));
+        snapshotsOfAcknowledgedEntries =
+                new SnapshotsOfAcknowledgedEntries(world, network, this, Draws.stream(plan.seed(), "inside tail"));
     }
 
     ServerSupervisor supervisor() {
@@ -187,8 +188,9 @@ final class Nemesis {
     }
 
     /**
-     * Partitions a new leader once a follower knows that the first entry of the new term is committed. The next leader
-     * then sends that commit index to the paused former leader, which has received only that entry.
+     * Partitions a new leader once a follower knows that the first entry of the new term is committed. The paused
+     * former leader has received only that first entry of the term. It learns from the next leader that the entry is
+     * committed.
      */
     private void isolateAfterFirstCommit(SimulatedServer leader, long term, long oldCommitIndex, long untilNanos) {
         boolean leads = !ended && leader.leads() && leader.term() == term;
@@ -270,7 +272,7 @@ final class Nemesis {
             lateSnapshots.onSent(message);
         }
         if (!ended && message instanceof AppendEntriesAccepted reply && plan.has(Trait.LATE_SNAPSHOTS)) {
-            snapshotsInsideTail.onAcknowledged(server(reply.from()), server(reply.to()), reply);
+            snapshotsOfAcknowledgedEntries.onAcknowledged(server(reply.from()), server(reply.to()), reply);
         }
     }
 

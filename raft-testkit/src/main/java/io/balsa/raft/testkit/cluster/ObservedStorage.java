@@ -60,7 +60,7 @@ final class ObservedStorage extends ForwardingStorage {
     @Override
     public SnapshotSink receiveSnapshot(SnapshotInfo announced) {
         if (server.diskFaults().hasFailedSnapshotReceipt()) {
-            throw new Violation("L3", server + " receives a snapshot again after a failed sync, which cannot succeed");
+            throw new Violation("L3", server + " retries a snapshot although a failed sync made its store unusable");
         }
         return new SkipCountingSink(storage.receiveSnapshot(announced), coverage);
     }

@@ -46,7 +46,7 @@ final class Operator {
     private final List<WaitingAction> waiting = new ArrayList<>();
     private final List<JointPhaseFault> awaitingJoint = new ArrayList<>();
     private Optional<AdminAction> lastIllegalAction = Optional.empty();
-    private final boolean hasMildFaults;
+    private final boolean hasMildFaults; // the cluster must keep making progress, so it must not be disrupted further
     private boolean ended;
 
     Operator(World world, Plan plan, Nemesis nemesis, List<SimulatedServer> servers, MembershipTracker tracker) {
@@ -64,7 +64,7 @@ final class Operator {
                 servers,
                 tracker,
                 resultChecks,
-                !hasMildFaults && !plan.faults().isEmpty());
+                /* mayPartition= */ !hasMildFaults && !plan.faults().isEmpty());
         supervisor.onCrash(() -> onTrigger(Trigger.AFTER_CRASH));
     }
 
@@ -213,6 +213,7 @@ final class Operator {
      * that its own membership does not list.
      */
     private void partitionOneVoter(AdminAction adminAction, RaftStatus status, Membership target) {
+        // A stream's name is only a salt. Renaming it would change every recorded seed.
         Draws draws = Draws.stream(adminAction.seed(), "absence");
         List<NodeId> joining = new ArrayList<>(target.voters());
         joining.removeIf(status.membership()::contains);
@@ -270,7 +271,7 @@ final class Operator {
         long outageNanos = draws.between(SECOND, 6 * SECOND);
         Draws jointDraws = new Draws(~adminAction.seed()); // a separate random stream
         if (mayBeJoint(adminAction) && jointDraws.chance(0.5) && !hasMildFaults) {
-            awaitJointPhase(recipient, true, 0, () -> nemesis.isolate(recipient, outageNanos));
+            awaitJointPhase(recipient, /* atFollower= */ true, 0, () -> nemesis.isolate(recipient, outageNanos));
         }
         if (trigger == Trigger.THEN_CUT_OFF) {
             if (draws.chance(0.3)) {
@@ -287,7 +288,7 @@ final class Operator {
     private void injectInJointPhase(
             AdminAction adminAction, SimulatedServer recipient, long delayNanos, Runnable jointFault) {
         if (mayBeJoint(adminAction) && new Draws(adminAction.seed()).chance(0.7)) {
-            awaitJointPhase(recipient, false, delayNanos, jointFault);
+            awaitJointPhase(recipient, /* atFollower= */ false, delayNanos, jointFault);
         } else {
             world.in(delayNanos, jointFault);
         }

@@ -158,7 +158,7 @@ final class RunObserver implements SimulatedNetwork.Watcher {
     }
 
     /** A process pause has delayed an agent by this long. */
-    void onLate(SimulatedServer server, Agent agent, long nanos) {
+    void onDelayedByPause(SimulatedServer server, Agent agent, long nanos) {
         if (agent.name().equals("consensus")) {
             counters.onPaused(server.id(), nanos);
         }

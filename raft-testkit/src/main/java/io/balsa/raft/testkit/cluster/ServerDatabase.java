@@ -60,7 +60,7 @@ final class ServerDatabase {
     }
 
     void beforeCompletingFutures() {
-        connection.ifPresent(open -> open.requireIdle("returns results from"));
+        connection.ifPresent(open -> open.requireIdle(/* action= */ "returns results from"));
     }
 
     void crash() {
@@ -85,7 +85,7 @@ final class ServerDatabase {
             setup.world().log(server, () -> "loses power at " + step);
             setup.coverage().count(step.crashes);
         }
-        server.touchDisk();
+        server.passDiskFaultPoint();
     }
 
     private void checkContents() {

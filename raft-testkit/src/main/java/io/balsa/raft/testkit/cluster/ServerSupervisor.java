@@ -54,6 +54,7 @@ final class ServerSupervisor {
         this.tracker = tracker;
         coverage = counters.coverage();
         integrity = new DataIntegrity(tracker, plan.initialMembership(), servers, underRepair);
+        // A stream's name is only a salt. Renaming it would change every recorded seed.
         draws = Draws.stream(plan.seed(), "caretaker");
         for (int number = 1; number <= plan.size(); number++) {
             losesPowerOnStart.set(number, plan.faults().contains(Fault.POWER_CUT) && draws.chance(0.5));
@@ -215,8 +216,8 @@ final class ServerSupervisor {
             scheduleRestart(victim);
         }
         world.log(victim, () -> "gets an empty disk" + (joins ? ", and starts in join mode" : ""));
-        Membership seedMembers = tracker.committed();
-        victim.wipe(joins, seedMembers);
+        Membership joinContacts = tracker.committed();
+        victim.wipe(joins, joinContacts);
         integrity.onWiped(victim);
         tracker.onWiped(victim.id());
     }

@@ -5,7 +5,7 @@ import io.balsa.raft.StateMachine;
 import io.balsa.raft.testkit.Draws;
 import io.balsa.raft.testkit.plan.ClientStep;
 import io.balsa.raft.testkit.plan.Decisions;
-import io.balsa.raft.testkit.workload.Call;
+import io.balsa.raft.testkit.workload.ClientOperation;
 import io.balsa.raft.testkit.workload.Workload;
 import io.balsa.raft.testkit.world.World;
 import java.util.ArrayList;
@@ -87,7 +87,8 @@ final class SimulatedClient {
         Optional<StateMachine> machine = server.machine();
         if (!stopped && node.isPresent() && machine.isPresent()) {
             long stepNumber = FIRST_FLOOD_STEP + ++floods;
-            workload.flood(new Call(number, stepNumber, draws, node.get(), machine.get(), world::nowNanos, () -> {}));
+            workload.flood(new ClientOperation(
+                    number, stepNumber, draws, node.get(), machine.get(), world::nowNanos, () -> {}));
         }
     }
 
@@ -119,10 +120,11 @@ final class SimulatedClient {
         PendingRequest request = new PendingRequest(server, node.get());
         pending.removeIf(earlier -> !earlier.isNodeRunning());
         pending.add(request);
-        workload.operate(new Call(number, stepNumber, draws, node.get(), machine.get(), world::nowNanos, () -> {
-            pending.remove(request);
-            finishStep(stepNumber);
-        }));
+        workload.operate(
+                new ClientOperation(number, stepNumber, draws, node.get(), machine.get(), world::nowNanos, () -> {
+                    pending.remove(request);
+                    finishStep(stepNumber);
+                }));
     }
 
     /** Picks the server for a step: often one that considers itself leader, although it may be deposed. */

@@ -117,7 +117,7 @@ final class SimulatedServer extends SimulatedProcess {
         number = (int) id.value();
         initialMembership = setup.plan.initialMembership().contains(id)
                 ? setup.plan.initialMembership()
-                : joinSeedsAmong(setup.plan.initialMembership());
+                : joinContactsAmong(setup.plan.initialMembership());
         database = new ServerDatabase(this, setup);
     }
 
@@ -154,24 +154,24 @@ final class SimulatedServer extends SimulatedProcess {
      * Replaces the disk with an empty one. The server must be down.
      *
      * @param joins whether it restarts as a joining node; a server outside the initial membership always does
-     * @param seedMembers the members from which to choose the ones that it contacts in order to join
+     * @param joinContacts the members from which to choose the ones that it contacts in order to join
      */
-    void wipe(boolean joins, Membership seedMembers) {
+    void wipe(boolean joins, Membership joinContacts) {
         disks++;
         database.contents.delete();
         replaceDisk("disk " + disks + " of " + id);
         storeId = 0;
         newestSnapshot = LogPosition.ZERO;
         boolean bootstraps = !joins && setup.plan.initialMembership().contains(id);
-        initialMembership = bootstraps ? setup.plan.initialMembership() : joinSeedsAmong(seedMembers);
+        initialMembership = bootstraps ? setup.plan.initialMembership() : joinContactsAmong(joinContacts);
     }
 
     /**
      * Chooses the members that a joining node contacts: all voters, or half of the time a single voter, which need not
      * be the leader.
      */
-    private Membership joinSeedsAmong(Membership cluster) {
-        Membership all = Plan.joinSeedMembers(cluster, id);
+    private Membership joinContactsAmong(Membership cluster) {
+        Membership all = Plan.joinContactsOf(cluster, id);
         Draws ownDraws = Draws.stream(setup.plan.seed(), "seeds " + disks + " of " + id);
         List<Member> voters = List.copyOf(all.members().values());
         return ownDraws.nextBoolean() ? all : Membership.ofVoters(List.of(voters.get(ownDraws.nextInt(voters.size()))));
@@ -297,7 +297,7 @@ final class SimulatedServer extends SimulatedProcess {
                 Runnable::run,
                 new EventEmitter(id),
                 new NodeParts.Options(
-                        true,
+                        /* counts= */ true,
                         Map.of(),
                         InvalidCommands.validators(setup.plan, number),
                         database.contents.takeRebuildRequest()));
@@ -461,7 +461,7 @@ final class SimulatedServer extends SimulatedProcess {
     }
 
     @Override
-    public void onLate(Agent agent, long nanos) {
-        setup.observer.onLate(this, agent, nanos);
+    public void onDelayedByPause(Agent agent, long nanos) {
+        setup.observer.onDelayedByPause(this, agent, nanos);
     }
 }

@@ -101,18 +101,20 @@ public final class DatabaseConformance {
 
     private static void resumesAfterClose(DatabaseFixture<?> fixture) throws IOException {
         var replica = fixture.replicaAt(2);
-        replica.reopen();
+        replica.reopenAndCheckLastCommit();
         replica.advanceTo(3);
-        replica.reopen();
+        replica.reopenAndCheckLastCommit();
     }
 
     private static void storesRecordChanges(DatabaseFixture<?> fixture) throws IOException {
         var replica = fixture.replicaAt(1);
         byte[] largest = new byte[MAX_RECORD_BYTES];
         largest[largest.length - 1] = -1;
-        replica.commit(new RecordChanges(false, List.of(), Map.of(0L, new byte[1], 7L, new byte[2], 8L, new byte[3])));
-        replica.commit(new RecordChanges(false, List.of(7L), Map.of(8L, new byte[] {-1}, Long.MAX_VALUE, largest)));
-        replica.reopen();
+        replica.commit(new RecordChanges(
+                /* replacesAll= */ false, List.of(), Map.of(0L, new byte[1], 7L, new byte[2], 8L, new byte[3])));
+        replica.commit(new RecordChanges(
+                /* replacesAll= */ false, List.of(7L), Map.of(8L, new byte[] {-1}, Long.MAX_VALUE, largest)));
+        replica.reopenAndCheckLastCommit();
     }
 
     private static void batchSeesItsOwnWrites(DatabaseFixture<?> fixture) throws IOException {
@@ -121,7 +123,7 @@ public final class DatabaseConformance {
         batched.applyNext();
         batched.applyAll(4);
         batched.applyNext();
-        batched.commitPosition();
+        batched.commitWithAppliedIndex();
         Expect.equal(batched.results(), single.results(), "the same results as with one transaction per command");
         Expect.equal(batched.state(), single.state(), "the same state as with one transaction per command");
     }
@@ -129,15 +131,15 @@ public final class DatabaseConformance {
     private static void closeDiscardsTheTransaction(DatabaseFixture<?> fixture) throws IOException {
         var replica = fixture.replicaAt(1);
         replica.applyNext();
-        replica.reopen();
+        replica.reopenAndCheckLastCommit();
     }
 
     private static void crashLeavesWholeTransactions(DatabaseFixture<?> fixture) throws IOException {
         var replica = fixture.replicaAt(1);
-        replica.reopen();
+        replica.reopenAndCheckLastCommit();
         replica.applyAll(2);
         replica.checkCrash();
-        replica.commitPosition();
+        replica.commitWithAppliedIndex();
         replica.checkCrash();
         replica.snapshot();
         replica.applyNext();
@@ -168,17 +170,17 @@ public final class DatabaseConformance {
         Expect.equal(target.state(), source.state(), "the snapshot's state");
         source.advanceTo(3);
         target.advanceTo(3);
-        target.reopen();
+        target.reopenAndCheckLastCommit();
         Expect.equal(target.state(), source.state(), "the same state after one more command");
     }
 
     private static void restoreIsCrashAtomic(DatabaseFixture<?> fixture) throws IOException {
         byte[] snapshot = fixture.replicaAt(4).snapshot();
         var target = fixture.replicaAt(2);
-        target.reopen();
+        target.reopenAndCheckLastCommit();
         target.machine().restore(new InterruptedInput(snapshot, target::checkCrash));
         target.checkCrash();
-        target.commitRebuilt(4);
+        target.commitReplacingAllRecords(4);
         target.checkCrash();
     }
 
@@ -201,11 +203,11 @@ public final class DatabaseConformance {
         var replica = fixture.replicaAt(0);
         Object initial = replica.state();
         replica.advanceTo(2);
-        replica.reopen();
+        replica.reopenAndCheckLastCommit();
         replica.machine().clear();
         replica.checkCrash();
-        replica.commitRebuilt(0);
-        replica.reopen();
+        replica.commitReplacingAllRecords(0);
+        replica.reopenAndCheckLastCommit();
         Expect.equal(replica.state(), initial, "the initial state");
     }
 
@@ -217,13 +219,13 @@ public final class DatabaseConformance {
         LinkedSnapshot snapshot = new LinkedSnapshot(machine, fixture.newDirectory());
         var target = fixture.replicaAt(1);
         ((FileSnapshots) target.machine()).restore(snapshot.files());
-        target.commitRebuilt(2);
+        target.commitReplacingAllRecords(2);
         Expect.equal(target.state(), source.state(), "the snapshot's state");
         source.advanceTo(4);
         source.snapshot();
-        source.reopen();
+        source.reopenAndCheckLastCommit();
         target.advanceTo(4);
-        target.reopen();
+        target.reopenAndCheckLastCommit();
         snapshot.checkUnchanged();
     }
 
@@ -233,7 +235,7 @@ public final class DatabaseConformance {
             Expect.refusal(RuntimeException.class, "Opening a database in use", () -> second.open((key, value) -> {}));
         }
         replica.advanceTo(2);
-        replica.reopen();
+        replica.reopenAndCheckLastCommit();
     }
 
     /** Runs an action when half of the bytes have been read. */

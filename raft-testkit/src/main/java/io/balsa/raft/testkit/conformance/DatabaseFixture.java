@@ -45,7 +45,7 @@ final class DatabaseFixture<M extends DurableStateMachine> implements AutoClosea
         replicas.add(replica);
         Expect.equal(open(replica.machine()), Map.of(), "the records of a new database");
         replica.machine().clear();
-        replica.commitRebuilt(0);
+        replica.commitReplacingAllRecords(0);
         replica.advanceTo(index);
         return replica;
     }
@@ -147,7 +147,7 @@ final class DatabaseFixture<M extends DurableStateMachine> implements AutoClosea
             while (applied < index) {
                 Object before = state();
                 applyNext();
-                commitPosition();
+                commitWithAppliedIndex();
                 Expect.that(!state().equals(before), "Command " + applied + " did not change the state.");
             }
         }
@@ -168,15 +168,17 @@ final class DatabaseFixture<M extends DurableStateMachine> implements AutoClosea
         }
 
         /** Commits the transaction with one new record, which stands for the applied index that a node would store. */
-        void commitPosition() {
-            commit(new RecordChanges(false, List.of(), Map.of(nextKey++, new byte[] {(byte) applied})));
+        void commitWithAppliedIndex() {
+            commit(new RecordChanges(
+                    /* replacesAll= */ false, List.of(), Map.of(nextKey++, new byte[] {(byte) applied})));
         }
 
         /** Commits as a node does after a clear or restore: one record for this index replaces all others. */
-        void commitRebuilt(int index) {
+        void commitReplacingAllRecords(int index) {
             applied = index;
             records.clear();
-            commit(new RecordChanges(true, List.of(), Map.of(nextKey++, new byte[] {(byte) applied})));
+            commit(new RecordChanges(
+                    /* replacesAll= */ true, List.of(), Map.of(nextKey++, new byte[] {(byte) applied})));
         }
 
         void commit(RecordChanges changes) {
@@ -200,11 +202,11 @@ final class DatabaseFixture<M extends DurableStateMachine> implements AutoClosea
 
         void restore(byte[] snapshot, int index) throws IOException {
             machine().restore(new ByteArrayInputStream(snapshot));
-            commitRebuilt(index);
+            commitReplacingAllRecords(index);
         }
 
         /** Closes and opens the database, which must then be exactly at its last commit. */
-        void reopen() {
+        void reopenAndCheckLastCommit() {
             close();
             machine = subject.create(directory);
             Expect.equal(open(machine()), records, "the records of the last commit");
@@ -217,7 +219,7 @@ final class DatabaseFixture<M extends DurableStateMachine> implements AutoClosea
                 Map<Long, String> found = open(recovered);
                 if (found.isEmpty()) {
                     recovered.clear();
-                    recovered.commit(new RecordChanges(true, List.of(), Map.of(0L, new byte[1])));
+                    recovered.commit(new RecordChanges(/* replacesAll= */ true, List.of(), Map.of(0L, new byte[1])));
                     Expect.equal(
                             subject.state(recovered),
                             statesByRecords.values().iterator().next(),

@@ -109,7 +109,7 @@ final class DiskSpaceChecks {
         for (int step = 0; step < SCRUB_STEPS; step++) {
             Scrub scrub = fixture.storage().scrub();
             Expect.equal(scrub.damage(), Optional.empty(), "the corruption in " + what);
-            if (scrub.equals(Scrub.NEVER)) {
+            if (scrub.equals(Scrub.NEVER)) { // this storage does not scrub
                 return;
             }
         }

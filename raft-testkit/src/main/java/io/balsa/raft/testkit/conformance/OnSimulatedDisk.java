@@ -58,7 +58,8 @@ public final class OnSimulatedDisk implements StorageUnderTest {
     private final class SimulatedStore implements Store, SimulatedDisk.Faults {
 
         private final SimulatedDisk disk = new SimulatedDisk("disk", this);
-        private FailedSyncDisk storageDisk = new FailedSyncDisk(disk);
+        // As on Linux, retrying a failed sync reports success but makes nothing durable.
+        private FalseSyncRetryDisk storageDisk = new FalseSyncRetryDisk(disk);
         private long armedAt;
         private long operationsLeft = Long.MAX_VALUE;
         private boolean isPowerCut; // whether the fault is a power cut rather than an I/O error
@@ -71,20 +72,20 @@ public final class OnSimulatedDisk implements StorageUnderTest {
 
         @Override
         public void crash(long seed) {
-            arm(Long.MAX_VALUE, false);
+            arm(Long.MAX_VALUE, /* cut= */ false);
             Crash mode = CRASHES.get((int) Math.floorMod(seed, (long) CRASHES.size()));
             disk.crash(mode, new Draws(seed));
-            storageDisk = new FailedSyncDisk(disk);
+            storageDisk = new FalseSyncRetryDisk(disk);
         }
 
         @Override
         public void crashAt(long operation) {
-            arm(operation, true);
+            arm(operation, /* cut= */ true);
         }
 
         @Override
         public void failAt(long operation) {
-            arm(operation, false);
+            arm(operation, /* cut= */ false);
         }
 
         @Override

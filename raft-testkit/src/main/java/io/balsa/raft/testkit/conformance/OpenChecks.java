@@ -139,7 +139,7 @@ final class OpenChecks {
         fixture.closeStorage();
         first.close();
         Expect.equal(fixture.open().last(), at(1, 1), "the last entry after the store was closed twice");
-        if (first != fixture.storage()) {
+        if (first != fixture.storage()) { // closing the old instance again must not affect the new one
             first.close();
             fixture.append(run(2, 1, "y"));
         }

@@ -27,11 +27,11 @@ final class TransferChecks {
                     "transfers-go-on",
                     "An interrupted transfer resumes at or shortly before where it stopped, and yields the"
                             + " announced snapshot.",
-                    fixture -> transfersResume(fixture, false)),
+                    fixture -> transfersResume(fixture, /* restart= */ false)),
             StoragePromise.of(
                     "transfers-survive-restarts",
                     "A transfer also resumes after the store is reopened.",
-                    fixture -> transfersResume(fixture, true)),
+                    fixture -> transfersResume(fixture, /* restart= */ true)),
             StoragePromise.of(
                     "transfers-are-not-mixed",
                     "A transfer of a different snapshot, even at the same position, starts at 0 and deletes the"

@@ -107,7 +107,8 @@ public final class TransportConformance {
         long round = 0;
         for (Lane lane : Lane.values()) {
             for (int group : new int[] {0, -1, Integer.MAX_VALUE}) {
-                List<ByteBuffer> message = MessageCodec.encode(new HeartbeatReply(1, one.id, two.id, ++round, 1, 0));
+                List<ByteBuffer> message = MessageCodec.encode(new HeartbeatReply(
+                        /* term= */ 1, one.id, two.id, ++round, /* storeId= */ 1, /* leasePromiseNanos= */ 0));
                 fixture.deliver(one, two, new Frame(group, lane, message));
             }
         }

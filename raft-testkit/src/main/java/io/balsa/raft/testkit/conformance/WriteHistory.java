@@ -14,8 +14,8 @@ final class WriteHistory {
 
     private final List<List<LogEntry>> logs = new ArrayList<>(List.of(List.of()));
     private final List<HardState> hardStates = new ArrayList<>(List.of(HardState.INITIAL));
-    private int syncedLogPosition;
-    private int syncedHardStatePosition;
+    private int syncedLogVersion;
+    private int syncedHardStateVersion;
 
     /** Records the hard state before it is written, because an interrupted write may still take effect. */
     void write(StorageFixture fixture, HardState next) {
@@ -34,8 +34,8 @@ final class WriteHistory {
     /** Records the sync only after it has returned. */
     void sync(StorageFixture fixture) {
         fixture.storage().sync();
-        syncedLogPosition = logs.size() - 1;
-        syncedHardStatePosition = hardStates.size() - 1;
+        syncedLogVersion = logs.size() - 1;
+        syncedHardStateVersion = hardStates.size() - 1;
     }
 
     /** The current log. */
@@ -60,17 +60,17 @@ final class WriteHistory {
 
     /** The log as of the last sync, and every one since. */
     List<List<LogEntry>> logsSinceSync() {
-        return logs.subList(syncedLogPosition, logs.size());
+        return logs.subList(syncedLogVersion, logs.size());
     }
 
     /** The hard state as of the last sync, and every one since. */
     List<HardState> hardStatesSinceSync() {
-        return hardStates.subList(syncedHardStatePosition, hardStates.size());
+        return hardStates.subList(syncedHardStateVersion, hardStates.size());
     }
 
     /** The synced entries that no later write has overwritten. */
     List<LogEntry> syncedEntries() {
-        List<LogEntry> syncedEntries = logs.get(syncedLogPosition);
+        List<LogEntry> syncedEntries = logs.get(syncedLogVersion);
         for (List<LogEntry> later : logsSinceSync()) {
             int commonPrefix = 0;
             while (commonPrefix < Math.min(syncedEntries.size(), later.size())

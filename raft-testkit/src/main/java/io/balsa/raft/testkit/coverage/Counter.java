@@ -89,7 +89,7 @@ public enum Counter {
     REMOVED_SHOUTED("removed node kept shouting", 50),
     /** A member got a heartbeat from a leader that is not in its membership. Counted once per term. */
     LEADERS_UNKNOWN_TO_MEMBER("member met a leader outside its membership", 70),
-    /** A joining node got a heartbeat from a leader that is not among the seed members that it was started with. */
+    /** A joining node got a heartbeat from a leader that is not among the members that it was configured to contact. */
     LEADERS_UNKNOWN_TO_JOINER("joiner met a leader outside its seeds", 200),
 
     /** A server restarted. */
@@ -102,7 +102,7 @@ public enum Counter {
     RESTARTS_HALF_METADATA("restarts with half-written metadata file", 100),
     /** A crash came between the hard state and the entries of one batch. */
     CRASHES_BETWEEN_WRITES("crash between log write and metadata write", 100),
-    /** A crash came after a snapshot was durable and before the log was truncated. */
+    /** A crash came after a snapshot was durable and before the log was compacted. */
     CRASHES_BEFORE_LOG_TRUNCATION("crash between snapshot rename and log truncation", 50),
     /** A sync failed, and the node stopped. */
     SYNC_FAILURES("fsync EIO => fail-stop", 50),

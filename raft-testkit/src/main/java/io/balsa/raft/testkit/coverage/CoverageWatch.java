@@ -42,8 +42,8 @@ public final class CoverageWatch {
     private final long electionTimeoutNanos;
     private final List<WatchedServer> byNumber = new ArrayList<>(); // server 1 is first
     private final EventMarks marks = new EventMarks(coverage);
-    private final MessageMarks sent = new MessageMarks(coverage, true);
-    private final MessageMarks received = new MessageMarks(coverage, false);
+    private final MessageMarks sent = new MessageMarks(coverage, /* sent= */ true);
+    private final MessageMarks received = new MessageMarks(coverage, /* sent= */ false);
     private final ElectionCounts elections;
     private final DurableMajorities majorities = new DurableMajorities(coverage);
     private final MembershipCounts memberships;
@@ -135,7 +135,7 @@ public final class CoverageWatch {
         return server(id).isBetweenWrites();
     }
 
-    /** Whether a snapshot is durable and the truncation of the log that it covers is still pending. */
+    /** Whether a snapshot is durable and the compaction of the log that it covers is still pending. */
     public boolean isLogTruncationPending(NodeId id) {
         return server(id).snapshotStage != SnapshotStage.NONE;
     }

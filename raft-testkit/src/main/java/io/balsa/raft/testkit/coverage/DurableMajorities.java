@@ -37,8 +37,8 @@ final class DurableMajorities {
     /** A server recovered these entries after its snapshot. */
     void onRecovered(WatchedServer server, LogPosition base, List<EntryRun> recovered) {
         if (server.durable.last() < base.index() || server.durable.termAt(base.index()) != base.term()) {
-            server.durable.endAt((int) base.index());
-            server.durable.beginAfter(base.index());
+            server.durable.truncateAfter((int) base.index());
+            server.durable.compactThrough(base.index());
         }
         int last = (int) base.index();
         for (EntryRun run : recovered) {
@@ -52,7 +52,7 @@ final class DurableMajorities {
             last = (int) run.lastIndex();
         }
         if (last < server.durable.last()) {
-            server.durable.endAt(last);
+            server.durable.truncateAfter(last);
         }
     }
 

@@ -19,7 +19,7 @@ final class SessionCounts {
     void onApplied(EntryRun run, long index, byte[] result) {
         if (run.kind() == EntryKind.SESSION
                 && index > lastCountedIndex
-                && !SessionRequest.hasLaterVersion(run.payload(index))) {
+                && !SessionRequest.hasLaterVersion(run.payload(index))) { // skips activations of feature levels
             lastCountedIndex = index;
             onResult(SessionAnswer.decode(result));
         }

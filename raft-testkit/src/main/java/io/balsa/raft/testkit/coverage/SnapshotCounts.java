@@ -104,15 +104,15 @@ final class SnapshotCounts {
             coverage.count(Counter.SNAPSHOTS_INSTALLED);
             server.install(ready.snapshots().install().get());
         }
-        boolean truncates =
+        boolean compacts =
                 ready.snapshots().install().isPresent() || ready.snapshots().compactTo() > 0;
-        server.snapshotStage = server.snapshotStage.afterReady(truncates);
+        server.snapshotStage = server.snapshotStage.afterReady(compacts);
     }
 
-    /** A snapshot has become durable; any truncation of the log is still to come. */
+    /** A snapshot has become durable; any compaction of the log is still to come. */
     void onPublished(WatchedServer server, SnapshotInfo snapshot) {
-        boolean willTruncate = snapshot.index() - trailingEntries > server.log.base();
-        server.snapshotStage = willTruncate ? SnapshotStage.PUBLISHED : SnapshotStage.NONE;
+        boolean willCompact = snapshot.index() - trailingEntries > server.log.base();
+        server.snapshotStage = willCompact ? SnapshotStage.PUBLISHED : SnapshotStage.NONE;
     }
 
     void onLogPrefixDropped(WatchedServer server) {

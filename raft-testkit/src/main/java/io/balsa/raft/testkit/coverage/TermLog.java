@@ -59,13 +59,13 @@ final class TermLog {
     /**
      * Drops the entries up to this index, which a snapshot covers. If the log ends before the index, it becomes empty.
      */
-    void beginAfter(long index) {
+    void compactThrough(long index) {
         base = (int) index;
         last = Math.max(last, base);
     }
 
     /** Makes this index the last one, dropping any later entries. */
-    void endAt(int index) {
+    void truncateAfter(int index) {
         append(index + 1, 0, 0);
     }
 

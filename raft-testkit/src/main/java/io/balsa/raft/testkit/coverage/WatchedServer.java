@@ -65,7 +65,7 @@ final class WatchedServer {
         hardState = stored.hardState();
         term = hardState.currentTerm();
         log.clear();
-        log.beginAfter(stored.base().index());
+        log.compactThrough(stored.base().index());
         memberships.resetTo(stored.snapshot()
                 .map(LoggedMemberships.Entry::of)
                 .orElseGet(() -> new LoggedMemberships.Entry(0, stored.initialMembership())));
@@ -81,10 +81,10 @@ final class WatchedServer {
     /** A snapshot replaces the log or a prefix of it. */
     void install(SnapshotInfo snapshot) {
         if (log.termAt(snapshot.index()) != snapshot.last().term()) {
-            log.endAt((int) snapshot.index());
+            log.truncateAfter((int) snapshot.index());
             memberships.resetTo(LoggedMemberships.Entry.of(snapshot));
         }
-        log.beginAfter(snapshot.index());
+        log.compactThrough(snapshot.index());
     }
 
     /** Whether a write has waited this long for the disk. */

@@ -27,7 +27,7 @@ final class BusyEpisodes {
     void blockGroup() {
         SimulatedGroup group = cluster.pick(cluster.groups);
         SimulatedReplica victim = group.awaitLeader(group.hosts);
-        CompletableFuture<Void> block = victim.inApply.blockDuring(() -> {
+        CompletableFuture<Void> block = victim.applyBlockingPoint.blockDuring(() -> {
             cluster.coverage.count(HostCounter.APPLY_STALLS);
             for (int i = 0; i < 60; i++) {
                 group.startWrite(victim, 64);

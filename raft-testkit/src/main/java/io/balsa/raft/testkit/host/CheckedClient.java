@@ -31,7 +31,7 @@ final class CheckedClient {
 
     /** Proposes a unique command. */
     CompletableFuture<?> write(SimulatedGroup group) {
-        return propose(group, group.history.newCommand());
+        return propose(group, group.clientHistory.newCommand());
     }
 
     /**
@@ -39,7 +39,7 @@ final class CheckedClient {
      * commands.
      */
     CompletableFuture<?> writeAnonymously(SimulatedGroup group) {
-        return propose(group, group.history.newAnonymousCommand());
+        return propose(group, group.clientHistory.newAnonymousCommand());
     }
 
     private CompletableFuture<?> propose(SimulatedGroup group, long command) {
@@ -49,7 +49,7 @@ final class CheckedClient {
         group.checkWrite(command, result);
         var unused = result.thenAccept(applied -> {
             cluster.coverage.count(HostCounter.SESSION_COMMANDS);
-            int restores = group.history.now().restores();
+            int restores = group.clientHistory.now().restores();
             lastWritten.put(
                     group.id,
                     new Written(applied.index(), new CounterHistory.Start(countOf(applied.result()), restores)));
@@ -71,7 +71,7 @@ final class CheckedClient {
         Written written = lastWritten.getOrDefault(group.id, new Written(0, new CounterHistory.Start(0, 0)));
         CompletableFuture<byte[]> result = client.read(group.id, ReadPolicy.LOCAL, written.index);
         var unused = result.thenApply(CheckedClient::countOf).thenAccept(count -> {
-            long survivingCount = group.history.survivingCount(written.state);
+            long survivingCount = group.clientHistory.survivingCount(written.state);
             boolean isUndone = survivingCount < written.state.count();
             if (isUndone ? client.refusesIndexesFromBeforeRestore() : count < survivingCount) {
                 cluster.fail(group, new Violation("R5", this + " read " + count + ", which misses its " + written));

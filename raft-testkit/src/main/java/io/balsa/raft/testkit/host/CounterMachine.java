@@ -13,21 +13,22 @@ import java.util.Optional;
 
 /**
  * The state machine of a simulated group, which counts commands. Its snapshot starts with the last index, as
- * {@link IndexedSnapshot} requires, followed by the count, the application level and the group's padding.
+ * {@link IndexedSnapshot} requires, followed by the count, the application level and filler bytes that make the
+ * snapshot larger.
  */
 final class CounterMachine implements StateMachine {
 
     private static final int STATE_BYTES = 2 * Long.BYTES + Integer.BYTES;
 
     private final SimulatedGroup group;
-    private final BlockingPoint inApply;
+    private final BlockingPoint applyBlockingPoint;
     private long lastIndex;
     private long count;
     private int level = 1;
 
-    CounterMachine(SimulatedGroup group, BlockingPoint inApply) {
+    CounterMachine(SimulatedGroup group, BlockingPoint applyBlockingPoint) {
         this.group = group;
-        this.inApply = inApply;
+        this.applyBlockingPoint = applyBlockingPoint;
     }
 
     long count() {
@@ -40,7 +41,7 @@ final class CounterMachine implements StateMachine {
 
     @Override
     public byte[] apply(Command command) {
-        inApply.reach();
+        applyBlockingPoint.reach();
         lastIndex = command.index();
         group.onCounted(ByteBuffer.wrap(command.data()).getLong(), ++count);
         return ByteBuffer.allocate(Long.BYTES).putLong(count).array();

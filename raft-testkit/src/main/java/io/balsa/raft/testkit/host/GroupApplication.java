@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
 final class GroupApplication {
 
     /** More application levels than a run can activate. */
-    static final SupportedLevels LEVELS = new SupportedLevels(Levels.LATEST_LIBRARY, 1, 1000);
+    static final SupportedLevels LEVELS =
+            new SupportedLevels(Levels.LATEST_LIBRARY, /* minApplication= */ 1, /* maxApplication= */ 1000);
 
     /** A host limits how many snapshots above this size it sends concurrently. */
     static final int SMALL_SNAPSHOT_BYTES = 32 << 10;

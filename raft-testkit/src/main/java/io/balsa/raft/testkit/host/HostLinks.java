@@ -20,7 +20,7 @@ final class HostLinks implements Fates {
 
     /** Delays the frames that this host sends before {@code untilNanos}. */
     private record Hold(int host, long untilNanos, long delayNanos) {
-        static final Hold NONE = new Hold(0, 0, 0);
+        static final Hold NONE = new Hold(/* host= */ 0, /* untilNanos= */ 0, /* delayNanos= */ 0);
     }
 
     private final World world;
@@ -80,7 +80,7 @@ final class HostLinks implements Fates {
     /** Ends all faults, and returns the time until the last late frame has arrived. */
     long heal() {
         reconnect();
-        degrade(0, 0, 0);
+        degrade(/* lossRate= */ 0, /* lateRate= */ 0, /* duplicationRate= */ 0);
         bytesPerSecond.clear();
         hold = Hold.NONE;
         return Math.max(0, lastArrivalNanos - world.nowNanos());
@@ -95,7 +95,7 @@ final class HostLinks implements Fates {
             return Fate.arrives(recordArrival(hold.delayNanos));
         }
         return new Fate(
-                false,
+                /* lost= */ false,
                 draws.chance(lateRate) ? lateDelayNanos() : draws.between(20_000, latencyNanos),
                 draws.chance(duplicationRate) ? lateDelayNanos() : -1);
     }

@@ -93,8 +93,8 @@ public final class HostRun {
     private void endEpisode(double minorityCheckProbability) {
         if (cluster.draws.chance(minorityCheckProbability)) {
             MinorityCheck check = new MinorityCheck(cluster);
-            if (cluster.draws.nextBoolean() || !check.checkOnceHealthy()) {
-                check.checkSettled();
+            if (cluster.draws.nextBoolean() || !check.checkToleratesMinorityLossOnceHealthy()) {
+                check.checkToleratesMinorityLossOnceSettled();
             }
         }
         cluster.settle();

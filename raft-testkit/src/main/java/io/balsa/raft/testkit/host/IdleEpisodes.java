@@ -147,7 +147,7 @@ final class IdleEpisodes {
     void stallDisk() {
         SimulatedGroup group = cluster.groups.get(0);
         SimulatedReplica victim = cluster.pick(group.replicasOn(group.hosts));
-        CompletableFuture<Void> stall = victim.inSync.blockDuring(() -> {
+        CompletableFuture<Void> stall = victim.syncBlockingPoint.blockDuring(() -> {
             cluster.coverage.count(HostCounter.DISK_STALLS);
             cluster.world.log(victim.host, () -> "has a stalled disk");
             cluster.advance(config.maxSyncDelay().toNanos() + 2 * ELECTION_TIMEOUT);

@@ -51,10 +51,10 @@ final class LinkEpisodes {
 
     /**
      * Delays a host's frames while a group wakes and quiesces again, and then fails the host or its replica. The frames
-     * and the reports of the failure arrive afterwards, possibly after a restart. The group must still elect a leader
-     * without client traffic (G1).
+     * and the reports of the failure (the <i>signals</i>) arrive afterwards, possibly after a restart. The group must
+     * still elect a leader without client traffic (G1).
      */
-    void delaySignals() {
+    void delayFramesAndFailureReports() {
         SimulatedGroup group = ServerEpisodes.pickReplicated(cluster);
         SimulatedReplica victim =
                 draws.chance(0.8) ? group.awaitLeader(group.hosts) : cluster.pick(group.replicasOn(group.hosts));

@@ -21,7 +21,7 @@ final class MinorityCheck {
     }
 
     /** Ends the faults, and checks L8 once the groups have settled. */
-    void checkSettled() {
+    void checkToleratesMinorityLossOnceSettled() {
         cluster.settle();
         stopMinority("L8", "after the faults ended");
         cluster.coverage.count(HostCounter.MINORITY_STOPS);
@@ -31,7 +31,7 @@ final class MinorityCheck {
      * Ends the faults, and checks L9 right after the event that clears the last health problem. Returns false if the
      * problems do not clear.
      */
-    boolean checkOnceHealthy() {
+    boolean checkToleratesMinorityLossOnceHealthy() {
         cluster.endFaults();
         if (!cluster.advanceUntil(MAX_WAIT, this::isHealthClean)) {
             return false;
@@ -61,9 +61,9 @@ final class MinorityCheck {
     }
 
     /**
-     * Chooses the minority to stop. Only one can be tried, because the elections that follow may repair the defect. The
-     * first choice is a minority whose loss leaves no electable server, according to the stored state. The second is a
-     * minority of maximum size that includes a leader.
+     * Chooses the minority to stop. Only one can be tried, because the elections that follow may restore a missing
+     * fault tolerance, and so hide it from a second attempt. The first choice is a minority whose loss leaves no
+     * electable server, according to the stored state. The second is a minority of maximum size that includes a leader.
      */
     private List<SimulatedHost> chooseVictims() {
         List<List<SimulatedHost>> preventingElection = new ArrayList<>();

@@ -49,7 +49,7 @@ final class ReplicaDatabase {
             host.cluster.world.log(host, () -> "loses power at " + step + " of " + group);
             host.cluster.coverage.count(HostCounter.CRASHES_IN_DATABASES);
         }
-        host.touchDisk();
+        host.passDiskFaultPoint();
     }
 
     private void checkContents() {

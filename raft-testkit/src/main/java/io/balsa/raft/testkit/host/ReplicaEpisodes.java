@@ -33,12 +33,13 @@ final class ReplicaEpisodes {
         SimulatedGroup group = ServerEpisodes.pickReplicated(cluster);
         SimulatedHost host = cluster.pick(group.hosts);
         requireDeletionRefused(group, host);
-        cluster.links.degrade(0, 0, 0.5);
+        cluster.links.degrade(0, 0, /* duplicationRate= */ 0.5);
         group.retryUntilDone(group.hosts, group::write);
         boolean removed = draws.nextBoolean();
         if (removed) {
             remove(group, host);
         }
+        // delete() refuses a replica that is still a member, and destroy() does not.
         delete(group, host, removed ? RaftHost::delete : RaftHost::destroy);
         if (succeeds(host.runtime().create(group.id, Membership.ofVoters(List.of(host.member))))) {
             throw new Violation("G4", host + " bootstrapped the deleted " + group + " again");
@@ -143,7 +144,7 @@ final class ReplicaEpisodes {
         join(group, host);
         if (connected) {
             requireDeletionRefused(group, host);
-            cluster.coverage.count(HostCounter.JOINERS_KEPT);
+            cluster.coverage.count(HostCounter.JOINERS_KEPT); // the joining replica was not deleted
         }
         cluster.advance(ELECTION_TIMEOUT);
         cluster.links.reconnect();

@@ -97,7 +97,7 @@ final class RestoreEpisode {
     }
 
     private Backup backUp(SimulatedGroup group) {
-        long minCount = group.history.now().count();
+        long minCount = group.clientHistory.now().count();
         ByteArrayOutputStream file = new ByteArrayOutputStream();
         group.retryUntilDone(group.hosts, leader -> {
             RaftNode node = leader.node;
@@ -117,7 +117,8 @@ final class RestoreEpisode {
         cluster.world.log("all hosts", () -> "lose their disks");
         cluster.hosts.forEach(SimulatedHost::crash);
         cluster.hosts.forEach(cluster.clientLinks::cut);
-        cluster.advance(cluster.links.heal() + draws.between(ELECTION_TIMEOUT / 2, 2 * ELECTION_TIMEOUT));
+        long nanosUntilLastFrameArrives = cluster.links.heal();
+        cluster.advance(nanosUntilLastFrameArrives + draws.between(ELECTION_TIMEOUT / 2, 2 * ELECTION_TIMEOUT));
         cluster.hosts.forEach(SimulatedHost::replaceDisk);
     }
 
@@ -143,7 +144,7 @@ final class RestoreEpisode {
             if (count < backup.minCount) {
                 throw new Violation("R6", "the backup of " + backup.group + " lacks an acknowledged command");
             }
-            backup.group.history.onRestored(count);
+            backup.group.clientHistory.onRestored(count);
         }
         cluster.coverage.count(HostCounter.RESTORES);
     }

@@ -35,7 +35,7 @@ final class ServerEpisodes {
                 new Episode("corrupt snapshot", storage::corruptSnapshot),
                 new Episode("catch-up", storage::catchUp),
                 new Episode("congestion", links::congest),
-                new Episode("late signals", links::delaySignals),
+                new Episode("late signals", links::delayFramesAndFailureReports),
                 new Episode("inherited commands", leaders::inheritCommands),
                 new Episode("overwritten activation", leaders::overwriteActivation));
     }

@@ -27,11 +27,16 @@ import java.util.function.ToLongFunction;
 final class SimulatedGroup {
 
     /** Limits so small that a few dead clients reach them. */
-    static final SessionLimits SESSION_LIMITS = new SessionLimits(12, 16, 48, 1 << 20, 1 << 23);
+    static final SessionLimits SESSION_LIMITS = new SessionLimits(
+            /* maxSessions= */ 12,
+            /* maxUnacknowledged= */ 16,
+            /* maxUnacknowledgedInAll= */ 48,
+            /* maxResultBytes= */ 1 << 20,
+            /* maxResultBytesInAll= */ 1 << 23);
 
     final int id;
     final GroupApplication application;
-    final CounterHistory history = new CounterHistory();
+    final CounterHistory clientHistory = new CounterHistory();
 
     /** Replaced when a restore or a new bootstrap starts another history. */
     SafetyOracle oracle;
@@ -63,7 +68,7 @@ final class SimulatedGroup {
     /** All replicas are lost, and the group is about to be bootstrapped again. */
     void beginNewHistory() {
         oracle = newOracle();
-        history.onRestored(0);
+        clientHistory.onRestored(0);
     }
 
     /**
@@ -193,7 +198,7 @@ final class SimulatedGroup {
     }
 
     CompletableFuture<?> write(SimulatedReplica replica, int bytes) {
-        long command = history.newCommand();
+        long command = clientHistory.newCommand();
         CompletableFuture<Applied> result =
                 replica.node.propose(ByteBuffer.allocate(bytes).putLong(command).array());
         checkWrite(command, result);
@@ -213,17 +218,17 @@ final class SimulatedGroup {
 
     /** Checks the outcome of a command that has just been proposed. */
     void checkWrite(long command, CompletableFuture<Applied> result) {
-        CounterHistory.Start start = history.now();
+        CounterHistory.Start start = clientHistory.now();
         var unused = result.whenComplete((applied, failure) -> check(() -> {
             if (failure == null) {
                 cluster.outcomes.count(OutcomeCounts.Kind.ACKNOWLEDGED);
-                history.onAcknowledged(
+                clientHistory.onAcknowledged(
                         command, ByteBuffer.wrap(applied.result()).getLong(), start);
             } else if (failure instanceof ResultDroppedException) {
-                history.onResultDropped(command);
+                clientHistory.onResultDropped(command);
             } else if (failure instanceof RaftException refusal && refusal.outcome() == Outcome.NOT_APPLIED) {
                 cluster.outcomes.count(OutcomeCounts.Kind.REFUSED);
-                history.onRefused(command);
+                clientHistory.onRefused(command);
             } else {
                 onFailed(OutcomeCounts.Kind.UNKNOWN, failure);
             }
@@ -232,11 +237,11 @@ final class SimulatedGroup {
 
     /** Checks the outcome of a linearizable read that has just begun. */
     <T> void checkRead(CompletableFuture<T> result, ToLongFunction<T> count) {
-        CounterHistory.Start start = history.now();
+        CounterHistory.Start start = clientHistory.now();
         var unused = result.whenComplete((value, failure) -> check(() -> {
             if (failure == null) {
                 cluster.outcomes.count(OutcomeCounts.Kind.READ);
-                history.onRead(count.applyAsLong(value), start);
+                clientHistory.onRead(count.applyAsLong(value), start);
             } else {
                 onFailed(OutcomeCounts.Kind.READ_REFUSED, failure);
             }
@@ -245,7 +250,7 @@ final class SimulatedGroup {
 
     /** A replica has applied a command. */
     void onCounted(long command, long count) {
-        check(() -> history.onApplied(command, count));
+        check(() -> clientHistory.onApplied(command, count));
     }
 
     private void onFailed(OutcomeCounts.Kind kind, Throwable failure) {

@@ -86,13 +86,13 @@ final class SimulatedHost extends SimulatedProcess {
         int dedicatedGroup = draws.nextInt(8);
         int overloadThreshold = draws.nextInt(6); // a host has at most five groups
         limits = new HostParts.Limits(
-                1 + draws.nextInt(2),
-                2,
-                1,
-                1 << draws.nextInt(4),
+                /* consensusThreads= */ 1 + draws.nextInt(2),
+                /* applyThreads= */ 2,
+                /* snapshots= */ 1,
+                /* elections= */ 1 << draws.nextInt(4),
                 overloadThreshold,
                 group -> group == dedicatedGroup,
-                1 + draws.nextInt(2));
+                /* transfersPerPeer= */ 1 + draws.nextInt(2));
         scrubs = draws.nextBoolean();
         listeners = new ListenerThreads(this, draws);
     }
@@ -313,7 +313,7 @@ final class SimulatedHost extends SimulatedProcess {
     }
 
     private void deleteData(int group) {
-        touchDisk();
+        passDiskFaultPoint();
         databases.remove(group);
         Optional.ofNullable(dataStoreIds.remove(group)).ifPresent(deletedStores::add);
         if (starting) {

@@ -56,8 +56,8 @@ final class SimulatedReplica implements Probe {
 
     final SimulatedHost host;
     final NodeRuntime node;
-    final BlockingPoint inSync = new BlockingPoint();
-    final BlockingPoint inApply = new BlockingPoint();
+    final BlockingPoint syncBlockingPoint = new BlockingPoint();
+    final BlockingPoint applyBlockingPoint = new BlockingPoint();
     private final HostCluster cluster;
     private final SimulatedGroup group;
     private final SafetyOracle oracle;
@@ -74,8 +74,8 @@ final class SimulatedReplica implements Probe {
     private long publishedSnapshots;
     private long sentMessages;
     private boolean hasSoleVoterMembership;
-    private boolean aloneInSnapshot; // in the newest one, or without one in the initial membership
-    private boolean aloneInPreviousSnapshot; // false until it has published one
+    private boolean soleVoterInSnapshot; // in the newest snapshot; before the first, in the initial membership
+    private boolean soleVoterInPreviousSnapshot; // false until the replica has published a snapshot
 
     SimulatedReplica(
             SimulatedHost host,
@@ -90,7 +90,7 @@ final class SimulatedReplica implements Probe {
         cluster = host.cluster;
         oracle = group.oracle;
         id = host.member.id();
-        machine = new CounterMachine(group, inApply);
+        machine = new CounterMachine(group, applyBlockingPoint);
         boolean durable = group.application.has(Trait.DURABLE);
         database = durable ? Optional.of(host.database(group).connect(machine)) : Optional.empty();
         NodeParts parts = new NodeParts(
@@ -104,7 +104,7 @@ final class SimulatedReplica implements Probe {
                 Runnable::run,
                 new EventEmitter(id),
                 new NodeParts.Options(
-                        true,
+                        /* counts= */ true,
                         Map.of(),
                         List.of(),
                         durable && host.database(group).contents.takeRebuildRequest(),
@@ -224,8 +224,8 @@ final class SimulatedReplica implements Probe {
     }
 
     /** Whether it is the only voter in the snapshot before its newest, to which a restart would fall back. */
-    boolean isAloneInPreviousSnapshot() {
-        return aloneInPreviousSnapshot;
+    boolean isSoleVoterInPreviousSnapshot() {
+        return soleVoterInPreviousSnapshot;
     }
 
     /** How many snapshots it has taken or received. */
@@ -283,6 +283,7 @@ final class SimulatedReplica implements Probe {
         }
     }
 
+    /** An activation of a feature level is a session entry with a later format version than client requests have. */
     private static boolean isActivation(EntryRun run) {
         return run.kind() == EntryKind.SESSION && SessionRequest.hasLaterVersion(run.payload(run.firstIndex()));
     }
@@ -318,11 +319,11 @@ final class SimulatedReplica implements Probe {
 
     @Override
     public void onAllApplied(EntryRun run, long firstIndex, long lastIndex) {
-        database.ifPresent(open -> open.requireIdle("returns results from"));
+        database.ifPresent(open -> open.requireIdle(/* action= */ "returns results from"));
     }
 
     @Override
-    public void onResumed(LogPosition last) {
+    public void onResumed(LogPosition last) { // from its database, at startup; unrelated to Input.Resumed
         cluster.world.log(this, () -> "resumes its database after " + last);
         cluster.coverage.count(HostCounter.DATABASES_RESUMED);
         oracle.onResumed(id, last);
@@ -347,9 +348,9 @@ final class SimulatedReplica implements Probe {
 
     private void onPublished(SnapshotInfo snapshot) {
         publishedSnapshots++;
-        aloneInPreviousSnapshot = aloneInSnapshot;
-        aloneInSnapshot = isSoleVoterIn(snapshot.membership());
-        hasSoleVoterMembership = aloneInSnapshot;
+        soleVoterInPreviousSnapshot = soleVoterInSnapshot;
+        soleVoterInSnapshot = isSoleVoterIn(snapshot.membership());
+        hasSoleVoterMembership = soleVoterInSnapshot;
     }
 
     private boolean isSoleVoterIn(Membership membership) {
@@ -393,9 +394,9 @@ final class SimulatedReplica implements Probe {
                 oracle.onStart(id, found, entriesOf(found));
                 host.onOpened(group, found.identity().storeId());
                 running = true;
-                aloneInSnapshot = isSoleVoterIn(
+                soleVoterInSnapshot = isSoleVoterIn(
                         found.snapshot().map(SnapshotInfo::membership).orElse(found.initialMembership()));
-                hasSoleVoterMembership = aloneInSnapshot
+                hasSoleVoterMembership = soleVoterInSnapshot
                         || found.memberships().stream()
                                 .anyMatch(entry -> isSoleVoterIn(Membership.decode(entry.data())));
                 if (oracle.isUnderRepair(id)) {
@@ -410,7 +411,7 @@ final class SimulatedReplica implements Probe {
 
         @Override
         public void sync() {
-            inSync.reach();
+            syncBlockingPoint.reach();
             super.sync();
         }
 

@@ -90,15 +90,15 @@ final class StorageEpisodes {
     }
 
     /**
-     * A stopped replica with a corrupt snapshot must be repaired by its peers, with one documented exception: if the corrupt
-     * header was its only record of them, it cannot tell itself from a sole voter, whose log a repair would destroy. It then
-     * refuses to open, and the operator restores the file.
+     * A stopped replica with a corrupt snapshot must be repaired by its peers, with one documented exception.
+     * If the corrupt header was its only record of the other voters, the replica must assume that it is the sole voter.
+     * A repair would destroy a sole voter's log, so the replica refuses to open, and the operator restores the file.
      *
      * @return whether it refused
      */
     boolean restoreIfRefused(SimulatedGroup group, SimulatedReplica victim, HostFiles.FlippedBit bit) {
         boolean refused =
-                bit.isInHeader() && victim.isAloneInPreviousSnapshot() && victim.host.startRefuses(bit.file());
+                bit.isInHeader() && victim.isSoleVoterInPreviousSnapshot() && victim.host.startRefuses(bit.file());
         if (refused) {
             victim.host.crash();
             victim.host.files().restoreSnapshot(group, bit);

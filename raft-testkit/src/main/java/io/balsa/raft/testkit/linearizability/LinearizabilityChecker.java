@@ -27,12 +27,12 @@ public final class LinearizabilityChecker {
      *     million is ample for a few thousand operations from ten clients
      */
     public static <S, I, O> Verdict check(History<I, O> history, Model<S, I, O> model, long limit) {
-        return check(history, model, limit, true);
+        return check(history, model, limit, /* useHints= */ true);
     }
 
     /** Like {@link #check}, but ignores order hints. */
     public static <S, I, O> Verdict search(History<I, O> history, Model<S, I, O> model, long limit) {
-        return check(history, model, limit, false);
+        return check(history, model, limit, /* useHints= */ false);
     }
 
     private static <S, I, O> Verdict check(History<I, O> history, Model<S, I, O> model, long limit, boolean useHints) {

@@ -161,7 +161,7 @@ final class Search<S, I, O> {
     private final class Level {
 
         private final List<Integer> candidates = new ArrayList<>(); // positions in completed
-        // those with the fewest unknown operations come first
+        // The configurations that have placed the fewest unknown operations come first.
         private final List<Configuration<S, I, O>> configurations = new ArrayList<>();
         private long firstReturn = Operation.NEVER;
         private int configuration;
@@ -177,6 +177,7 @@ final class Search<S, I, O> {
                 candidates.add(i);
                 firstReturn = Math.min(firstReturn, completed.get(i).end());
             }
+            // Tries reads first, then follows the caller's ordering hints (guess), then the order of the returns.
             candidates.sort(Comparator.comparing((Integer i) -> !reads.get(i))
                     .thenComparing(i -> completed.get(i).guess())
                     .thenComparing(i -> completed.get(i).end()));

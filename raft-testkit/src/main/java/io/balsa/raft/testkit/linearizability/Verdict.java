@@ -47,6 +47,7 @@ public sealed interface Verdict {
 
         @Override
         public String explanation() {
+            // Prints the end of the longest valid order, the state after it, and the operations that cannot follow it.
             int hidden = Math.max(0, prefix.size() - MAX_OPERATIONS_SHOWN);
             return "not linearizable: partition '" + partition + "'\nlongest order found, of " + prefix.size()
                     + " operations:" + (hidden > 0 ? "\n  ..." : "")

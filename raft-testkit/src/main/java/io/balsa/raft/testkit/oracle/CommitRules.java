@@ -22,10 +22,12 @@ final class CommitRules {
     void onCommit(ServerView view, Ready ready, boolean staysLeader, PreviousMembership before) {
         long last = ready.commitIndex();
         long committed = Math.min(last, committedLog.size());
-        if (!view.log.hasCommitted(committed)) {
+        if (!view.log.matchesCommittedUpTo(committed)) {
             throw new Violation("S6", view.id + " considers different entries committed up to " + committed);
         }
         long term = view.log.termAt(last);
+        // A server commits by counting replicas if no other has committed the entry yet, or if it is the leader. It may
+        // count only for an entry of a term that it leads, or led until this Ready (figure 3.7).
         boolean isCommittedByThisServer = last > committedLog.size()
                 || (staysLeader && last > view.store().snapshotIndex());
         boolean isOfOwnTerm = last > committedLog.size() ? termLeaders.hasLed(view, term) : term == ready.term();
@@ -45,8 +47,8 @@ final class CommitRules {
 
     /**
      * Requires a quorum of the membership in effect at the commit, and returns that membership. If the same Ready
-     * appended a new membership, either the previous or the new membership may have been in effect. The new one counts
-     * only if a quorum of the previous membership has stored the previous membership's entry (M2).
+     * appended a new membership, either the previous or the new membership may have been in effect. The new membership
+     * counts only if the previous one was committed first (M2).
      */
     private Electorate requireQuorum(ServerView leader, long last, PreviousMembership before) {
         Electorate current = leader.electorate();

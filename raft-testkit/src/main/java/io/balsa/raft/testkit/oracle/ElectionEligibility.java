@@ -26,10 +26,11 @@ final class ElectionEligibility {
     private final TimeLimits limits;
     private final Deque<PendingWrite> pendingWrites = new ArrayDeque<>();
     private long nowNanos;
-    private long latestContactNanos; // upper bound on the last leader contact, or else on the start time
-    private long earliestContactNanos; // lower bound on the same time
+    // Bounds on the time of the last contact with a leader. The server's start counts as a contact.
+    private long latestContactNanos;
+    private long earliestContactNanos;
     private boolean isRemoved;
-    private boolean isLogComplete; // no durable entry is missing, except those that a leader says are not needed
+    private boolean isLogComplete; // the log is at least as up-to-date as it was before any corruption
     private boolean isDiskFull;
     private long lastTransferNanos; // when a leadership transfer was last in progress
     private boolean hasRequestedTransfer;

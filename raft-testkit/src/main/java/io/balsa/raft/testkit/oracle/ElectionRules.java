@@ -73,7 +73,9 @@ final class ElectionRules {
         if (input instanceof Input.TimePassed time) {
             if (!timeIsKnown) {
                 latestDeadlineNanos = core.nextDeadlineNanos();
-                eligibility.onStart(time.nowNanos(), Math.min(time.nowNanos(), latestDeadlineNanos - maxWaitNanos));
+                // The core may have started before this first input, but at most one full timer before its deadline.
+                long earliestStartNanos = Math.min(time.nowNanos(), latestDeadlineNanos - maxWaitNanos);
+                eligibility.onStart(time.nowNanos(), earliestStartNanos);
             }
             timeIsKnown = true;
             nowNanos = time.nowNanos();
@@ -189,10 +191,8 @@ final class ElectionRules {
                 && latest - latestDeadlineNanos > 0) {
             latestDeadlineNanos = latest; // it must not campaign yet, so an expired timer is restarted
         }
-        if (core.role() == RaftRole.FOLLOWER
-                && timeIsKnown
-                && view.commitIndexAtRequest.isEmpty()
-                && !core.isQuiescent()) {
+        boolean hasPendingReads = !view.commitIndexAtRequest.isEmpty(); // their deadlines would hide the election timer
+        if (core.role() == RaftRole.FOLLOWER && timeIsKnown && !hasPendingReads && !core.isQuiescent()) {
             checkTimer(core, message, granted);
         }
     }

@@ -64,7 +64,7 @@ final class FullCheck {
     }
 
     private void checkServer(ServerView view) {
-        if (!view.log.hasCommitted(view.commitIndex)) {
+        if (!view.log.matchesCommittedUpTo(view.commitIndex)) {
             throw new Violation("S9", view.id + " lacks entries below its own commit index " + view.commitIndex);
         }
         if (view.applied > view.commitIndex || view.commitIndex > view.log.last()) {

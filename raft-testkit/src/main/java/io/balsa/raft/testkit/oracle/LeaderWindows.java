@@ -70,12 +70,12 @@ final class LeaderWindows {
     private final Optional<RaftConfig> config;
     private final List<Window> followers = new ArrayList<>(); // by server number
     private final Window uncommitted = new Window();
-    private Membership members;
+    private Membership previousMembership;
     private long term; // 0 unless it is leader
 
     LeaderWindows(Optional<RaftConfig> config, Membership initialMembership) {
         this.config = config;
-        members = initialMembership;
+        previousMembership = initialMembership;
     }
 
     void clear() {
@@ -140,11 +140,11 @@ final class LeaderWindows {
     private void forgetNonMembers(Membership membership) {
         for (int number = 1; number < followers.size(); number++) {
             NodeId follower = NodeId.of(number);
-            if (!membership.contains(follower) || !members.contains(follower)) {
+            if (!membership.contains(follower) || !previousMembership.contains(follower)) {
                 followers.get(number).clear();
             }
         }
-        members = membership;
+        previousMembership = membership;
     }
 
     private void onAppended(NodeId id, EntryRun run, RaftConfig limits) {

@@ -63,7 +63,7 @@ final class LogMirror {
     }
 
     /** Whether this log matches the committed log up to this index. */
-    boolean hasCommitted(long index) {
+    boolean matchesCommittedUpTo(long index) {
         return has(index, committedLog.hashAt(index));
     }
 

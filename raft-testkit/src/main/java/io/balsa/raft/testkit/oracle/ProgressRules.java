@@ -11,8 +11,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks a leader's view of its followers (S11). Within a term the match index, the confirmed heartbeat round and the
- * lease round only grow, and the match index never exceeds what the follower acknowledged in that term.
+ * Checks a leader's view of its followers (S11). Three values only grow within a term: the match index, the last
+ * heartbeat round that the follower confirmed, and the last round in which it granted a lease. The match index also
+ * never exceeds what the follower acknowledged in that term.
  *
  * <p>All three may start over when the follower replies from another store or has left the membership. If a follower
  * reports that corruption truncated its log, the match index may also fall to the new end of that log.

@@ -165,7 +165,7 @@ public final class SafetyOracle {
 
     /** A host is about to delete this replica. Any later store must begin with its term and vote (D1, D2). */
     public void expectTombstone(NodeId id) {
-        view(id).keepsTombstone = true;
+        view(id).keepsVoteWhenDeleted = true;
     }
 
     /** Whether the server lost data to corruption and is not yet repaired. */
@@ -377,7 +377,9 @@ public final class SafetyOracle {
     public void onResumed(NodeId id, LogPosition last) {
         ServerView view = runningView(id, "resumes");
         long index = last.index();
-        if (index > committedLog.size() || committedLog.termAt(index) != last.term() || !view.log.hasCommitted(index)) {
+        if (index > committedLog.size()
+                || committedLog.termAt(index) != last.term()
+                || !view.log.matchesCommittedUpTo(index)) {
             throw new Violation("P3", id + " resumes after " + last + ", which its log does not confirm");
         }
         view.applied = index;

@@ -71,7 +71,7 @@ final class ServerView {
     RaftRole role = RaftRole.FOLLOWER;
     boolean isUp;
     boolean hasStarted;
-    boolean keepsTombstone; // a new store inherits term and vote
+    boolean keepsVoteWhenDeleted; // a new store inherits term and vote
     boolean isCorrupted; // its disk has lost an unknown amount of data
     // the end of its durable log at startup, counting entries lost to corruption
     LogPosition promisedEnd = LogPosition.ZERO;
@@ -112,7 +112,7 @@ final class ServerView {
     /** Checks that this server, as leader of the term, has every entry that was committed in an earlier term (S4). */
     void requireLeaderCompleteness(long leaderTerm) {
         long committed = committedLog.committedBefore(leaderTerm);
-        if (!log.hasCommitted(committed)) {
+        if (!log.matchesCommittedUpTo(committed)) {
             throw new Violation(
                     "S4",
                     id + " leads term " + leaderTerm + " without everything that is committed, up to " + committed);

@@ -53,7 +53,7 @@ final class SessionRules implements SessionRequest.Handler<SessionAnswer> {
         SessionAnswer duplicateAnswer() {
             return result == null
                     ? new SessionAnswer.ResultDropped(index, term)
-                    : new SessionAnswer.Executed(index, term, true, result);
+                    : new SessionAnswer.Executed(index, term, /* repeated= */ true, result);
         }
     }
 
@@ -212,7 +212,7 @@ final class SessionRules implements SessionRequest.Handler<SessionAnswer> {
         Execution execution = new Execution(copy(request.command()), index, term, result);
         session.executions.put(
                 request.sequence(), admitsBytes(session, result.length) ? execution : execution.withoutResult());
-        return new SessionAnswer.Executed(index, term, false, result);
+        return new SessionAnswer.Executed(index, term, /* repeated= */ false, result);
     }
 
     private boolean admitsResult(Session requester) {

@@ -110,7 +110,7 @@ final class SnapshotRules {
         if (staysLeader) {
             throw new Violation("S2", view.id + " leads and replaces its log by a " + snapshot);
         }
-        if (!view.log.hasCommitted(snapshot.index())) {
+        if (!view.log.matchesCommittedUpTo(snapshot.index())) {
             view.log.resetToSnapshot(snapshot.index(), LoggedMemberships.Entry.of(snapshot));
         }
     }

@@ -82,7 +82,7 @@ final class StartRules {
             throw new Violation(
                     "D6", view.id + " restarts in " + state + " with an entry of term " + recoveredLog.lastTerm());
         }
-        if (!recoveredLog.hasCommitted(snapshotIndex())) {
+        if (!recoveredLog.matchesCommittedUpTo(snapshotIndex())) {
             throw new Violation("D6", view.id + " restarts with a log that conflicts with " + snapshot);
         }
         view.writes.clear();
@@ -100,11 +100,11 @@ final class StartRules {
     }
 
     private void checkNewStore() {
-        if (view.keepsTombstone) {
+        if (view.keepsVoteWhenDeleted) {
             checkHardState();
         }
         boolean isNew = recoveredLog.last() == snapshotIndex()
-                && (view.keepsTombstone || state.votedFor().isEmpty());
+                && (view.keepsVoteWhenDeleted || state.votedFor().isEmpty());
         if (view.hasStarted && !isNew) {
             throw new Violation(
                     "D7",
@@ -147,8 +147,9 @@ final class StartRules {
 
     private void checkLog() {
         StoreView store = view.store();
+        // A pending write that ends the repair may have reached the disk. If so, the promised end has changed.
         if (view.writes.stream().anyMatch(ServerView.Write::endsRepair)
-                && !promisedEnd.equals(store.promisedEndWith(recoveredLog))) {
+                && !promisedEnd.equals(store.expectedPromisedEnd(recoveredLog))) {
             store.finishRepair();
         }
         long synced = store.log.last();
@@ -197,7 +198,7 @@ final class StartRules {
             }
             return matches;
         }
-        return promisedEnd.equals(store.promisedEndWith(recoveredLog)) && matchesWithoutLoss(earlierLog);
+        return promisedEnd.equals(store.expectedPromisedEnd(recoveredLog)) && matchesWithoutLoss(earlierLog);
     }
 
     private boolean isUnderRepair() {
@@ -218,11 +219,11 @@ final class StartRules {
                                 && (base.index() <= snapshotIndex()
                                         || view.store().mayBeginAfter(base.index()))))
                 && promisedEnd.isAtLeastAsUpToDateAs(earlierLog.position())
-                && promisedEnd.isAtLeastAsUpToDateAs(view.store().promisedEndWith(recoveredLog));
+                && promisedEnd.isAtLeastAsUpToDateAs(view.store().expectedPromisedEnd(recoveredLog));
     }
 
     private boolean matchesWithoutLoss(LogMirror earlierLog) {
-        if (!earlierLog.hasCommitted(snapshotIndex())) {
+        if (!earlierLog.matchesCommittedUpTo(snapshotIndex())) {
             return recoveredLog.last() == snapshotIndex() && base.index() == snapshotIndex();
         }
         if (!earlierLog.isSameAs(recoveredLog)) {

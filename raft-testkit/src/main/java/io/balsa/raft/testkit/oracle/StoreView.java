@@ -69,7 +69,7 @@ final class StoreView {
 
     /** Whether the log survives a restart. It is dropped if it ends before the snapshot or conflicts with it. */
     private boolean isLogKept() {
-        return snapshot.isEmpty() || log.hasCommitted(snapshotIndex());
+        return snapshot.isEmpty() || log.matchesCommittedUpTo(snapshotIndex());
     }
 
     long last() {
@@ -130,7 +130,7 @@ final class StoreView {
     }
 
     /** The promised end that the store must report if it is opened with this log. */
-    LogPosition promisedEndWith(LogMirror recoveredLog) {
+    LogPosition expectedPromisedEnd(LogMirror recoveredLog) {
         LogPosition currentEnd = recoveredLog.position();
         return currentEnd.isAtLeastAsUpToDateAs(promisedEnd) ? currentEnd : promisedEnd;
     }
@@ -158,7 +158,7 @@ final class StoreView {
         }
         for (LogMirror before : logsBeforeCorruption) {
             long common = Math.min(before.last(), committedLog.size());
-            while (!before.hasCommitted(common)) {
+            while (!before.matchesCommittedUpTo(common)) {
                 common--;
             }
             if (!holds(common, committedLog.hashAt(common))) {
@@ -202,7 +202,7 @@ final class StoreView {
     /** Records that a snapshot has durably replaced the log up to its last index. */
     void install(SnapshotInfo installed) {
         allowCompaction(installed.index());
-        if (!log.hasCommitted(installed.index())) {
+        if (!log.matchesCommittedUpTo(installed.index())) {
             log.resetToSnapshot(installed.index(), LoggedMemberships.Entry.of(installed));
             forgetAcknowledged(installed.index());
             endRepairIfComplete();

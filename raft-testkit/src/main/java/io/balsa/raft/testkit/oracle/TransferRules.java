@@ -167,7 +167,8 @@ final class TransferRules {
                 && (electorate.storeOf(target).holds(requiredIndex, view.log.hashAt(requiredIndex))
                         || target.store().term() > request.term());
         if (!isEligible) {
-            throw new Violation("L4", request + ", which is not a voter or lacks entries up to " + requiredIndex);
+            throw new Violation(
+                    "L4", "the target of " + request + " is not a voter or lacks entries up to " + requiredIndex);
         }
     }
 }

@@ -17,6 +17,7 @@ public record AdminAction(
     /** Stands for the leader at the time of the action. */
     public static final int LEADER = 0;
 
+    /** Uses the words of scenario files. An {@code errand} is an admin action, and {@code chance} its seed. */
     @Override
     public String toString() {
         return "errand %d at %.6f s: %s, asks %s, %s, within %.6f s (chance %d)"

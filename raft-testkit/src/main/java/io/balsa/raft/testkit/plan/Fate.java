@@ -10,11 +10,11 @@ package io.balsa.raft.testkit.plan;
 public record Fate(boolean lost, long delayNanos, long duplicateDelayNanos) {
 
     /** Never arrives. */
-    public static final Fate LOST = new Fate(true, 0, -1);
+    public static final Fate LOST = new Fate(/* lost= */ true, 0, -1);
 
     /** Arrives once. */
     public static Fate arrives(long delayNanos) {
-        return new Fate(false, delayNanos, -1);
+        return new Fate(/* lost= */ false, delayNanos, -1);
     }
 
     /** Whether it arrives a second time. */

@@ -23,7 +23,14 @@ public record NetworkProfile(
         double staleness) {
 
     /** A short delay and no faults. */
-    public static final NetworkProfile RELIABLE = new NetworkProfile(20_000, 200_000, true, 0, 0, 0, 0);
+    public static final NetworkProfile RELIABLE = new NetworkProfile(
+            /* minDelayNanos= */ 20_000,
+            /* maxDelayNanos= */ 200_000,
+            /* inOrder= */ true,
+            /* loss= */ 0,
+            /* duplication= */ 0,
+            /* lateness= */ 0,
+            /* staleness= */ 0);
 
     /** A message delayed for longer than this does not block those behind it. */
     public static final long LATE_NANOS = 50_000_000L;
@@ -40,10 +47,10 @@ public record NetworkProfile(
                 ? draws.between(maxDelayNanos, Math.max(maxDelayNanos, MAX_LATE_NANOS))
                 : draws.between(minDelayNanos, maxDelayNanos);
         if (draws.chance(duplication)) {
-            return new Fate(false, delay, draws.between(minDelayNanos, 4 * maxDelayNanos));
+            return new Fate(/* lost= */ false, delay, draws.between(minDelayNanos, 4 * maxDelayNanos));
         }
         if (draws.chance(staleness)) {
-            return new Fate(false, delay, draws.between(maxDelayNanos, MAX_STALE_NANOS));
+            return new Fate(/* lost= */ false, delay, draws.between(maxDelayNanos, MAX_STALE_NANOS));
         }
         return Fate.arrives(delay);
     }

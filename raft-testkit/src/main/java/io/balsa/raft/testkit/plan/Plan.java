@@ -116,9 +116,21 @@ public record Plan(
     /** Returns a copy whose faults are so mild that the cluster must keep making progress; see {@link #hasMildFaults}. */
     private Plan withMildFaults() {
         NetworkProfile mild = new NetworkProfile(
-                20_000, 5_000_000, networkProfile.inOrder(), Math.min(networkProfile.loss(), 0.05), 0, 0, 0);
-        RunTiming longer =
-                new RunTiming(100 * SECOND, 2 * SECOND, 4, SECOND / 5, timing.sessionPercent(), false, false);
+                /* minDelayNanos= */ 20_000,
+                /* maxDelayNanos= */ 5_000_000,
+                networkProfile.inOrder(),
+                Math.min(networkProfile.loss(), 0.05),
+                /* duplication= */ 0,
+                /* lateness= */ 0,
+                /* staleness= */ 0);
+        RunTiming longer = new RunTiming(
+                100 * SECOND,
+                2 * SECOND,
+                4,
+                SECOND / 5,
+                timing.sessionPercent(),
+                /* quietTail= */ false,
+                /* checksStability= */ false);
         Set<Fault> mildFaults = EnumSet.copyOf(MILD_FAULTS);
         if (!faults.contains(Fault.FALSE_DEATH)) {
             mildFaults.remove(Fault.FALSE_DEATH);
@@ -144,14 +156,28 @@ public record Plan(
     private Plan withLeaderChurn() {
         SnapshotConfig noSnapshots =
                 SnapshotConfig.builder().everyEntries(0).everyBytes(0).build();
-        RaftConfig oneByOne = config(true)
+        RaftConfig oneByOne = config(/* tinyLimits= */ true)
                 .pipelining(window(1))
                 .preVote(false)
                 .snapshots(noSnapshots)
                 .build();
         double lateProbability = (seed & 1) * 0.05; // a late message can outlast its receiver's leadership
-        NetworkProfile slow = new NetworkProfile(500_000, 8_000_000, true, 0, 0, lateProbability, lateProbability);
-        RunTiming longer = new RunTiming(60 * SECOND, 8 * SECOND, 4, SECOND / 30, 0, false, false);
+        NetworkProfile slow = new NetworkProfile(
+                /* minDelayNanos= */ 500_000,
+                /* maxDelayNanos= */ 8_000_000,
+                /* inOrder= */ true,
+                /* loss= */ 0,
+                /* duplication= */ 0,
+                lateProbability,
+                lateProbability);
+        RunTiming longer = new RunTiming(
+                /* chaosNanos= */ 60 * SECOND,
+                /* faultIntervalNanos= */ 8 * SECOND,
+                /* clients= */ 4,
+                SECOND / 30,
+                /* sessionPercent= */ 0,
+                /* quietTail= */ false,
+                /* checksStability= */ false);
         return new Plan(
                 seed,
                 members(5, 0),
@@ -167,6 +193,7 @@ public record Plan(
 
     private static Plan drawOptions(long seed) {
         Draws options = Draws.stream(seed, "options");
+        // A stream's name is only a salt. Renaming it would change every recorded seed.
         Draws maintenance = Draws.stream(seed, "upkeep");
         Membership initialMembership = initialMembership(options);
         RaftConfig.Builder config = config(options);
@@ -338,13 +365,13 @@ public record Plan(
         return new Membership(members, voting, new TreeSet<>(), learning);
     }
 
-    /** The seed members given to a joining node: the other voters, with only their ids and addresses. */
-    public static Membership joinSeedMembers(Membership membership, NodeId joining) {
-        List<Member> seedMembers = membership.voters().stream()
+    /** The members that a joining node is told to contact: the other voters, with only their ids and addresses. */
+    public static Membership joinContactsOf(Membership membership, NodeId joining) {
+        List<Member> joinContacts = membership.voters().stream()
                 .filter(id -> !id.equals(joining))
                 .map(id -> new Member(id, membership.member(id).orElseThrow().address()))
                 .toList();
-        return Membership.ofVoters(seedMembers);
+        return Membership.ofVoters(joinContacts);
     }
 
     private static Membership initialMembership(Draws options) {

@@ -14,6 +14,7 @@ public record ScheduledFault(int number, long atNanos, Fault fault, int victim, 
     /** Stands for the leader at the time of the fault. */
     public static final int LEADER = 0;
 
+    /** Uses the words of scenario files. A {@code strike} is a scheduled fault, and {@code chance} its seed. */
     @Override
     public String toString() {
         return "strike %d at %.6f s: %s of %s for %.6f s (chance %d)"

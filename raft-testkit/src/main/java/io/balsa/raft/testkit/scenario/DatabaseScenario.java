@@ -56,9 +56,9 @@ public final class DatabaseScenario {
     }
 
     private void checkMismatchesAreRefused() {
-        Replica original = newReplica(cluster.newStore(1, 1));
+        Replica original = newReplica(cluster.newStore(1, List.of(1)));
         writeAsSingleNode(original, 1);
-        Replica unrelated = newReplica(cluster.newStore(1, 1));
+        Replica unrelated = newReplica(cluster.newStore(1, List.of(1)));
         writeAsSingleNode(unrelated, 1);
         requireRefusal(new Replica(unrelated.store, original.database), "another store");
 
@@ -81,7 +81,7 @@ public final class DatabaseScenario {
     }
 
     private LifecycleCluster.Store copyOf(LifecycleCluster.Store store) {
-        LifecycleCluster.Store copy = cluster.newStore(1, 1);
+        LifecycleCluster.Store copy = cluster.newStore(1, List.of(1));
         try {
             for (String name : store.disk().list()) {
                 try (DiskFile from = store.disk().open(name);
@@ -113,7 +113,7 @@ public final class DatabaseScenario {
 
     private void quarantineAndRebuild() {
         List<Replica> replicas = Stream.of(1, 2, 3)
-                .map(id -> newReplica(cluster.newStore(id, 1, 2, 3)))
+                .map(id -> newReplica(cluster.newStore(id, List.of(1, 2, 3))))
                 .toList();
         replicas.forEach(this::start);
         cluster.write("before", 1, 2, 3);
@@ -138,7 +138,7 @@ public final class DatabaseScenario {
         require(isQuarantined(id), "a restart lifted a quarantine");
 
         replicas.forEach(this::start);
-        start(victim, new NodeParts.Options(true, Map.of(), List.of(), true));
+        start(victim, new NodeParts.Options(/* counts= */ true, Map.of(), List.of(), /* rebuildState= */ true));
         cluster.advance(LifecycleCluster.SECOND);
         require(!cluster.get(id).journal().contains("stray row"), "a rebuild kept diverged data");
         cluster.write("after", 1, 2, 3);

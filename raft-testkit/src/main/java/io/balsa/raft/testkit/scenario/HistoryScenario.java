@@ -55,8 +55,8 @@ public final class HistoryScenario {
      */
     private List<LifecycleCluster.Store> bootstrapTwice() {
         List<LifecycleCluster.Store> foreign = draws.nextBoolean()
-                ? List.of(cluster.newStore(3, 3))
-                : List.of(cluster.newStore(3, 1, 2, 3), cluster.newStore(2, 1, 2, 3));
+                ? List.of(cluster.newStore(3, List.of(3)))
+                : List.of(cluster.newStore(3, List.of(1, 2, 3)), cluster.newStore(2, List.of(1, 2, 3)));
         foreign.forEach(store -> cluster.start(store, SupportedLevels.DEFAULT));
         cluster.write(
                 "foreign", foreign.stream().mapToInt(LifecycleCluster.Store::id).toArray());

@@ -81,8 +81,14 @@ public final class LifecycleCluster {
     public LifecycleCluster(long seed, Optional<Trace> trace) {
         draws = Draws.stream(seed, "lifecycle cluster");
         world = new World(Draws.stream(seed, "lifecycle ties"), trace);
-        NetworkProfile networkProfile =
-                new NetworkProfile(100_000, 20 * MILLISECOND, draws.nextBoolean(), draws.nextInt(2) * 0.05, 0.02, 0, 0);
+        NetworkProfile networkProfile = new NetworkProfile(
+                /* minDelayNanos= */ 100_000,
+                /* maxDelayNanos= */ 20 * MILLISECOND,
+                draws.nextBoolean(),
+                draws.nextInt(2) * 0.05,
+                /* duplication= */ 0.02,
+                /* lateness= */ 0,
+                /* staleness= */ 0);
         network = new SimulatedNetwork(
                 world, new SeededDecisions(Plan.of(seed).with(networkProfile)), networkProfile, NODES, new Tracer());
         config = RaftConfig.builder()
@@ -112,9 +118,9 @@ public final class LifecycleCluster {
     /**
      * Creates an empty store. Its node bootstraps the cluster if it is among the initial members, and otherwise joins.
      */
-    Store newStore(int id, int... initial) {
+    Store newStore(int id, List<Integer> initialVoters) {
         List<Member> members =
-                Arrays.stream(initial).mapToObj(LifecycleCluster::member).toList();
+                initialVoters.stream().map(LifecycleCluster::member).toList();
         return new Store(id, new SimulatedDisk("disk " + id, SimulatedDisk.Faults.NONE), Membership.ofVoters(members));
     }
 
@@ -130,7 +136,7 @@ public final class LifecycleCluster {
     /** Starts nodes 1 to 3 on empty stores, as the initial voters. */
     void bootstrap(SupportedLevels levels) {
         for (int id = 1; id <= 3; id++) {
-            start(newStore(id, 1, 2, 3), levels);
+            start(newStore(id, List.of(1, 2, 3)), levels);
         }
     }
 

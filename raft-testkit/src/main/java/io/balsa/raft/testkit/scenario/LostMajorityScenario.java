@@ -35,7 +35,7 @@ public final class LostMajorityScenario {
         cluster.start(survivor, SupportedLevels.DEFAULT);
         for (int id = 2; id <= 3; id++) {
             cluster.advance(draws.nextInt(2) * draws.between(0, 3 * LifecycleCluster.SECOND));
-            cluster.start(cluster.newStore(id, 1, 2, 3), SupportedLevels.DEFAULT);
+            cluster.start(cluster.newStore(id, List.of(1, 2, 3)), SupportedLevels.DEFAULT);
         }
         requireNoNewHistory();
         cluster.await(

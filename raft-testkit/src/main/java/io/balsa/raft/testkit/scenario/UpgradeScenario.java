@@ -23,7 +23,8 @@ import java.util.concurrent.CompletableFuture;
 public final class UpgradeScenario {
 
     private static final Levels TARGET = new Levels(Levels.LATEST_LIBRARY, 2);
-    private static final SupportedLevels UPGRADED = new SupportedLevels(Levels.LATEST_LIBRARY, 1, 2);
+    private static final SupportedLevels UPGRADED =
+            new SupportedLevels(Levels.LATEST_LIBRARY, /* minApplication= */ 1, /* maxApplication= */ 2);
     private static final String LEVEL_CHANGE_LINE = "level 1 to 2";
 
     private final LifecycleCluster cluster;
@@ -35,12 +36,13 @@ public final class UpgradeScenario {
     public UpgradeScenario(LifecycleCluster cluster, Draws draws) {
         this.cluster = cluster;
         this.draws = draws;
-        oldLevels = new SupportedLevels(1 + draws.nextInt(Levels.LATEST_LIBRARY), 1, 1);
+        oldLevels = new SupportedLevels(
+                1 + draws.nextInt(Levels.LATEST_LIBRARY), /* minApplication= */ 1, /* maxApplication= */ 1);
     }
 
     public void run(Coverage coverage) {
         for (int id = 1; id <= 4; id++) {
-            cluster.start(cluster.newStore(id, 1, 2, 3), oldLevels);
+            cluster.start(cluster.newStore(id, List.of(1, 2, 3)), oldLevels);
         }
         cluster.write("before", 1, 2, 3);
         for (int step = 0; step < 12; step++) {

@@ -48,7 +48,16 @@ final class Options {
         values.put("faults", NONE);
         putConfig(values, defaultConfig());
         putNetworkProfile(values, NetworkProfile.RELIABLE);
-        putTiming(values, new RunTiming(15_000_000_000L, 1_000_000_000L, 4, 100_000_000L, 0, false, false));
+        putTiming(
+                values,
+                new RunTiming(
+                        /* chaosNanos= */ 15_000_000_000L,
+                        /* faultIntervalNanos= */ 1_000_000_000L,
+                        /* clients= */ 4,
+                        /* clientPauseNanos= */ 100_000_000L,
+                        /* sessionPercent= */ 0,
+                        /* quietTail= */ false,
+                        /* checksStability= */ false));
         values.put("clocks.driftPpm", "0");
         values.put("segmentBytes", Integer.toString(64 << 10));
         putOperatorProfile(values, OperatorProfile.NONE);

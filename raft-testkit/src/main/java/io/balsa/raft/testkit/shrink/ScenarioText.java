@@ -26,9 +26,10 @@ import java.util.TreeMap;
  * </pre>
  *
  * A {@code strike} is a scheduled fault, an {@code errand} an admin action, a {@code step} a client request, and a
- * {@code fate} the loss, delay or duplication of one message. {@code chance} gives the seed for the line's random details. An omitted
- * option defaults to a value that injects no faults. {@code expects} names the invariant that the scenario violates, or violated
- * before the bug was fixed.
+ * {@code fate} the loss, delay or duplication of one message. {@code chance} gives the seed for the line's random
+ * details. {@code MOMENT} is an errand's {@link Trigger}, and {@code within} the longest delay of the fault that
+ * follows the errand. An omitted option defaults to a value that injects no faults. {@code expects} names the invariant
+ * that the scenario violates, or violated before the bug was fixed.
  */
 public final class ScenarioText {
 
@@ -225,7 +226,7 @@ public final class ScenarioText {
             fates.put(key, Fate.LOST);
         } else {
             long again = words.contains("again") ? Seconds.nanos(wordAfter("again", words)) : -1;
-            fates.put(key, new Fate(false, Seconds.nanos(wordAfter("after", words)), again));
+            fates.put(key, new Fate(/* lost= */ false, Seconds.nanos(wordAfter("after", words)), again));
         }
     }
 

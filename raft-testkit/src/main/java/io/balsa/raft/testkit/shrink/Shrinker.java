@@ -194,10 +194,10 @@ public final class Shrinker {
                     networkProfile.minDelayNanos(),
                     networkProfile.maxDelayNanos(),
                     networkProfile.inOrder(),
-                    0,
-                    0,
-                    0,
-                    0);
+                    /* loss= */ 0,
+                    /* duplication= */ 0,
+                    /* lateness= */ 0,
+                    /* staleness= */ 0);
             Plan delaysOnly = Options.of(best.plan()).with(delayProfile).plan();
             boolean reduced = attempt(best.with(reliable).withFates(new TreeMap<>()))
                     || attempt(best.with(delaysOnly).withFates(new TreeMap<>()))

@@ -36,7 +36,7 @@ final class CheckedMachine<M extends StateMachine> implements BatchStateMachine 
         /** Called if a state machine threw while its state was captured, written or restored. */
         void onFailure(CheckedMachine<M> machine, String operation, Throwable failure);
 
-        /** Called after a restore, when the state must be that after the snapshot's last command. */
+        /** Called after a restore. The state must now be the same as it was after the snapshot's last command. */
         void onRestored(CheckedMachine<M> machine);
     }
 

@@ -51,15 +51,15 @@ final class ClientChannel implements SessionChannel {
     private RaftNode node;
     private boolean ended;
 
-    /** Connects to the node of this call. */
-    ClientChannel(Ledger ledger, Call call) {
+    /** Connects to the node that this operation calls. */
+    ClientChannel(Ledger ledger, ClientOperation call) {
         this.ledger = ledger;
         clock = call.clock();
         node = call.node();
     }
 
-    /** Switches to the node of this call. */
-    void connectTo(Call call) {
+    /** Switches to the node that this operation calls. */
+    void connectTo(ClientOperation call) {
         node = call.node();
     }
 
@@ -89,7 +89,7 @@ final class ClientChannel implements SessionChannel {
         var unused = node.sessions().propose(request).whenComplete((byte[] bytes, @Nullable Throwable failure) -> {
             attempts.remove(attempt);
             if (failure == null) {
-                ledger.check(() -> recordIfExecuted(sent, bytes));
+                ledger.runRecordingViolation(() -> recordIfExecuted(sent, bytes));
                 attempt.answer.complete(bytes); // no effect if it was abandoned
             } else {
                 attempt.answer.completeExceptionally(failure);
@@ -109,7 +109,7 @@ final class ClientChannel implements SessionChannel {
     }
 
     /** Abandons the requests that have timed out, and a random share of the others. */
-    void abandonSlowRequests(Call call) {
+    void abandonSlowRequests(ClientOperation call) {
         Draws draws = call.draws();
         for (Attempt attempt : List.copyOf(attempts)) {
             if (clock.getAsLong() - attempt.sentNanos > TIMEOUT_NANOS || draws.chance(0.3)) {

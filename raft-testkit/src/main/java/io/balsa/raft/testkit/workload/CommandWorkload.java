@@ -41,7 +41,7 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
     private final MachineFactory<M> machines;
     private final Resources resources = new Resources();
     private final Ledger ledger;
-    private final History history = new History();
+    private final AppliedCommands appliedCommands = new AppliedCommands();
     private final Diagnoser<M> diagnoser;
     private final Checker<M> checker = new ReplyChecker();
     private final Map<Integer, Integer> incarnations = new TreeMap<>(); // by server
@@ -61,7 +61,7 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
         this.trace = trace;
         machines = new MachineFactory<>(application, resources);
         ledger = new Ledger(application::format);
-        diagnoser = new Diagnoser<>(application, machines, history);
+        diagnoser = new Diagnoser<>(application, machines, appliedCommands);
     }
 
     @Override
@@ -71,7 +71,7 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
 
     /** A hash of all commands and their results. */
     public long hash() {
-        return history.hash();
+        return appliedCommands.hash();
     }
 
     // --- state machines ---
@@ -90,7 +90,7 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
             trace.ifPresent(sink -> sink.accept(
                     machineName,
                     "applies " + command.index() + ", " + application.format(command.data()) + ": " + reply));
-            Optional<History.Entry> known = history.at(command.index());
+            Optional<AppliedCommands.Entry> known = appliedCommands.at(command.index());
             if (known.isPresent()) {
                 if (!known.get().reply().equals(reply)) {
                     fail(() -> diagnoser.onDifferentReplies(known.get(), machineName, machine.isRestored(), reply));
@@ -100,13 +100,13 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
                         .result()
                         .clone(); // return the first result, so that a mismatch causes no further failures
             }
-            History.Entry entry = History.entry(command, reply, machine);
+            AppliedCommands.Entry entry = AppliedCommands.entry(command, reply, machine);
             if (!reply.hasResult()) {
                 fail(() -> diagnoser.onNoResult(entry));
                 return reply.result();
             }
-            history.add(entry);
-            ledger.check(() -> ledger.onApplied(machine.server(), command, reply.result()));
+            appliedCommands.add(entry);
+            ledger.runRecordingViolation(() -> ledger.onApplied(machine.server(), command, reply.result()));
             return reply.result();
         }
 
@@ -123,11 +123,11 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
         @Override
         public void onRestored(CheckedMachine<M> machine) {
             trace.ifPresent(sink -> sink.accept(machine.toString(), "is restored to index " + machine.lastIndex()));
-            ledger.check(() -> diagnoser.requireRestored(machine));
+            ledger.runRecordingViolation(() -> diagnoser.requireRestored(machine));
         }
 
         private void fail(Supplier<Violation> found) {
-            ledger.check(() -> {
+            ledger.runRecordingViolation(() -> {
                 throw found.get();
             });
         }
@@ -169,7 +169,7 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
     // --- clients ---
 
     @Override
-    public void operate(Call call) {
+    public void operate(ClientOperation call) {
         if (call.draws().chance(0.02)) {
             burst(call, 5 + call.draws().nextInt(20));
         }
@@ -182,12 +182,12 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
     }
 
     @Override
-    public void flood(Call call) {
+    public void flood(ClientOperation call) {
         burst(call, 40 + call.draws().nextInt(120));
     }
 
     /** Proposes many commands at once without waiting for their results. */
-    private void burst(Call call, int size) {
+    private void burst(ClientOperation call, int size) {
         for (int i = 0; i < size; i++) {
             propose(call.withoutCompletion());
         }
@@ -212,7 +212,7 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
         return command.clone();
     }
 
-    private byte[] drawValidCommand(Call call) {
+    private byte[] drawValidCommand(ClientOperation call) {
         for (int i = 0; i < MAX_DRAWS; i++) {
             byte[] command = drawCommand(call.draws());
             if (checked(call.machine()).accepts(command)) {
@@ -225,7 +225,7 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
                         + " commands in a row: supply valid ones with .commands(...)");
     }
 
-    private void propose(Call call) {
+    private void propose(ClientOperation call) {
         byte[] command = drawValidCommand(call);
         long minIndex = ledger.propose(command);
         var unused = call.node()
@@ -240,7 +240,7 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
                 }));
     }
 
-    private void read(Call call, ReadPolicy policy) {
+    private void read(ClientOperation call, ReadPolicy policy) {
         CheckedMachine<M> machine = checked(call.machine());
         Function<M, Object> query = drawQuery(call.draws());
         boolean isLocal = policy == ReadPolicy.LOCAL;
@@ -315,25 +315,28 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
         M replayed = machines.create();
         reads.sort(Comparator.comparingLong(read -> read.result.index));
         int next = 0;
-        for (History.Entry entry : history.all()) {
+        for (AppliedCommands.Entry entry : appliedCommands.all()) {
             next = checkReads(replayed, next, entry.index() - 1);
             Reply reply = Reply.of(replayed, entry.command());
             if (!reply.equals(entry.reply())) {
                 throw diagnoser.onDifferentReplies(
-                        entry, "a new state machine to which the same commands were applied", false, reply);
+                        entry,
+                        "a new state machine to which the same commands were applied",
+                        /* restored= */ false,
+                        reply);
             }
         }
         checkReads(replayed, next, Long.MAX_VALUE);
         Optional<Object> state = machines.stateOf(replayed);
         lastState
-                .filter(last -> last.index == history.lastIndex())
+                .filter(last -> last.index == appliedCommands.lastIndex())
                 .ifPresent(last -> requireSameState(
                         last,
                         new MachineState(
                                 "a new state machine to which the same commands were applied",
                                 last.index,
                                 state.orElseThrow(),
-                                false)));
+                                /* restored= */ false)));
     }
 
     /**

@@ -14,37 +14,37 @@ final class Diagnoser<M extends StateMachine> {
     private final Application<M> application;
     private final MachineFactory<M> machines;
     private final Replay<M> replay;
-    private final History history;
+    private final AppliedCommands appliedCommands;
 
-    Diagnoser(Application<M> application, MachineFactory<M> machines, History history) {
+    Diagnoser(Application<M> application, MachineFactory<M> machines, AppliedCommands appliedCommands) {
         this.application = application;
-        this.history = history;
+        this.appliedCommands = appliedCommands;
         this.machines = machines;
         replay = new Replay<>(machines);
     }
 
-    private UserFault at(Kind kind, History.Entry entry, String description) {
+    private UserFault at(Kind kind, AppliedCommands.Entry entry, String description) {
         return UserFault.at(kind, entry.index(), application.format(entry.data()), description);
     }
 
-    private String locationOf(History.Entry entry) {
+    private String locationOf(AppliedCommands.Entry entry) {
         return "index " + entry.index() + ", command " + application.format(entry.data());
     }
 
     /** Diagnoses a command that returned different results on two state machines. */
-    UserFault onDifferentReplies(History.Entry known, String machineName, boolean restored, Reply reply) {
+    UserFault onDifferentReplies(AppliedCommands.Entry known, String machineName, boolean restored, Reply reply) {
         String difference = known.machineName() + " " + known.reply() + ", " + machineName + " " + reply;
-        Optional<Difference> earlier = replay.firstDifference(history.upTo(known.index() - 1));
+        Optional<Difference> earlier = replay.firstDifference(appliedCommands.upTo(known.index() - 1));
         Kind kind = known.restored() || restored ? Kind.SNAPSHOT : Kind.DIVERGENCE;
-        return earlier.map(found ->
-                        divergence(found, "; in the run it showed at " + locationOf(known) + ": " + difference))
+        return earlier.map(found -> divergence(
+                        found, "; the run first revealed the difference at " + locationOf(known) + ": " + difference))
                 .orElseGet(() -> at(kind, known, "state machines diverge at " + locationOf(known) + ": " + difference))
                 .withCause(reply.cause());
     }
 
     /** Reports the first difference that a replay found. */
     private UserFault divergence(Difference found, String suffix) {
-        History.Entry entry = found.entry().orElseThrow();
+        AppliedCommands.Entry entry = found.entry().orElseThrow();
         Kind resultKind = entry.restored() ? Kind.SNAPSHOT : Kind.DIVERGENCE;
         return at(
                 found.onlyStatesDiffer() ? Kind.STATE : resultKind,
@@ -53,8 +53,8 @@ final class Diagnoser<M extends StateMachine> {
     }
 
     /** Diagnoses a command that threw or returned null on the first state machine that applied it. */
-    UserFault onNoResult(History.Entry entry) {
-        List<History.Entry> entries = new ArrayList<>(history.upTo(entry.index()));
+    UserFault onNoResult(AppliedCommands.Entry entry) {
+        List<AppliedCommands.Entry> entries = new ArrayList<>(appliedCommands.upTo(entry.index()));
         entries.add(entry);
         return replay.firstDifference(entries)
                 .map(found -> divergence(found, ""))
@@ -64,8 +64,8 @@ final class Diagnoser<M extends StateMachine> {
                         "the state machine " + entry.reply() + " at " + locationOf(entry) + ", on "
                                 + entry.machineName()
                                 + " and on new ones to which the same commands were applied. Every server would stop"
-                                + " there, again after each restart: a command that cannot be carried out must get a"
-                                + " result that says so"))
+                                + " there, and again after each restart. For a command that it cannot carry out, the"
+                                + " state machine must return an error result"))
                 .withCause(entry.reply().cause());
     }
 
@@ -80,8 +80,8 @@ final class Diagnoser<M extends StateMachine> {
                             + ". The value that .state(...) returns needs equals, and must not contain anything"
                             + " that is specific to one instance");
         }
-        return replay.firstDifference(history.upTo(index))
-                .map(found -> divergence(found, "; in the run it showed after index " + index + ": " + difference))
+        return replay.firstDifference(appliedCommands.upTo(index))
+                .map(found -> divergence(found, "; the run first revealed it after index " + index + ": " + difference))
                 .orElseGet(() -> UserFault.of(
                         restored ? Kind.SNAPSHOT : Kind.STATE,
                         "the results of all commands up to index " + index + " are equal and the states are not: "
@@ -94,7 +94,8 @@ final class Diagnoser<M extends StateMachine> {
 
     /** Reports a query that returned a wrong result. */
     UserFault onDifferentRead(long index, String difference) {
-        return history.at(index)
+        return appliedCommands
+                .at(index)
                 .map(entry -> at(Kind.READ, entry, difference))
                 .orElseGet(() -> UserFault.of(Kind.READ, difference));
     }
@@ -103,7 +104,8 @@ final class Diagnoser<M extends StateMachine> {
     UserFault onChangedResult(CheckedMachine<M> machine) {
         String difference = "the state machine of " + machine
                 + " has changed an array that it had returned as a result; the proposer would get the changed one";
-        return history.at(machine.lastIndex())
+        return appliedCommands
+                .at(machine.lastIndex())
                 .map(entry -> at(Kind.EXCEPTION, entry, difference))
                 .orElseGet(() -> UserFault.of(Kind.EXCEPTION, difference));
     }
@@ -124,14 +126,14 @@ final class Diagnoser<M extends StateMachine> {
             return;
         }
         M fresh = machines.create();
-        history.upTo(machine.lastIndex()).forEach(entry -> Reply.of(fresh, entry.command()));
+        appliedCommands.upTo(machine.lastIndex()).forEach(entry -> Reply.of(fresh, entry.command()));
         Object expected = machines.stateOf(fresh).orElseThrow();
         if (!Objects.deepEquals(expected, state.get())) {
             throw onDifferentStates(
                     machine.lastIndex(),
-                    true,
+                    /* restored= */ true,
                     machine + " holds " + MachineFactory.format(state.get())
-                            + ", and a new state machine to which the same commands were applied "
+                            + ", but a new state machine that applied the same commands holds "
                             + MachineFactory.format(expected));
         }
     }

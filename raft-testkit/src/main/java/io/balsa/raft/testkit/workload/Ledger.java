@@ -73,7 +73,7 @@ public final class Ledger {
     }
 
     /** Runs a check of a client's result, and stores any violation. */
-    public void check(Runnable check) {
+    public void runRecordingViolation(Runnable check) {
         try {
             check.run();
         } catch (Violation found) {
@@ -84,12 +84,13 @@ public final class Ledger {
     }
 
     /**
-     * Wraps a future's handler in {@link #check}. The result is meant for {@code CompletableFuture.handle}. The
-     * alternative, {@code whenComplete}, is slower because it creates a second exception for each failure.
+     * Wraps a future's handler in {@link #runRecordingViolation}. The result is meant for
+     * {@code CompletableFuture.handle}. The alternative, {@code whenComplete}, is slower because it creates a second
+     * exception for each failure.
      */
     <T> BiFunction<T, @Nullable Throwable, Boolean> checking(BiConsumer<T, @Nullable Throwable> handler) {
         return (result, failure) -> {
-            check(() -> handler.accept(result, failure));
+            runRecordingViolation(() -> handler.accept(result, failure));
             return failure == null;
         };
     }

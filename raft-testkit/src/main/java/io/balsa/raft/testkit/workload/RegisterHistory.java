@@ -111,7 +111,7 @@ final class RegisterHistory {
         return invoke(client, new RegisterModel.Delete(key), nowNanos);
     }
 
-    long beginCas(Call call, String key, String expected, String value) {
+    long beginCas(ClientOperation call, String key, String expected, String value) {
         return invoke(
                 call.client(), new RegisterModel.Cas(key, valueOf(expected), Optional.of(value)), call.nowNanos());
     }

@@ -137,7 +137,7 @@ public final class RegisterWorkload implements Workload {
     }
 
     @Override
-    public void operate(Call call) {
+    public void operate(ClientOperation call) {
         clock = call.clock();
         Draws draws = call.draws();
         if (sessionPercent > 0 && sessionOf(call).maintain(call)) {
@@ -172,7 +172,7 @@ public final class RegisterWorkload implements Workload {
         sessionClients.values().forEach(SessionClient::abandonPending);
     }
 
-    private SessionClient sessionOf(Call call) {
+    private SessionClient sessionOf(ClientOperation call) {
         return sessionClients.computeIfAbsent(
                 call.client(), client -> new SessionClient(ledger, sessions, listener(call.clock())));
     }
@@ -185,17 +185,17 @@ public final class RegisterWorkload implements Workload {
     }
 
     /** Sends many writes at once without waiting for their results. */
-    private void burst(Call call, Draws draws) {
+    private void burst(ClientOperation call, Draws draws) {
         // The larger bursts can exceed the snapshot interval.
         putMany(call, draws, (5 + draws.nextInt(20)) * (draws.chance(0.2) ? 4 : 1));
     }
 
     @Override
-    public void flood(Call call) {
+    public void flood(ClientOperation call) {
         putMany(call, call.draws(), 40 + call.draws().nextInt(120));
     }
 
-    private void putMany(Call call, Draws draws, int size) {
+    private void putMany(ClientOperation call, Draws draws, int size) {
         for (int i = 0; i < size; i++) {
             String key = "k" + draws.nextInt(KEYS);
             String value = "c" + call.client() + "." + call.number() + "." + i + padding(draws);
@@ -203,24 +203,24 @@ public final class RegisterWorkload implements Workload {
         }
     }
 
-    private void put(Call call, String key, String value) {
+    private void put(ClientOperation call, String key, String value) {
         long id = history.beginPut(call.client(), key, value, call.nowNanos());
         propose(call, key, value, Registers.put(key, value), id);
     }
 
-    private void delete(Call call, String key) {
+    private void delete(ClientOperation call, String key) {
         long id = history.beginDelete(call.client(), key, call.nowNanos());
         boolean unique = sessionPercent > 0; // a duplicate application is only detectable if the command is unique
         String operand = unique ? key + " c" + call.client() + "." + call.number() : key;
         propose(call, key, Registers.ABSENT, Registers.delete(operand), id);
     }
 
-    private void cas(Call call, String key, String expected, String value) {
+    private void cas(ClientOperation call, String key, String expected, String value) {
         long id = history.beginCas(call, key, expected, value);
         propose(call, key, value, Registers.cas(key, expected, value), id);
     }
 
-    private void propose(Call call, String key, String value, byte[] command, long id) {
+    private void propose(ClientOperation call, String key, String value, byte[] command, long id) {
         history.setCommand(id, command);
         PendingCommand pending = new PendingCommand(call.client(), key, value, command, ledger.propose(command), id);
         if (sessionPercent > 0
@@ -277,7 +277,7 @@ public final class RegisterWorkload implements Workload {
         }
     }
 
-    private void read(Call call, String key) {
+    private void read(ClientOperation call, String key) {
         long minIndex = ledger.minVisibleIndex();
         boolean isLeader = call.node().status().isLeader();
         long term = call.node().status().term();
@@ -308,7 +308,7 @@ public final class RegisterWorkload implements Workload {
     }
 
     /** Reads a register. Some queries throw the value in an exception instead of returning it. */
-    private CompletableFuture<Seen> query(Call call, ReadPolicy policy, long minIndex, String key) {
+    private CompletableFuture<Seen> query(ClientOperation call, ReadPolicy policy, long minIndex, String key) {
         WatchedMachine<Registers> machine = registersOf(call.machine());
         Supplier<Seen> observe = () -> new Seen(machine.machine().get(key), machine.lastIndex());
         if (!call.draws().chance(THROWING_QUERY_SHARE)) {
@@ -327,7 +327,7 @@ public final class RegisterWorkload implements Workload {
     }
 
     /** A local read may be stale, but must see a state that existed, at {@code minIndex} or later. */
-    private void readLocally(Call call, String key, long minIndex) {
+    private void readLocally(ClientOperation call, String key, long minIndex) {
         var unused = query(call, ReadPolicy.LOCAL, minIndex, key)
                 .handle(ledger.checking((Seen seen, @Nullable Throwable failure) -> {
                     if (failure == null) {
@@ -345,7 +345,7 @@ public final class RegisterWorkload implements Workload {
     }
 
     /** Waits until a server has applied the client's own writes, or everything that any client has seen. */
-    private void awaitApplied(Call call, Draws draws) {
+    private void awaitApplied(ClientOperation call, Draws draws) {
         WatchedMachine<Registers> machine = registersOf(call.machine());
         boolean own = draws.nextBoolean();
         long minIndex = own ? lastWritten.getOrDefault(call.client(), 0L) : ledger.minVisibleIndex();

@@ -46,7 +46,7 @@ final class Registers implements StateMachine {
         return bytes("cas " + key + " " + expected + " " + value);
     }
 
-    /** Whether this result is that of a successful compare-and-set. */
+    /** Whether this result means that a compare-and-set succeeded. */
     static boolean isSwapped(byte[] result) {
         return result.length == SWAPPED.length;
     }

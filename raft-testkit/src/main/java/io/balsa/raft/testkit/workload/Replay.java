@@ -15,7 +15,7 @@ final class Replay<M extends StateMachine> {
      * @param entry the command; empty if the state machines already differ before the first command
      * @param onlyStatesDiffer whether only their states differ, not their results
      */
-    record Difference(Optional<History.Entry> entry, boolean onlyStatesDiffer, String description) {}
+    record Difference(Optional<AppliedCommands.Entry> entry, boolean onlyStatesDiffer, String description) {}
 
     private static final int MACHINES = 3;
 
@@ -38,10 +38,10 @@ final class Replay<M extends StateMachine> {
      * Finds the first command whose replayed result differs from its result in the run. If states are compared, a
      * command after which the replayed states differ counts as well.
      */
-    Optional<Difference> firstDifference(List<History.Entry> entries) {
+    Optional<Difference> firstDifference(List<AppliedCommands.Entry> entries) {
         List<M> replicas = createMachines();
         boolean withStates = compareStates(Optional.empty(), replicas).isEmpty();
-        for (History.Entry entry : entries) {
+        for (AppliedCommands.Entry entry : entries) {
             Optional<Difference> found = compareResults(entry, replicas);
             if (found.isEmpty() && withStates) {
                 found = compareStates(Optional.of(entry), replicas);
@@ -53,29 +53,29 @@ final class Replay<M extends StateMachine> {
         return Optional.empty();
     }
 
-    private Optional<Difference> compareResults(History.Entry entry, List<M> replicas) {
+    private Optional<Difference> compareResults(AppliedCommands.Entry entry, List<M> replicas) {
         Optional<Difference> found = Optional.empty();
         for (M machine : replicas) { // every replica applies the command, even after a difference was found
             Reply reply = Reply.of(machine, entry.command());
             if (found.isEmpty() && !reply.equals(entry.reply())) {
                 found = Optional.of(new Difference(
                         Optional.of(entry),
-                        false,
+                        /* onlyStatesDiffer= */ false,
                         entry.machineName() + " " + entry.reply()
-                                + ", a new state machine to which the same commands were applied " + reply));
+                                + ", but a new state machine that applied the same commands " + reply));
             }
         }
         return found;
     }
 
-    private Optional<Difference> compareStates(Optional<History.Entry> entry, List<M> replicas) {
+    private Optional<Difference> compareStates(Optional<AppliedCommands.Entry> entry, List<M> replicas) {
         Optional<Object> first = machines.stateOf(replicas.get(0));
         for (M machine : replicas) {
             Optional<Object> other = machines.stateOf(machine);
             if (first.isPresent() && !Objects.deepEquals(first.get(), other.orElseThrow())) {
                 return Optional.of(new Difference(
                         entry,
-                        true,
+                        /* onlyStatesDiffer= */ true,
                         "of two new state machines to which the same commands were applied, one holds "
                                 + MachineFactory.format(first.get()) + " and the other "
                                 + MachineFactory.format(other.orElseThrow())));

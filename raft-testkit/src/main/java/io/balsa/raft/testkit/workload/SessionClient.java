@@ -20,9 +20,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client that uses one session after another. It retries an unanswered command during a later {@link Call}, on that
- * call's node, sometimes while the first attempt is still pending. The client may also crash and resume as a new
- * process from its saved state, and it sometimes resends requests that completed long ago.
+ * A client that uses one session after another. It retries an unanswered command during a later
+ * {@link ClientOperation}, on that call's node, sometimes while the first attempt is still pending. The client may also
+ * crash and resume as a new process from its saved state, and it sometimes resends requests that completed long ago.
  */
 final class SessionClient {
 
@@ -71,7 +71,7 @@ final class SessionClient {
      *
      * @return whether the call was used, so that the client must not start another operation with it
      */
-    boolean maintain(Call call) {
+    boolean maintain(ClientOperation call) {
         Draws draws = call.draws();
         opening.ifPresent(channel -> channel.abandonSlowRequests(call));
         openSession.ifPresent(current -> current.channel.connectTo(call));
@@ -105,7 +105,7 @@ final class SessionClient {
         formerChannels.add(current.channel);
     }
 
-    private boolean retryKeepAliveOrEnd(OpenSession current, Call call) {
+    private boolean retryKeepAliveOrEnd(OpenSession current, ClientOperation call) {
         Draws draws = call.draws();
         if (!current.unresolved.isEmpty() && draws.chance(0.7)) {
             List<Long> numbers = List.copyOf(current.unresolved.keySet());
@@ -127,7 +127,7 @@ final class SessionClient {
         return false;
     }
 
-    private boolean open(Call call) {
+    private boolean open(ClientOperation call) {
         Draws draws = call.draws();
         ClientChannel channel = new ClientChannel(ledger, call);
         opening = Optional.of(channel);
@@ -135,7 +135,7 @@ final class SessionClient {
         long lifetimeEntries = draws.chance(0.4) ? draws.logUniform(5, 100) : draws.logUniform(500, 100_000);
         int attempts = draws.nextBoolean() ? 1 : 2 + draws.nextInt(3);
         var unused = RaftSession.open(channel, lifetimeEntries, immediateRetries(attempts))
-                .whenComplete((RaftSession session, @Nullable Throwable failure) -> ledger.check(() -> {
+                .whenComplete((RaftSession session, @Nullable Throwable failure) -> ledger.runRecordingViolation(() -> {
                     opening = Optional.empty();
                     if (failure == null) {
                         ledger.log(() -> "client " + call.client() + " has session " + session.id() + " for "
@@ -159,7 +159,7 @@ final class SessionClient {
     }
 
     /** Proposes a command in the session. */
-    void propose(PendingCommand pending, Call call) {
+    void propose(PendingCommand pending, ClientOperation call) {
         OpenSession current = openSession.orElseThrow();
         watch.onProposed(pending.command());
         boolean waits = !call.draws().chance(0.1);
@@ -175,13 +175,15 @@ final class SessionClient {
         }
     }
 
-    private void awaitOutcome(OpenSession current, long sequence, CompletableFuture<Applied> answer, Call call) {
-        var unused = answer.whenComplete((Applied applied, @Nullable Throwable failure) -> ledger.check(() -> {
-            if (!current.channel.hasEnded() && current.unresolved.containsKey(sequence)) {
-                onOutcome(current, sequence, applied, failure);
-            }
-            call.done().run();
-        }));
+    private void awaitOutcome(
+            OpenSession current, long sequence, CompletableFuture<Applied> answer, ClientOperation call) {
+        var unused = answer.whenComplete((Applied applied, @Nullable Throwable failure) ->
+                ledger.runRecordingViolation(() -> {
+                    if (!current.channel.hasEnded() && current.unresolved.containsKey(sequence)) {
+                        onOutcome(current, sequence, applied, failure);
+                    }
+                    call.done().run();
+                }));
     }
 
     private void onOutcome(OpenSession current, long sequence, @Nullable Applied applied, @Nullable Throwable failure) {
@@ -207,18 +209,19 @@ final class SessionClient {
         }
     }
 
-    private void awaitMaintenance(OpenSession current, CompletableFuture<Void> answer, Call call) {
-        var unused = answer.whenComplete((Void ignored, @Nullable Throwable failure) -> ledger.check(() -> {
-            if (failure != null) {
-                requireExpectedFailure(failure);
-                dropIfExpired(current, failure);
-            }
-            call.done().run();
-        }));
+    private void awaitMaintenance(OpenSession current, CompletableFuture<Void> answer, ClientOperation call) {
+        var unused =
+                answer.whenComplete((Void ignored, @Nullable Throwable failure) -> ledger.runRecordingViolation(() -> {
+                    if (failure != null) {
+                        requireExpectedFailure(failure);
+                        dropIfExpired(current, failure);
+                    }
+                    call.done().run();
+                }));
     }
 
     /** Simulates a crash of the client, and resumes the session from its saved state on a new channel. */
-    private void crashAndResume(OpenSession current, Call call) {
+    private void crashAndResume(OpenSession current, ClientOperation call) {
         SortedMap<Long, byte[]> unresolved = current.session.unresolved();
         if (!unresolved.keySet().equals(current.unresolved.keySet())) {
             throw new Violation(
@@ -234,7 +237,7 @@ final class SessionClient {
     }
 
     /** Sends a completed request again. */
-    private void resendCompleted(OpenSession current, Call call) {
+    private void resendCompleted(OpenSession current, ClientOperation call) {
         current.channel
                 .anyExecuted(call.draws())
                 .ifPresent(earlier -> send(
@@ -244,7 +247,7 @@ final class SessionClient {
     }
 
     /** Sends a different command with a used sequence number. */
-    private void reuseSequenceNumber(OpenSession current, Call call) {
+    private void reuseSequenceNumber(OpenSession current, ClientOperation call) {
         current.channel.anyExecuted(call.draws()).ifPresent(earlier -> {
             long sequence = earlier.sequence();
             byte[] request = new SessionRequest.Command(
@@ -254,11 +257,11 @@ final class SessionClient {
         });
     }
 
-    private void send(Call call, byte[] request, Consumer<SessionAnswer> check) {
+    private void send(ClientOperation call, byte[] request, Consumer<SessionAnswer> check) {
         var unused = call.node()
                 .sessions()
                 .propose(request.clone())
-                .whenComplete((byte[] answer, @Nullable Throwable failure) -> ledger.check(() -> {
+                .whenComplete((byte[] answer, @Nullable Throwable failure) -> ledger.runRecordingViolation(() -> {
                     if (failure == null) {
                         check.accept(SessionAnswer.decode(answer));
                     } else {

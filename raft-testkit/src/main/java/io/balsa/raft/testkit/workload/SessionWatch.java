@@ -38,7 +38,7 @@ final class SessionWatch {
         return FORBIDDEN.duplicate();
     }
 
-    /** Records the first application of a command. */
+    /** Called once per log index. Checks that the command was not applied at an earlier index, and is not forbidden. */
     void onApplied(Command command) {
         ByteBuffer bytes = ByteBuffer.wrap(command.data());
 

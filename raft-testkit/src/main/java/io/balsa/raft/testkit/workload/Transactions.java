@@ -9,6 +9,9 @@ import java.util.Map;
 /** Drives a user's {@link DurableStateMachine} as a node would. Other state machines are left alone. */
 final class Transactions {
 
+    /** Stands in for the record that a node stores with each commit. Its content does not matter here. */
+    private static final Map<Long, byte[]> ONE_RECORD = Map.of(0L, new byte[1]);
+
     private Transactions() {}
 
     /**
@@ -26,13 +29,13 @@ final class Transactions {
 
     static void commit(StateMachine machine) {
         if (machine instanceof DurableStateMachine database) {
-            database.commit(new RecordChanges(false, List.of(), Map.of(0L, new byte[1])));
+            database.commit(new RecordChanges(/* replacesAll= */ false, List.of(), ONE_RECORD));
         }
     }
 
     static void commitRestore(StateMachine machine) {
         if (machine instanceof DurableStateMachine database) {
-            database.commit(new RecordChanges(true, List.of(), Map.of(0L, new byte[1])));
+            database.commit(new RecordChanges(/* replacesAll= */ true, List.of(), ONE_RECORD));
         }
     }
 }

@@ -9,13 +9,13 @@ public interface Workload {
     StateMachine machine(int server);
 
     /** Performs one client operation. */
-    void operate(Call call);
+    void operate(ClientOperation call);
 
     /**
      * Sends many commands without waiting for their results. The server that receives them may be unable to replicate
      * them.
      */
-    void flood(Call call);
+    void flood(ClientOperation call);
 
     /** Abandons pending requests, since a session may still be waiting for a server that it no longer uses. */
     default void abandonPending() {}

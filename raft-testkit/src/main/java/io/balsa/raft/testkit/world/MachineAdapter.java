@@ -50,7 +50,7 @@ public record MachineAdapter(
     }
 
     private Optional<SnapshotWriter> snapshot() {
-        database.ifPresent(connection -> connection.requireIdle("takes a snapshot of"));
+        database.ifPresent(connection -> connection.requireIdle(/* action= */ "takes a snapshot of"));
         onCaptured.run();
         return machine.snapshot();
     }

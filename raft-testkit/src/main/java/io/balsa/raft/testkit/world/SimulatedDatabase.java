@@ -52,7 +52,7 @@ public final class SimulatedDatabase {
 
     private record Transaction(SnapshotWriter data, RecordChanges changes) {}
 
-    private static final RecordChanges DROP_RECORDS = new RecordChanges(true, List.of(), Map.of());
+    private static final RecordChanges DROP_RECORDS = new RecordChanges(/* replacesAll= */ true, List.of(), Map.of());
 
     private final List<Transaction> transactions = new ArrayList<>();
     private final Draws draws;
@@ -180,6 +180,7 @@ public final class SimulatedDatabase {
             state = State.APPLYING;
         }
 
+        /** Checks that no transaction or restore is open. {@code action} is the verb phrase of the violation's text. */
         public void requireIdle(String action) {
             require(state == State.IDLE, action);
         }

@@ -62,7 +62,7 @@ public final class SimulatedNetwork {
     private static final int KINDS = 32;
     // A fate is drawn per message kind. These two codes give a fate to events that are not Raft messages.
     private static final int OPAQUE_FRAME = 0; // a frame that the watcher does not see
-    private static final int END_OF_PROCESS = 15; // a process exit closes its connections
+    private static final int END_OF_PROCESS = 15; // a process exit; it shares this code with RepairRequest
     private static final int FIRST_NODE_MESSAGE_KIND = 64; // the first kind that is not a Raft message; see NodeMessage
 
     private final World world;
@@ -242,10 +242,9 @@ public final class SimulatedNetwork {
             byKind = new long[KINDS];
             sentCounts[link] = byKind;
         }
-        return fates.fate(
-                link,
-                kind,
-                ++byKind[kind < FIRST_NODE_MESSAGE_KIND ? kind : kind - FIRST_NODE_MESSAGE_KIND + KINDS / 2]);
+        // Raft messages are counted in the lower half of the array, and node messages in the upper half.
+        int slot = kind < FIRST_NODE_MESSAGE_KIND ? kind : kind - FIRST_NODE_MESSAGE_KIND + KINDS / 2;
+        return fates.fate(link, kind, ++byKind[slot]);
     }
 
     /** Sends a frame that is subject to the same faults as a message, but is not shown to the watcher. */

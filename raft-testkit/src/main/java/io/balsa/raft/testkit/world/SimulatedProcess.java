@@ -54,7 +54,7 @@ public abstract class SimulatedProcess implements WorldScheduler.Timing {
     }
 
     /** Performs one disk operation on behalf of the application, so that an armed fault can hit it. */
-    public final void touchDisk() {
+    public final void passDiskFaultPoint() {
         try {
             disk.list();
         } catch (IOException e) {

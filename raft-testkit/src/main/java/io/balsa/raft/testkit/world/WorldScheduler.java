@@ -31,7 +31,7 @@ public final class WorldScheduler implements AgentScheduler {
         }
 
         /** Called when a pause delays a duty cycle by this much. */
-        default void onLate(Agent agent, long nanos) {}
+        default void onDelayedByPause(Agent agent, long nanos) {}
     }
 
     private final World world;
@@ -137,7 +137,7 @@ public final class WorldScheduler implements AgentScheduler {
         private void run() {
             long blockedNanos = timing.blockedUntilNanos(agent) - world.nowNanos();
             if (blockedNanos > 0) {
-                timing.onLate(agent, blockedNanos);
+                timing.onDelayedByPause(agent, blockedNanos);
                 if (cycle != null) {
                     cycle.cancel();
                 }

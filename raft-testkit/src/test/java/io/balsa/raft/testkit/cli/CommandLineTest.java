@@ -147,14 +147,24 @@ class CommandLineTest {
     @DisplayName("shows progress in one updating line on a terminal, otherwise every ten seconds")
     void showsProgress() {
         var result = new SweepResult(
-                5, new SweepResult.Volume(9_000_000_000L, 1, 1, 1, 1), new Coverage(), List.of(), 11_000_000_000L, 1);
+                5,
+                new SweepResult.Volume(
+                        /* simulatedNanos= */ 9_000_000_000L,
+                        /* events= */ 1,
+                        /* operations= */ 1,
+                        /* scheduledFaults= */ 1,
+                        /* crashes= */ 1),
+                new Coverage(),
+                List.of(),
+                11_000_000_000L,
+                1);
 
-        Progress onTerminal = new Progress(new PrintWriter(err), 10, true);
+        Progress onTerminal = new Progress(new PrintWriter(err), 10, /* terminal= */ true);
         onTerminal.show(result);
         onTerminal.clear();
         assertThat(err.toString()).isEqualTo("\r\033[K5 of 10 seeds, 11 s, 0 violations, 1 simulated s per s\r\033[K");
 
-        Progress inAFile = new Progress(new PrintWriter(out), 10, false);
+        Progress inAFile = new Progress(new PrintWriter(out), 10, /* terminal= */ false);
         inAFile.show(result);
         inAFile.show(result);
         assertThat(lines()).containsExactly("5 of 10 seeds, 11 s, 0 violations, 1 simulated s per s");

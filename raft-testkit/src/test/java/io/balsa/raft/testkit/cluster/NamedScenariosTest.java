@@ -42,9 +42,16 @@ class NamedScenariosTest {
                         .build(),
                 Set.of(),
                 NetworkProfile.RELIABLE,
-                new RunTiming(40 * SECOND, SECOND, 4, SECOND / 20, 0, false, false),
-                100,
-                new Plan.Sizes(64 << 10, 0),
+                new RunTiming(
+                        /* chaosNanos= */ 40 * SECOND,
+                        SECOND,
+                        /* clients= */ 4,
+                        SECOND / 20,
+                        /* sessionPercent= */ 0,
+                        /* quietTail= */ false,
+                        /* checksStability= */ false),
+                /* driftPpm= */ 100,
+                new Plan.Sizes(/* segmentBytes= */ 64 << 10, /* paddingBytes= */ 0),
                 OperatorProfile.NONE,
                 Set.of());
     }

@@ -22,7 +22,7 @@ final class AlteredState {
     List<LogPosition> termStarts;
     List<LogEntry> memberships;
     Optional<SnapshotInfo> snapshot;
-    Optional<LogPosition> promised = Optional.empty(); // defaults to the last position
+    Optional<LogPosition> promised = Optional.empty(); // the log's end before corruption; by default, last
 
     private AlteredState(StoredState state) {
         identity = state.identity();

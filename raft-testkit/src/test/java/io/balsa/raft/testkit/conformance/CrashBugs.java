@@ -237,9 +237,9 @@ final class CrashBugs {
         void on(Disk disk) throws IOException;
     }
 
-    private static void runUnchecked(Disk disk, DiskAction runUnchecked) {
+    private static void runUnchecked(Disk disk, DiskAction action) {
         try {
-            runUnchecked.on(disk);
+            action.on(disk);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

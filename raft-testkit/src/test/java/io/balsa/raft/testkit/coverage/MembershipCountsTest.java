@@ -36,13 +36,13 @@ class MembershipCountsTest {
     }
 
     private void commits(long leader, long term, EntryRun run) {
-        cluster.ready(leader, LEADER, term).append(run).commit(run.lastIndex()).unsynced();
+        cluster.ready(leader, LEADER, term).append(run).commit(run.lastIndex()).runWithoutSync();
     }
 
     @Test
     @DisplayName("single-voter changes, promotions and demotions, but not the recording of a store id")
     void singleVoterChanges() {
-        cluster.ready(1, LEADER, 1).roleChanged().unsynced();
+        cluster.ready(1, LEADER, 1).roleChanged().runWithoutSync();
         Membership withLearner = members(ALL_FIVE, NO_SERVERS, new long[] {6});
         commits(1, 1, membershipEntry(1, 1, withLearner));
         commits(1, 1, membershipEntry(2, 1, members(new long[] {1, 2, 3, 4, 5, 6}, NO_SERVERS, NO_SERVERS)));
@@ -65,7 +65,7 @@ class MembershipCountsTest {
     @Test
     @DisplayName("joint phases, and those that outlived their leader")
     void joint() {
-        cluster.ready(1, LEADER, 1).roleChanged().unsynced();
+        cluster.ready(1, LEADER, 1).roleChanged().runWithoutSync();
         commits(1, 1, membershipEntry(1, 1, members(new long[] {1, 2, 3}, ALL_FIVE, new long[] {4, 5})));
         commits(1, 1, membershipEntry(2, 1, members(new long[] {1, 2, 3}, NO_SERVERS, new long[] {4, 5})));
         assertThat(count(Counter.JOINT_SURVIVED)).isZero();
@@ -77,7 +77,7 @@ class MembershipCountsTest {
                 .append(entries(1, 2, 1))
                 .append(joint)
                 .commit(3)
-                .unsynced();
+                .runWithoutSync();
         commits(2, 2, membershipEntry(4, 2, members(ALL_FIVE, NO_SERVERS, NO_SERVERS)));
 
         assertThat(count(Counter.JOINT_ENTERED)).isEqualTo(2);
@@ -91,19 +91,19 @@ class MembershipCountsTest {
     @Test
     @DisplayName("leaders that removed themselves, and removed servers that keep campaigning")
     void removed() {
-        cluster.ready(1, LEADER, 1).roleChanged().unsynced();
+        cluster.ready(1, LEADER, 1).roleChanged().runWithoutSync();
         EntryRun removal = membershipEntry(1, 1, members(new long[] {2, 3, 4, 5}, NO_SERVERS, NO_SERVERS));
-        cluster.ready(1, LEADER, 1).append(removal).unsynced();
+        cluster.ready(1, LEADER, 1).append(removal).runWithoutSync();
         PreVote preVote = new PreVote(1, NodeId.of(1), NodeId.of(2), new LogPosition(1, 1));
-        cluster.ready(1, LEADER, 1).send(preVote).unsynced(); // not committed yet
+        cluster.ready(1, LEADER, 1).send(preVote).runWithoutSync(); // not committed yet
         assertThat(count(Counter.REMOVED_SHOUTED)).isZero();
 
-        cluster.ready(1, LEARNER, 1).commit(1).roleChanged().unsynced();
+        cluster.ready(1, LEARNER, 1).commit(1).roleChanged().runWithoutSync();
         assertThat(count(Counter.LEADERS_REMOVED)).isEqualTo(1);
         assertThat(count(Counter.CHECK_QUORUM_STEP_DOWNS)).isZero();
 
-        cluster.ready(1, FOLLOWER, 1).commit(1).send(preVote).send(preVote).unsynced();
-        cluster.ready(6, FOLLOWER, 1).send(preVote).unsynced(); // never was a member
+        cluster.ready(1, FOLLOWER, 1).commit(1).send(preVote).send(preVote).runWithoutSync();
+        cluster.ready(6, FOLLOWER, 1).send(preVote).runWithoutSync(); // never was a member
         assertThat(count(Counter.REMOVED_SHOUTED)).isEqualTo(1);
     }
 
@@ -114,11 +114,11 @@ class MembershipCountsTest {
                 .append(entries(1, 1, 1))
                 .append(membershipEntry(2, 1, members(ALL_FIVE, NO_SERVERS, new long[] {6})))
                 .append(entries(3, 4, 1))
-                .unsynced();
-        cluster.ready(1, FOLLOWER, 2).append(entries(4, 4, 2)).unsynced();
+                .runWithoutSync();
+        cluster.ready(1, FOLLOWER, 2).append(entries(4, 4, 2)).runWithoutSync();
         assertThat(count(Counter.TRUNCATIONS_OF_MEMBERSHIP)).isZero();
 
-        cluster.ready(1, FOLLOWER, 3).append(entries(2, 2, 3)).unsynced();
+        cluster.ready(1, FOLLOWER, 3).append(entries(2, 2, 3)).runWithoutSync();
         assertThat(count(Counter.TRUNCATIONS_OF_MEMBERSHIP)).isEqualTo(1);
         assertThat(count(Counter.TRUNCATIONS)).isEqualTo(2);
     }
@@ -130,7 +130,7 @@ class MembershipCountsTest {
                 .notice(new Notice.TransferDone(1, NodeId.of(2)))
                 .notice(new Notice.ChangeRefused(2, ChangeRefusal.TRANSFER_TIMED_OUT))
                 .notice(new Notice.ChangeRefused(3, ChangeRefusal.NOT_LEADER))
-                .unsynced();
+                .runWithoutSync();
 
         assertThat(count(Counter.TRANSFERS)).isEqualTo(1);
         assertThat(count(Counter.TRANSFERS_ABORTED)).isEqualTo(1);
@@ -140,6 +140,6 @@ class MembershipCountsTest {
     @Test
     @DisplayName("only known servers, and throws for an id outside the cluster's range")
     void rejectsUnknownServers() {
-        assertThatThrownBy(() -> cluster.ready(8, FOLLOWER, 1).unsynced()).isInstanceOf(RuntimeException.class);
+        assertThatThrownBy(() -> cluster.ready(8, FOLLOWER, 1).runWithoutSync()).isInstanceOf(RuntimeException.class);
     }
 }

@@ -25,7 +25,7 @@ class SessionCountsTest {
     @Test
     @DisplayName("counts each entry once, however many servers apply it")
     void countsEachOnce() {
-        SessionAnswer repeated = new SessionAnswer.Executed(2, 1, true, new byte[1]);
+        SessionAnswer repeated = new SessionAnswer.Executed(2, 1, /* repeated= */ true, new byte[1]);
         applies(3, repeated);
         applies(3, repeated);
         applies(5, repeated);
@@ -38,7 +38,7 @@ class SessionCountsTest {
     @DisplayName("counts a suppressed duplicate only if the command was executed before")
     void countsOnlyRepetitionsAsDuplicates() {
         applies(1, new SessionAnswer.Opened(1));
-        applies(2, new SessionAnswer.Executed(2, 1, false, new byte[1]));
+        applies(2, new SessionAnswer.Executed(2, 1, /* repeated= */ false, new byte[1]));
         applies(3, new SessionAnswer.Refused(SessionRefusal.SEQUENCE_REUSED));
         assertThat(coverage.of(Counter.DUPLICATES_SUPPRESSED)).isZero();
 
@@ -52,7 +52,7 @@ class SessionCountsTest {
         applies(1, new SessionAnswer.Opened(1));
         applies(2, new SessionAnswer.KeptAlive());
         applies(3, new SessionAnswer.Closed());
-        applies(4, new SessionAnswer.Executed(4, 1, false, new byte[0]));
+        applies(4, new SessionAnswer.Executed(4, 1, /* repeated= */ false, new byte[0]));
         applies(5, new SessionAnswer.ResultDropped(4, 1));
         long index = 6;
         for (SessionRefusal reason : SessionRefusal.values()) {

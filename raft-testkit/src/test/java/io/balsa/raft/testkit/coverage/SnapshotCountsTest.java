@@ -35,7 +35,12 @@ class SnapshotCountsTest {
     }
 
     private SnapshotInfo snapshot(long index, long term) {
-        return new SnapshotInfo(new LogPosition(index, term), 0, cluster.membership, 20, 1);
+        return new SnapshotInfo(
+                new LogPosition(index, term),
+                /* membershipIndex= */ 0,
+                cluster.membership,
+                /* sizeBytes= */ 20,
+                /* checksum= */ 1);
     }
 
     private InstallSnapshot chunk(long term, NodeId from, SnapshotInfo snapshot, int offset, int length) {
@@ -48,7 +53,7 @@ class SnapshotCountsTest {
                 .roleChanged()
                 .append(entries(1, index, 1))
                 .commit(index)
-                .unsynced();
+                .runWithoutSync();
     }
 
     @Test
@@ -58,8 +63,8 @@ class SnapshotCountsTest {
         RaftCore core = cluster.core(3, 1, 0);
         cluster.watch.onStep(N1, core, new Input.SnapshotTaken(snapshot(5, 1), 0, 0));
         cluster.watch.onStep(N3, core, new Input.SnapshotReceived(snapshot(5, 1)));
-        cluster.ready(3, FOLLOWER, 1).install(snapshot(5, 1)).commit(5).synced();
-        cluster.ready(3, FOLLOWER, 1).append(entries(6, 9, 1)).commit(9).synced();
+        cluster.ready(3, FOLLOWER, 1).install(snapshot(5, 1)).commit(5).runAndSync();
+        cluster.ready(3, FOLLOWER, 1).append(entries(6, 9, 1)).commit(9).runAndSync();
 
         assertThat(count(Counter.SNAPSHOTS_TAKEN)).isEqualTo(1);
         assertThat(count(Counter.SNAPSHOTS_INSTALLED)).isEqualTo(1);
@@ -162,7 +167,7 @@ class SnapshotCountsTest {
         SnapshotInfo snapshot = snapshot(trailingEntries + 9, 1);
         cluster.watch.onSnapshotPublished(N1, snapshot);
         cluster.watch.onStep(N1, cluster.core(1, 1, 0), new Input.SnapshotTaken(snapshot, trailingEntries, 0));
-        cluster.ready(1, LEADER, 1).compactTo(9).commit(trailingEntries + 9).unsynced();
+        cluster.ready(1, LEADER, 1).compactTo(9).commit(trailingEntries + 9).runWithoutSync();
         assertThat(cluster.watch.isLogTruncationPending(N1)).isTrue();
         cluster.watch.onLogPrefixDropped(N1);
         cluster.watch.onCrash(N1);

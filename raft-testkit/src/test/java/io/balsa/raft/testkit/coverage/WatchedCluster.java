@@ -143,14 +143,14 @@ final class WatchedCluster {
         }
 
         /** Passes the Ready to the watch, without making it durable. */
-        void unsynced() {
+        void runWithoutSync() {
             long number = ++readyNumbers[(int) id.value()];
             watch.onReady(
                     id,
                     new Ready(
                             number,
                             messages,
-                            new Ready.Metadata(state, false),
+                            new Ready.Metadata(state, /* endsRepair= */ false),
                             entries,
                             List.of(),
                             List.of(),
@@ -161,8 +161,8 @@ final class WatchedCluster {
         }
 
         /** Passes the Ready to the watch, and reports it as durable. */
-        void synced() {
-            unsynced();
+        void runAndSync() {
+            runWithoutSync();
             watch.onDurable(id, readyNumbers[(int) id.value()]);
         }
     }
@@ -178,8 +178,16 @@ final class WatchedCluster {
         NodeIdentity identity = new NodeIdentity("watched", NodeId.of(id), id);
         StoredState stored = new StoredState(
                 identity, membership, new HardState(term, Optional.empty()), LogPosition.ZERO, last, starts, List.of());
-        SendWindow window = new SendWindow(16, 1 << 16, 4096);
-        CoreSettings settings = new CoreSettings(TIMEOUT, TIMEOUT / 10, true, true, 1024, window, 1 << 16, 1 << 16);
+        SendWindow window = new SendWindow(/* maxMessages= */ 16, /* maxEntries= */ 1 << 16, /* maxBytes= */ 4096);
+        CoreSettings settings = new CoreSettings(
+                /* electionTimeoutNanos= */ TIMEOUT,
+                /* heartbeatIntervalNanos= */ TIMEOUT / 10,
+                /* preVote= */ true,
+                /* checkQuorum= */ true,
+                /* maxBatchBytes= */ 1024,
+                window,
+                /* maxUncommittedBytes= */ 1 << 16,
+                /* recentBytes= */ 1 << 16);
         return new RaftCore(NodeId.of(id), settings, stored, new Draws(id), 0);
     }
 

@@ -8,35 +8,38 @@ import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Corrupts the only snapshot that tells a former sole voter of its peers. */
+/**
+ * Grows a group from one voter to several, then corrupts the first voter's newest snapshot. That snapshot is the
+ * voter's only record of the other voters.
+ */
 final class GrownGroupTest {
 
     private final HostCluster cluster = new HostCluster(
             Plan.basic(1), Optional.empty(), hosts -> timeoutNanos -> new EmbeddedClient(hosts, timeoutNanos));
     private final SimulatedGroup group = ServerEpisodes.pickReplicated(cluster);
-    private SimulatedReplica founder;
+    private SimulatedReplica formerSoleVoter;
 
     @BeforeEach
     void growFromOneVoter() {
         cluster.bootstrap();
         cluster.settle();
-        founder = group.awaitLeader(group.hosts);
-        for (SimulatedHost other : group.without(founder.host)) {
+        formerSoleVoter = group.awaitLeader(group.hosts);
+        for (SimulatedHost other : group.without(formerSoleVoter.host)) {
             group.retryUntilDone(group.hosts, leader -> leader.node.membership().demote(other.number));
         }
         writeAndCompact();
-        group.without(founder.host).forEach(group::promote);
+        group.without(formerSoleVoter.host).forEach(group::promote);
         cluster.settle();
         writeAndCompact();
-        assertThat(founder.isAloneInPreviousSnapshot()).isTrue();
-        founder.host.close(); // makes the compaction durable
+        assertThat(formerSoleVoter.isSoleVoterInPreviousSnapshot()).isTrue();
+        formerSoleVoter.host.close(); // makes the compaction durable
     }
 
     @Test
     void corruptContentsAreRepairedFromPeers() {
-        HostFiles.FlippedBit bit = founder.host.files().flipSnapshotBit(group, size -> 520);
+        HostFiles.FlippedBit bit = formerSoleVoter.host.files().flipSnapshotBit(group, size -> 520);
 
-        boolean refused = new StorageEpisodes(cluster).restoreIfRefused(group, founder, bit);
+        boolean refused = new StorageEpisodes(cluster).restoreIfRefused(group, formerSoleVoter, bit);
         cluster.settle();
 
         assertThat(refused).isFalse();
@@ -45,9 +48,9 @@ final class GrownGroupTest {
 
     @Test
     void aCorruptHeaderIsRefusedAndLosesNothing() {
-        HostFiles.FlippedBit bit = founder.host.files().flipSnapshotBit(group, size -> 100);
+        HostFiles.FlippedBit bit = formerSoleVoter.host.files().flipSnapshotBit(group, size -> 100);
 
-        boolean refused = new StorageEpisodes(cluster).restoreIfRefused(group, founder, bit);
+        boolean refused = new StorageEpisodes(cluster).restoreIfRefused(group, formerSoleVoter, bit);
         cluster.settle();
 
         assertThat(refused).isTrue();
@@ -57,6 +60,6 @@ final class GrownGroupTest {
     private void writeAndCompact() {
         group.retryUntilDone(group.hosts, group::write);
         group.awaitQuiescence();
-        group.retryUntilDone(group.hosts, leader -> founder.node.compact());
+        group.retryUntilDone(group.hosts, leader -> formerSoleVoter.node.compact());
     }
 }

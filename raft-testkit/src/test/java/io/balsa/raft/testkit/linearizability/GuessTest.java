@@ -55,7 +55,7 @@ class GuessTest {
     @Test
     @DisplayName("is ignored by a plain search")
     void isIgnoredBySearch() {
-        assertThat(LinearizabilityChecker.search(history(true), new RegisterModel(), LIMIT))
+        assertThat(LinearizabilityChecker.search(history(/* withHints= */ true), new RegisterModel(), LIMIT))
                 .isInstanceOf(Verdict.Inconclusive.class);
     }
 

@@ -22,8 +22,22 @@ class HistoryTest {
 
         assertThat(history.operations())
                 .containsExactly(
-                        new Operation<>("a", "ask", Optional.of("no"), 1, 4, 10, 20),
-                        new Operation<>("b", "ask", Optional.of("yes"), 2, 3, 10, 20));
+                        new Operation<>(
+                                "a",
+                                "ask",
+                                Optional.of("no"),
+                                /* begin= */ 1,
+                                /* end= */ 4,
+                                /* invokedAt= */ 10,
+                                /* returnedAt= */ 20),
+                        new Operation<>(
+                                "b",
+                                "ask",
+                                Optional.of("yes"),
+                                /* begin= */ 2,
+                                /* end= */ 3,
+                                /* invokedAt= */ 10,
+                                /* returnedAt= */ 20));
     }
 
     @Test
@@ -96,6 +110,14 @@ class HistoryTest {
 
         history.complete(id, "yes", 10);
 
-        assertThat(history.operations()).containsExactly(new Operation<>("a", "ask", Optional.of("yes"), 1, 2, 10, 10));
+        assertThat(history.operations())
+                .containsExactly(new Operation<>(
+                        "a",
+                        "ask",
+                        Optional.of("yes"),
+                        /* begin= */ 1,
+                        /* end= */ 2,
+                        /* invokedAt= */ 10,
+                        /* returnedAt= */ 10));
     }
 }

@@ -149,7 +149,11 @@ class RandomHistoriesTest {
     private static void eachSmallHistory(int keys, BiConsumer<Long, List<Operation<Input, Output>>> check) {
         for (long seed = FIRST_SEED; seed < FIRST_SEED + SMALL_HISTORIES; seed++) {
             Draws draws = new Draws(seed);
-            Shape shape = new Shape(2 + draws.nextInt(2), keys, 2, 0.3 * draws.nextInt(3) / 2);
+            Shape shape = new Shape(
+                    /* clients= */ 2 + draws.nextInt(2),
+                    keys,
+                    /* values= */ 2,
+                    /* unknownShare= */ 0.3 * draws.nextInt(3) / 2);
             List<Operation<Input, Output>> operations = new AtomicRegisters(draws, shape).run(1 + draws.nextInt(6));
             int randomizedResponses = draws.nextInt(6);
             for (int i = 0; i < randomizedResponses; i++) {

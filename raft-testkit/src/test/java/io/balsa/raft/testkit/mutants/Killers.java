@@ -53,7 +53,9 @@ final class Killers {
         return killers.getOrDefault(mutant.name(), Killer.NONE);
     }
 
-    /** The seed at which the search for this mutant begins: its recorded killer, or else 1. */
+    /**
+     * The seed at which the search for this mutant begins: the seed that last killed it, or 1 if no seed is recorded.
+     */
     long firstSeed(Mutant mutant) {
         return of(mutant).seed.orElse(1L);
     }

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 @DisplayName("Entries that a follower has acknowledged (invariant D9)")
 class AcknowledgedTailTest {
 
-    private final ScriptedCluster cluster = ScriptedCluster.of(3, 0);
+    private final ScriptedCluster cluster = ScriptedCluster.ofVoters(3);
 
     @BeforeEach
     void acknowledgesFour() {
@@ -27,7 +27,7 @@ class AcknowledgedTailTest {
     @Test
     @DisplayName("must not be truncated by a late request of the same leader")
     void lateRequest() {
-        assertViolates("D9", () -> cluster.step(N2).appends(entries(2, 3, 1)).unsynced());
+        assertViolates("D9", () -> cluster.step(N2).appends(entries(2, 3, 1)).runWithoutSync());
     }
 
     @Test
@@ -35,7 +35,7 @@ class AcknowledgedTailTest {
     void afterRestart() {
         cluster.restarts(N2, ScriptedCluster.state(1, N1), ScriptedCluster.noOp(1, 1), entries(2, 4, 1));
 
-        assertViolates("D9", () -> cluster.step(N2).endsAt(3).unsynced());
+        assertViolates("D9", () -> cluster.step(N2).endsAt(3).runWithoutSync());
     }
 
     @Test

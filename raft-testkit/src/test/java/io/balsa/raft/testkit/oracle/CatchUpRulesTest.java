@@ -67,7 +67,7 @@ class CatchUpRulesTest {
     }
 
     private void reportsLossAfter(long last) {
-        leaderReceives(new AppendEntriesRejected(2, N2, N1, 10, new LogPosition(last, 1), true));
+        leaderReceives(new AppendEntriesRejected(2, N2, N1, 10, new LogPosition(last, 1), /* lost= */ true));
     }
 
     private void promote() {
@@ -80,7 +80,12 @@ class CatchUpRulesTest {
                         List.of(run),
                         List.of(),
                         List.of(),
-                        new Ready.Status(RaftRole.LEADER, 2, Optional.of(N1), 0, 10)),
+                        new Ready.Status(
+                                RaftRole.LEADER,
+                                /* term= */ 2,
+                                Optional.of(N1),
+                                /* commitIndex= */ 0,
+                                /* lastIndex= */ 10)),
                 id -> id.equals(N1) ? leader : learner);
     }
 

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 @DisplayName("The oracle's durability checks")
 class DurabilityOracleTest {
 
-    private final ScriptedCluster cluster = ScriptedCluster.of(3, 0);
+    private final ScriptedCluster cluster = ScriptedCluster.ofVoters(3);
 
     /** Server 1 leads term 2; its no-op is on its disk. */
     @BeforeEach
@@ -43,22 +43,22 @@ class DurabilityOracleTest {
         @Test
         @DisplayName("reject a term that goes back")
         void termGoesBack() {
-            assertViolates("D1", () -> cluster.step(N2).term(1).unsynced());
+            assertViolates("D1", () -> cluster.step(N2).term(1).runWithoutSync());
         }
 
         @Test
         @DisplayName("reject a write of a term lower than the previous one")
         void lowerTermIsWritten() {
-            assertViolates("D1", () -> cluster.step(N2).votes(1, N3).term(2).unsynced());
+            assertViolates("D1", () -> cluster.step(N2).votes(1, N3).term(2).runWithoutSync());
         }
 
         @Test
         @DisplayName("reject a commit index that goes back")
         void commitGoesBack() {
             cluster.replicate(noOp(1, 2), N2);
-            cluster.step(N1).commits(1).unsynced();
+            cluster.step(N1).commits(1).runWithoutSync();
 
-            assertViolates("D1", () -> cluster.step(N1).commits(0).unsynced());
+            assertViolates("D1", () -> cluster.step(N1).commits(0).runWithoutSync());
         }
 
         @Test
@@ -75,7 +75,7 @@ class DurabilityOracleTest {
         @Test
         @DisplayName("reject a second vote in a term")
         void votesTwice() {
-            assertViolates("D2", () -> cluster.step(N2).votes(2, N3).unsynced());
+            assertViolates("D2", () -> cluster.step(N2).votes(2, N3).runWithoutSync());
         }
 
         @Test
@@ -94,21 +94,21 @@ class DurabilityOracleTest {
         @Test
         @DisplayName("reject a granted vote that is not on the disk")
         void vote() {
-            cluster.step(N3).votes(2, N1).unsynced();
+            cluster.step(N3).votes(2, N1).runWithoutSync();
 
-            assertViolates("D3", () -> cluster.oracle.onSent(new RequestVoteReply(2, N3, N1, true)));
+            assertViolates("D3", () -> cluster.oracle.onSent(new RequestVoteReply(2, N3, N1, /* granted= */ true)));
         }
 
         @Test
         @DisplayName("reject a granted vote when the disk holds a vote for another candidate")
         void otherVote() {
-            assertViolates("D3", () -> cluster.oracle.onSent(new RequestVoteReply(2, N2, N3, true)));
+            assertViolates("D3", () -> cluster.oracle.onSent(new RequestVoteReply(2, N2, N3, /* granted= */ true)));
         }
 
         @Test
         @DisplayName("reject a vote request before the candidate's own vote is on disk")
         void voteRequestBeforeSync() {
-            cluster.step(N3).votes(3, N3).unsynced();
+            cluster.step(N3).votes(3, N3).runWithoutSync();
 
             assertViolates("D3", () -> cluster.oracle.onSent(new RequestVote(3, N3, N1, END)));
         }
@@ -116,9 +116,9 @@ class DurabilityOracleTest {
         @Test
         @DisplayName("reject a vote or append reply in a term that is not on disk")
         void term() {
-            cluster.step(N3).votes(2, N1).unsynced();
+            cluster.step(N3).votes(2, N1).runWithoutSync();
 
-            assertViolates("D3", () -> cluster.oracle.onSent(new RequestVoteReply(2, N3, N2, false)));
+            assertViolates("D3", () -> cluster.oracle.onSent(new RequestVoteReply(2, N3, N2, /* granted= */ false)));
             assertViolates(
                     "D3", () -> cluster.oracle.onSent(new AppendEntriesRejected(2, N3, N1, 1, LogPosition.ZERO)));
             assertViolates("D3", () -> cluster.oracle.onSent(new AppendEntriesAccepted(2, N3, N1, 0)));
@@ -127,7 +127,7 @@ class DurabilityOracleTest {
         @Test
         @DisplayName("reject an acknowledgement of entries that are not on the disk")
         void entriesAreMissing() {
-            cluster.step(N2).appends(noOp(1, 2)).unsynced();
+            cluster.step(N2).appends(noOp(1, 2)).runWithoutSync();
 
             assertViolates("D3", () -> cluster.oracle.onSent(new AppendEntriesAccepted(2, N2, N1, 1)));
         }
@@ -135,7 +135,7 @@ class DurabilityOracleTest {
         @Test
         @DisplayName("reject an acknowledgement of entries that differ from the leader's")
         void entriesDiffer() {
-            cluster.step(N2).appends(entry(1, 1, "old")).synced();
+            cluster.step(N2).appends(entry(1, 1, "old")).runAndSync();
 
             assertViolates("D3", () -> cluster.oracle.onSent(new AppendEntriesAccepted(2, N2, N1, 1)));
         }
@@ -143,33 +143,33 @@ class DurabilityOracleTest {
         @Test
         @DisplayName("reject a core that considers entries durable too early")
         void durableTooEarly() {
-            cluster.step(N1).appends(entry(2, 2, "x")).unsynced();
+            cluster.step(N1).appends(entry(2, 2, "x")).runWithoutSync();
 
-            assertViolates("D3", () -> cluster.step(N1).believesDurable(2).unsynced());
+            assertViolates("D3", () -> cluster.step(N1).believesDurable(2).runWithoutSync());
         }
 
         @Test
         @DisplayName("reject a core that mistakes replaced entries on disk for its current ones")
         void replacedOnDisk() {
-            cluster.step(N2).appends(entry(1, 1, "old")).synced();
-            cluster.step(N2).appends(noOp(1, 2)).unsynced();
+            cluster.step(N2).appends(entry(1, 1, "old")).runAndSync();
+            cluster.step(N2).appends(noOp(1, 2)).runWithoutSync();
 
-            assertViolates("D3", () -> cluster.step(N2).believesDurable(1).unsynced());
+            assertViolates("D3", () -> cluster.step(N2).believesDurable(1).runWithoutSync());
         }
 
         @Test
         @DisplayName("accept messages whose state is on disk, and messages that need no durable state")
         void allowed() {
             cluster.replicate(noOp(1, 2), N2);
-            cluster.step(N3).votes(7, N3).unsynced();
+            cluster.step(N3).votes(7, N3).runWithoutSync();
 
             assertThatCode(() -> {
                         cluster.oracle.onSent(new RequestVote(2, N1, N2, LogPosition.ZERO));
-                        cluster.oracle.onSent(new RequestVoteReply(2, N2, N1, true));
+                        cluster.oracle.onSent(new RequestVoteReply(2, N2, N1, /* granted= */ true));
                         cluster.oracle.onSent(new AppendEntriesAccepted(2, N2, N1, 1));
                         cluster.oracle.onSent(new HeartbeatReply(7, N3, N1, 1));
                         cluster.oracle.onSent(new PreVote(7, N3, N1, END));
-                        cluster.oracle.onSent(new PreVoteReply(7, N3, N1, 7, true));
+                        cluster.oracle.onSent(new PreVoteReply(7, N3, N1, 7, /* granted= */ true));
                     })
                     .doesNotThrowAnyException();
         }
@@ -193,7 +193,7 @@ class DurabilityOracleTest {
         void areReplaced() {
             cluster.replicate(noOp(1, 2), N2);
             cluster.oracle.onSent(new AppendEntriesAccepted(2, N2, N1, 1));
-            cluster.step(N2).votes(3, N3).appends(entry(1, 3, "later")).unsynced();
+            cluster.step(N2).votes(3, N3).appends(entry(1, 3, "later")).runWithoutSync();
 
             assertThatCode(() -> {
                         cluster.restarts(N2, state(3, N3), entry(1, 3, "later"));
@@ -211,46 +211,46 @@ class DurabilityOracleTest {
         @DisplayName("reject committed entries that are replaced")
         void replacesCommitted() {
             cluster.replicate(noOp(1, 2), N2);
-            cluster.step(N1).commits(1).unsynced();
-            cluster.step(N2).commits(1).unsynced();
+            cluster.step(N1).commits(1).runWithoutSync();
+            cluster.step(N2).commits(1).runWithoutSync();
 
             assertViolates(
                     "D5",
-                    () -> cluster.step(N2).term(3).appends(entry(1, 3, "y")).unsynced());
+                    () -> cluster.step(N2).term(3).appends(entry(1, 3, "y")).runWithoutSync());
         }
 
         @Test
         @DisplayName("reject a gap in a log")
         void gap() {
             assertViolates(
-                    "D6", () -> cluster.step(N2).appends(entry(2, 2, "x")).unsynced());
+                    "D6", () -> cluster.step(N2).appends(entry(2, 2, "x")).runWithoutSync());
         }
 
         @Test
         @DisplayName("reject an entry of a lower term than the one before it")
         void termsGoBack() {
-            cluster.step(N2).appends(noOp(1, 2)).unsynced();
+            cluster.step(N2).appends(noOp(1, 2)).runWithoutSync();
 
             assertViolates(
-                    "D6", () -> cluster.step(N2).appends(entry(2, 1, "x")).unsynced());
+                    "D6", () -> cluster.step(N2).appends(entry(2, 1, "x")).runWithoutSync());
         }
 
         @Test
         @DisplayName("reject an entry of a term that the server has not seen")
         void entryOfAFutureTerm() {
-            assertViolates("D6", () -> cluster.step(N2).appends(noOp(1, 3)).unsynced());
+            assertViolates("D6", () -> cluster.step(N2).appends(noOp(1, 3)).runWithoutSync());
         }
 
         @Test
         @DisplayName("reject a commit index past the end of the log")
         void commitsPastTheEnd() {
-            assertViolates("D6", () -> cluster.step(N2).commits(1).unsynced());
+            assertViolates("D6", () -> cluster.step(N2).commits(1).runWithoutSync());
         }
 
         @Test
         @DisplayName("reject a log whose end differs from what was written")
         void lastIndexDiffers() {
-            assertViolates("D6", () -> cluster.step(N2).endsAt(1).unsynced());
+            assertViolates("D6", () -> cluster.step(N2).endsAt(1).runWithoutSync());
         }
     }
 
@@ -260,8 +260,8 @@ class DurabilityOracleTest {
 
         @BeforeEach
         void write() {
-            cluster.step(N1).appends(entries(2, 3, 2)).synced();
-            cluster.step(N1).appends(entries(4, 5, 2), entry(6, 2, "x")).unsynced();
+            cluster.step(N1).appends(entries(2, 3, 2)).runAndSync();
+            cluster.step(N1).appends(entries(4, 5, 2), entry(6, 2, "x")).runWithoutSync();
         }
 
         @Test

@@ -36,6 +36,7 @@ class ElectionRulesTest {
     private static final RaftConfig WITH_LEASES =
             RaftConfig.builder().leaseReads(true).build();
     private static final long LEASE_NANOS = (long) (0.9 * TIMEOUT);
+    private static final int[] SELF_HAS_LOWEST_PRIORITY = {0, 1, 2};
     private static final long NEVER = Long.MAX_VALUE / 4;
     private static final RequestVote VOTE_REQUEST = new RequestVote(1, THIRD, SELF, LogPosition.ZERO);
 
@@ -118,7 +119,7 @@ class ElectionRulesTest {
     class PeerGone {
 
         private final PreVote preVote = new PreVote(1, THIRD, SELF, LogPosition.ZERO);
-        private final PreVoteReply grant = new PreVoteReply(1, SELF, THIRD, 1, true);
+        private final PreVoteReply grant = new PreVoteReply(1, SELF, THIRD, 1, /* granted= */ true);
 
         private RealServer follower(RaftConfig config) {
             RealServer server = new RealServer(config, CoreOptions.DEFAULT);
@@ -174,7 +175,7 @@ class ElectionRulesTest {
         @Test
         @DisplayName("accept longer waits of servers with a lower priority")
         void priorities() {
-            RealServer server = new RealServer(WITHOUT_LEASES, CoreOptions.DEFAULT, 0, 1, 2);
+            RealServer server = new RealServer(WITHOUT_LEASES, CoreOptions.DEFAULT, SELF_HAS_LOWEST_PRIORITY);
             heartbeatFromOther(server);
             server.advanceTime(1);
 
@@ -184,9 +185,9 @@ class ElectionRulesTest {
         }
 
         @Test
-        @DisplayName("accept a refusal of a repeated vote request after priorities were removed")
+        @DisplayName("accept a voter that refuses a repeated request because its log has grown, and keeps its timer")
         void refusesAVoteThatItGranted() {
-            RealServer server = new RealServer(WITHOUT_LEASES, CoreOptions.DEFAULT, 0, 1, 2);
+            RealServer server = new RealServer(WITHOUT_LEASES, CoreOptions.DEFAULT, SELF_HAS_LOWEST_PRIORITY);
             RequestVote request = new RequestVote(1, OTHER, SELF, LogPosition.ZERO);
             server.receive(request);
             Membership equalPriorities =
@@ -204,7 +205,8 @@ class ElectionRulesTest {
         private RealServer withStalledDisk(Duration maxSyncDelay) {
             RaftConfig oracleConfig =
                     RaftConfig.builder().maxSyncDelay(maxSyncDelay).build();
-            RealServer server = new RealServer(oracleConfig, RealServer.options(0, TIMEOUT));
+            RealServer server =
+                    new RealServer(oracleConfig, RealServer.options(/* leaseNanos= */ 0, /* maxSyncNanos= */ TIMEOUT));
             server.stallDisk();
             heartbeatFromOther(server); // in a new term, which must be written
             return server;
@@ -242,7 +244,7 @@ class ElectionRulesTest {
             server.becomeLeader();
             server.advanceTime(TIMEOUT / 2);
             server.confirmRound(1);
-            server.step(new Input.ReadRequested(1, true));
+            server.step(new Input.ReadRequested(1, /* lease= */ true));
         }
 
         @Test
@@ -254,7 +256,7 @@ class ElectionRulesTest {
         @Test
         @DisplayName("reject a longer lease (R3)")
         void tooLong() {
-            RealServer server = new RealServer(WITH_LEASES, RealServer.options(TIMEOUT, NEVER));
+            RealServer server = new RealServer(WITH_LEASES, RealServer.options(/* leaseNanos= */ TIMEOUT, NEVER));
 
             assertViolates("R3", () -> requestLeaseRead(server));
         }

@@ -31,7 +31,7 @@ class MembershipOracleTest {
     private static final Membership FOUR = voters(1, 2, 3, 4);
     private static final Membership JOINT = members(new long[] {3, 4, 5}, new long[] {1, 2, 3}, new long[0]);
 
-    private final ScriptedCluster cluster = ScriptedCluster.of(3, 0);
+    private final ScriptedCluster cluster = ScriptedCluster.ofVoters(3);
 
     /** Server 1 leads term 1; its no-op is committed, on servers 1 and 2. Servers 4 and 5 run as non-members. */
     @BeforeEach
@@ -40,13 +40,13 @@ class MembershipOracleTest {
         cluster.starts(N5, HardState.INITIAL);
         cluster.elect(N1, 1, N1, N2);
         cluster.replicate(noOp(1, 1), N2);
-        cluster.step(N1).commits(1).unsynced();
+        cluster.step(N1).commits(1).runWithoutSync();
     }
 
     private void leaderAppends(EntryRun run, NodeId... followers) {
-        cluster.step(N1).appends(run).synced();
+        cluster.step(N1).appends(run).runAndSync();
         for (NodeId follower : followers) {
-            cluster.step(follower).term(1).appends(run).synced();
+            cluster.step(follower).term(1).appends(run).runAndSync();
         }
     }
 
@@ -56,7 +56,7 @@ class MembershipOracleTest {
                     .votes(1, N1)
                     .role(RaftRole.FOLLOWER)
                     .appends(noOp(1, 1))
-                    .synced();
+                    .runAndSync();
         }
     }
 
@@ -65,16 +65,16 @@ class MembershipOracleTest {
     void allowsACorrectRun() {
         replicateNoOpTo(N3, N4, N5);
         leaderAppends(membershipEntry(2, 1, FOUR), N2, N3);
-        cluster.step(N1).commits(2).unsynced();
+        cluster.step(N1).commits(2).runWithoutSync();
         Membership joint = members(new long[] {3, 4, 5}, new long[] {1, 2, 3, 4}, new long[0]);
-        cluster.step(N4).appends(membershipEntry(2, 1, FOUR)).synced();
+        cluster.step(N4).appends(membershipEntry(2, 1, FOUR)).runAndSync();
         leaderAppends(membershipEntry(3, 1, joint), N3, N4);
-        cluster.step(N1).commits(3).unsynced();
+        cluster.step(N1).commits(3).runWithoutSync();
         leaderAppends(membershipEntry(4, 1, voters(3, 4, 5)), N3, N4);
-        cluster.step(N1).commits(4).role(RaftRole.LEARNER).unsynced();
+        cluster.step(N1).commits(4).role(RaftRole.LEARNER).runWithoutSync();
         cluster.elect(N3, 2, N3, N4);
         cluster.replicate(noOp(5, 2), N4);
-        cluster.step(N3).commits(5).unsynced();
+        cluster.step(N3).commits(5).runWithoutSync();
         cluster.oracle.fullCheck();
 
         assertThat(cluster.oracle.committed()).isEqualTo(5);
@@ -92,13 +92,13 @@ class MembershipOracleTest {
                     () -> cluster.step(N1)
                             .appends(membershipEntry(2, 1, FOUR))
                             .usesMembership(cluster.initialMembership)
-                            .unsynced());
+                            .runWithoutSync());
         }
 
         @Test
         @DisplayName("reject a membership that stays in effect after its entry is truncated")
         void notRolledBack() {
-            cluster.step(N2).appends(membershipEntry(2, 1, FOUR)).synced();
+            cluster.step(N2).appends(membershipEntry(2, 1, FOUR)).runAndSync();
 
             assertViolates(
                     "M1",
@@ -106,16 +106,16 @@ class MembershipOracleTest {
                             .term(2)
                             .appends(entry(2, 2, "y"))
                             .usesMembership(FOUR)
-                            .unsynced());
+                            .runWithoutSync());
         }
 
         @Test
         @DisplayName("accept a rollback to the previous membership, also after a restart")
         void allowsRollBack() {
-            cluster.step(N2).appends(membershipEntry(2, 1, FOUR)).synced();
+            cluster.step(N2).appends(membershipEntry(2, 1, FOUR)).runAndSync();
             cluster.restarts(N2, state(1, N1), noOp(1, 1), membershipEntry(2, 1, FOUR));
-            cluster.step(N2).unsynced();
-            cluster.step(N2).term(2).appends(entry(2, 2, "y")).unsynced();
+            cluster.step(N2).runWithoutSync();
+            cluster.step(N2).term(2).appends(entry(2, 2, "y")).runWithoutSync();
         }
     }
 
@@ -126,12 +126,12 @@ class MembershipOracleTest {
         @Test
         @DisplayName("reject a change before the leader has committed an entry of its term")
         void beforeOwnCommit() {
-            cluster.step(N2).commits(1).unsynced();
+            cluster.step(N2).commits(1).runWithoutSync();
             cluster.elect(N2, 2, N2, N3);
 
             assertViolates(
                     "M2",
-                    () -> cluster.step(N2).appends(membershipEntry(3, 2, FOUR)).unsynced());
+                    () -> cluster.step(N2).appends(membershipEntry(3, 2, FOUR)).runWithoutSync());
         }
 
         @Test
@@ -143,7 +143,7 @@ class MembershipOracleTest {
                     "M2",
                     () -> cluster.step(N1)
                             .appends(membershipEntry(3, 1, cluster.initialMembership))
-                            .unsynced());
+                            .runWithoutSync());
         }
     }
 
@@ -164,14 +164,14 @@ class MembershipOracleTest {
             cluster.step(N3)
                     .term(1)
                     .appends(noOp(1, 1), membershipEntry(2, 1, withStoreId))
-                    .unsynced();
+                    .runWithoutSync();
 
             assertViolates(
                     "M3",
                     () -> cluster.step(N3)
                             .appends(
                                     membershipEntry(3, 1, ScriptedCluster.withStore(cluster.initialMembership, N2, 23)))
-                            .unsynced());
+                            .runWithoutSync());
         }
 
         @Test
@@ -213,26 +213,26 @@ class MembershipOracleTest {
             Membership wrong = members(new long[] {3, 4, 5}, new long[] {1, 2}, new long[0]);
 
             assertViolates("M4", () -> leaderAppends(membershipEntry(2, 1, wrong)));
-            ScriptedCluster other = ScriptedCluster.of(3, 0);
+            ScriptedCluster other = ScriptedCluster.ofVoters(3);
             other.step(N2)
                     .term(1)
                     .appends(noOp(1, 1), membershipEntry(2, 1, JOINT))
-                    .unsynced();
+                    .runWithoutSync();
             assertViolates(
                     "M4",
                     () -> other.step(N2)
                             .appends(membershipEntry(3, 1, voters(3, 4)))
-                            .unsynced());
+                            .runWithoutSync());
         }
 
         @Test
         @DisplayName("reject two consecutive joint phases")
         void consecutiveJointPhases() {
-            cluster.step(N2).appends(membershipEntry(2, 1, JOINT)).unsynced();
+            cluster.step(N2).appends(membershipEntry(2, 1, JOINT)).runWithoutSync();
 
             assertViolates(
                     "M4",
-                    () -> cluster.step(N2).appends(membershipEntry(3, 1, JOINT)).unsynced());
+                    () -> cluster.step(N2).appends(membershipEntry(3, 1, JOINT)).runWithoutSync());
         }
 
         @Test
@@ -247,28 +247,28 @@ class MembershipOracleTest {
         @DisplayName("reject a commit by a majority of only the old or only the new voters")
         void commitsByOneMajority() {
             leaderAppends(membershipEntry(2, 1, JOINT), N2);
-            assertViolates("M4", () -> cluster.step(N1).commits(2).unsynced());
+            assertViolates("M4", () -> cluster.step(N1).commits(2).runWithoutSync());
 
-            ScriptedCluster other = ScriptedCluster.of(3, 0);
+            ScriptedCluster other = ScriptedCluster.ofVoters(3);
             other.starts(N4, HardState.INITIAL);
             other.elect(N1, 1, N1, N2);
             other.replicate(noOp(1, 1), N2, N3, N4);
-            other.step(N1).commits(1).unsynced();
-            other.step(N1).appends(membershipEntry(2, 1, JOINT)).unsynced();
+            other.step(N1).commits(1).runWithoutSync();
+            other.step(N1).appends(membershipEntry(2, 1, JOINT)).runWithoutSync();
             other.replicate(membershipEntry(2, 1, JOINT), N3, N4);
             assertViolates(
-                    "M4", () -> other.step(N1).commits(2).believesDurable(1).unsynced());
+                    "M4", () -> other.step(N1).commits(2).believesDurable(1).runWithoutSync());
         }
 
         @Test
         @DisplayName("reject an election by a majority of only the new voters")
         void electsByOneMajority() {
             replicateNoOpTo(N3);
-            cluster.step(N3).appends(membershipEntry(2, 1, JOINT)).synced();
+            cluster.step(N3).appends(membershipEntry(2, 1, JOINT)).runAndSync();
             cluster.collectsVotes(N3, 2, N3, N4);
 
             assertViolates(
-                    "M4", () -> cluster.step(N3).leads().appends(noOp(3, 2)).unsynced());
+                    "M4", () -> cluster.step(N3).leads().appends(noOp(3, 2)).runWithoutSync());
         }
     }
 
@@ -286,14 +286,14 @@ class MembershipOracleTest {
         void allowsAVoterOfEitherMembershipToCampaign() {
             appendLeaderRemoval();
             cluster.restarts(N1, state(1, N1), noOp(1, 1), membershipEntry(2, 1, voters(2, 3)));
-            cluster.step(N1).role(RaftRole.PRE_CANDIDATE).unsynced(); // dissertation, section 4.2.2
-            ScriptedCluster other = ScriptedCluster.of(3, 0);
+            cluster.step(N1).role(RaftRole.PRE_CANDIDATE).runWithoutSync(); // dissertation, section 4.2.2
+            ScriptedCluster other = ScriptedCluster.ofVoters(3);
             other.starts(N4, HardState.INITIAL);
             other.step(N4)
                     .term(1)
                     .appends(noOp(1, 1), membershipEntry(2, 1, FOUR))
-                    .unsynced();
-            other.step(N4).role(RaftRole.PRE_CANDIDATE).unsynced();
+                    .runWithoutSync();
+            other.step(N4).role(RaftRole.PRE_CANDIDATE).runWithoutSync();
         }
 
         @Test
@@ -301,7 +301,7 @@ class MembershipOracleTest {
         void countsItself() {
             leaderAppends(membershipEntry(2, 1, voters(2, 3)), N2);
 
-            assertViolates("M6", () -> cluster.step(N1).commits(2).unsynced());
+            assertViolates("M6", () -> cluster.step(N1).commits(2).runWithoutSync());
         }
 
         @Test
@@ -309,17 +309,17 @@ class MembershipOracleTest {
         void remainsLeader() {
             appendLeaderRemoval();
 
-            assertViolates("M6", () -> cluster.step(N1).commits(2).unsynced());
+            assertViolates("M6", () -> cluster.step(N1).commits(2).runWithoutSync());
         }
 
         @Test
         @DisplayName("reject a server that campaigns although it knows that its removal is committed (M6)")
         void removedServerCampaigns() {
             appendLeaderRemoval();
-            cluster.step(N1).commits(2).role(RaftRole.LEARNER).unsynced();
+            cluster.step(N1).commits(2).role(RaftRole.LEARNER).runWithoutSync();
 
             assertViolates(
-                    "M6", () -> cluster.step(N1).role(RaftRole.PRE_CANDIDATE).unsynced());
+                    "M6", () -> cluster.step(N1).role(RaftRole.PRE_CANDIDATE).runWithoutSync());
         }
 
         @Test
@@ -328,21 +328,28 @@ class MembershipOracleTest {
             replicateNoOpTo(N3);
             Membership server3Demoted = members(new long[] {1, 2}, new long[0], new long[] {3});
             leaderAppends(membershipEntry(2, 1, server3Demoted), N2, N3);
-            cluster.step(N1).commits(2).unsynced();
-            cluster.step(N3).commits(2).role(RaftRole.LEARNER).unsynced();
+            cluster.step(N1).commits(2).runWithoutSync();
+            cluster.step(N3).commits(2).role(RaftRole.LEARNER).runWithoutSync();
 
-            assertViolates("M5", () -> cluster.step(N3).role(RaftRole.CANDIDATE).unsynced());
+            assertViolates("M5", () -> cluster.step(N3).role(RaftRole.CANDIDATE).runWithoutSync());
         }
 
         @Test
         @DisplayName("reject a removal notice without a committed removal (L1)")
         void falseRemovalNotice() {
             appendLeaderRemoval();
-            cluster.step(N1).commits(2).role(RaftRole.LEARNER).unsynced();
+            cluster.step(N1).commits(2).role(RaftRole.LEARNER).runWithoutSync();
 
-            cluster.oracle.onSent(new PreVoteReply(1, N2, N1, 1, false, 2));
-            assertViolates("L1", () -> cluster.oracle.onSent(new PreVoteReply(1, N2, N3, 1, false, 2)));
-            assertViolates("L1", () -> cluster.oracle.onSent(new PreVoteReply(1, N2, N1, 1, false, 1)));
+            cluster.oracle.onSent(new PreVoteReply(
+                    /* term= */ 1, N2, N1, /* requestTerm= */ 1, /* granted= */ false, /* removedAt= */ 2));
+            assertViolates(
+                    "L1",
+                    () -> cluster.oracle.onSent(new PreVoteReply(
+                            /* term= */ 1, N2, N3, /* requestTerm= */ 1, /* granted= */ false, /* removedAt= */ 2)));
+            assertViolates(
+                    "L1",
+                    () -> cluster.oracle.onSent(new PreVoteReply(
+                            /* term= */ 1, N2, N1, /* requestTerm= */ 1, /* granted= */ false, /* removedAt= */ 1)));
         }
     }
 
@@ -353,13 +360,13 @@ class MembershipOracleTest {
         @Test
         @DisplayName("accept a commit under the current membership in the same Ready that appends a new membership")
         void allowsCommitBeforeChange() {
-            cluster.step(N1).appends(entry(2, 1, "x")).synced();
-            cluster.step(N2).appends(entry(2, 1, "x")).synced();
+            cluster.step(N1).appends(entry(2, 1, "x")).runAndSync();
+            cluster.step(N2).appends(entry(2, 1, "x")).runAndSync();
 
             cluster.step(N1)
                     .commits(2)
                     .appends(membershipEntry(3, 1, FOUR))
-                    .unsynced(); // two of the four new voters are not a quorum
+                    .runWithoutSync(); // two of the four new voters are not a quorum
             cluster.oracle.fullCheck();
             assertThat(cluster.oracle.committed()).isEqualTo(2);
         }
@@ -367,14 +374,14 @@ class MembershipOracleTest {
         @Test
         @DisplayName("reject a commit that has a quorum in neither the previous nor the next membership (S7)")
         void tooFewForBoth() {
-            cluster.step(N1).appends(entry(2, 1, "x")).synced();
+            cluster.step(N1).appends(entry(2, 1, "x")).runAndSync();
 
             assertViolates(
                     "S7",
                     () -> cluster.step(N1)
                             .commits(2)
                             .appends(membershipEntry(3, 1, FOUR))
-                            .unsynced());
+                            .runWithoutSync());
         }
 
         @Test
@@ -382,7 +389,7 @@ class MembershipOracleTest {
         void commitsByThePreviousMembership() {
             leaderAppends(membershipEntry(2, 1, FOUR), N2);
 
-            assertViolates("S7", () -> cluster.step(N1).commits(2).unsynced());
+            assertViolates("S7", () -> cluster.step(N1).commits(2).runWithoutSync());
         }
     }
 }

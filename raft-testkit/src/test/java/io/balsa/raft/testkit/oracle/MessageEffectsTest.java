@@ -27,34 +27,48 @@ import org.junit.jupiter.api.Test;
 class MessageEffectsTest {
 
     private static final LogPosition LAST = new LogPosition(5, 1);
-    private static final Durable BEFORE = new Durable(2, Optional.empty(), 5, 1);
+    private static final Durable BEFORE =
+            new Durable(/* term= */ 2, Optional.empty(), /* lastIndex= */ 5, /* lastTerm= */ 1);
 
     @Test
     @DisplayName("adopt the later term of any message except a PreVote")
     void term() {
-        assertThat(messagesThatPermit(new Durable(3, Optional.empty(), 5, 1)))
+        assertThat(messagesThatPermit(
+                        new Durable(/* term= */ 3, Optional.empty(), /* lastIndex= */ 5, /* lastTerm= */ 1)))
                 .containsExactly("RequestVote 3", "PreVoteReply 3", "Heartbeat 3", "TimeoutNow 3", "AppendEntries 3");
     }
 
     @Test
     @DisplayName("vote only for the sender of a RequestVote, in its term")
     void vote() {
-        assertThat(messagesThatPermit(new Durable(2, Optional.of(N2), 5, 1))).containsExactly("RequestVote 2");
-        assertThat(messagesThatPermit(new Durable(3, Optional.of(N2), 5, 1))).containsExactly("RequestVote 3");
-        assertThat(messagesThatPermit(new Durable(2, Optional.of(N3), 5, 1))).isEmpty();
+        assertThat(messagesThatPermit(
+                        new Durable(/* term= */ 2, Optional.of(N2), /* lastIndex= */ 5, /* lastTerm= */ 1)))
+                .containsExactly("RequestVote 2");
+        assertThat(messagesThatPermit(
+                        new Durable(/* term= */ 3, Optional.of(N2), /* lastIndex= */ 5, /* lastTerm= */ 1)))
+                .containsExactly("RequestVote 3");
+        assertThat(messagesThatPermit(
+                        new Durable(/* term= */ 2, Optional.of(N3), /* lastIndex= */ 5, /* lastTerm= */ 1)))
+                .isEmpty();
     }
 
     @Test
     @DisplayName("start an election on a current TimeoutNow, but not on a refused pre-vote")
     void election() {
-        assertThat(messagesThatPermit(new Durable(3, Optional.of(N1), 5, 1))).containsExactly("TimeoutNow 2");
+        assertThat(messagesThatPermit(
+                        new Durable(/* term= */ 3, Optional.of(N1), /* lastIndex= */ 5, /* lastTerm= */ 1)))
+                .containsExactly("TimeoutNow 2");
     }
 
     @Test
     @DisplayName("change its log only by storing the entries of an AppendEntries of its term")
     void log() {
-        assertThat(messagesThatPermit(new Durable(2, Optional.empty(), 7, 1))).containsExactly("AppendEntries 2");
-        assertThat(messagesThatPermit(new Durable(2, Optional.empty(), 4, 1))).isEmpty();
+        assertThat(messagesThatPermit(
+                        new Durable(/* term= */ 2, Optional.empty(), /* lastIndex= */ 7, /* lastTerm= */ 1)))
+                .containsExactly("AppendEntries 2");
+        assertThat(messagesThatPermit(
+                        new Durable(/* term= */ 2, Optional.empty(), /* lastIndex= */ 4, /* lastTerm= */ 1)))
+                .isEmpty();
     }
 
     private static List<String> messagesThatPermit(Durable after) {
@@ -72,7 +86,7 @@ class MessageEffectsTest {
         return Stream.of(
                 new PreVote(term, N2, N1, LAST),
                 new RequestVote(term, N2, N1, LAST),
-                new PreVoteReply(term, N2, N1, 2, false),
+                new PreVoteReply(term, N2, N1, 2, /* granted= */ false),
                 new Heartbeat(term, N2, N1, 0, 1),
                 new TimeoutNow(term, N2, N1),
                 new AppendEntries(term, N2, N1, LAST, List.of(entries(6, 7, 1)), 0));

@@ -119,8 +119,12 @@ class OracleSpeedTest {
                 List.of(noOp(1, 1)),
                 List.of(),
                 List.of(new Notice.RoleChanged(RaftRole.LEADER, 1, Optional.of(leader))),
-                new Ready.Status(RaftRole.LEADER, 1, Optional.of(leader), 0, 1));
-        oracle.onReady(leader, new CoreState(membership, 0, 0, 0), won);
+                new Ready.Status(
+                        RaftRole.LEADER, /* term= */ 1, Optional.of(leader), /* commitIndex= */ 0, /* lastIndex= */ 1));
+        oracle.onReady(
+                leader,
+                new CoreState(membership, /* membershipIndex= */ 0, /* baseIndex= */ 0, /* durableIndex= */ 0),
+                won);
         oracle.onDurable(leader, number);
         for (NodeId follower : ids.subList(1, 5)) {
             ready(follower, RaftRole.FOLLOWER, List.of(noOp(1, 1)), 0, 1);

@@ -36,14 +36,14 @@ class OtherInvariantsTest {
     @DisplayName("for reads (R2)")
     class Reads {
 
-        private final ScriptedCluster cluster = ScriptedCluster.of(3, 0);
+        private final ScriptedCluster cluster = ScriptedCluster.ofVoters(3);
 
         private void commitUpTo(long index) {
             cluster.elect(N1, 1, N1, N2);
             cluster.replicate(noOp(1, 1), N2);
-            cluster.step(N1).appends(entries(2, index, 1)).synced();
+            cluster.step(N1).appends(entries(2, index, 1)).runAndSync();
             cluster.replicate(entries(2, index, 1), N2);
-            cluster.step(N1).commits(index).unsynced();
+            cluster.step(N1).commits(index).runWithoutSync();
         }
 
         @Test
@@ -54,9 +54,11 @@ class OtherInvariantsTest {
             cluster.oracle.onStep(N2, new Input.ReadRequested(1));
 
             assertThatCode(() -> {
-                        cluster.step(N1).notifies(new Notice.ReadReady(1, 3)).unsynced();
-                        cluster.step(N1).sends(new ReadReply(1, N1, N2, 77, 3)).unsynced();
-                        cluster.step(N2).notifies(new Notice.ReadReady(1, 3)).unsynced();
+                        cluster.step(N1).notifies(new Notice.ReadReady(1, 3)).runWithoutSync();
+                        cluster.step(N1)
+                                .sends(new ReadReply(/* term= */ 1, N1, N2, /* id= */ 77, /* index= */ 3))
+                                .runWithoutSync();
+                        cluster.step(N2).notifies(new Notice.ReadReady(1, 3)).runWithoutSync();
                     })
                     .doesNotThrowAnyException();
         }
@@ -69,7 +71,7 @@ class OtherInvariantsTest {
 
             assertViolates(
                     "R2",
-                    () -> cluster.step(N2).notifies(new Notice.ReadReady(1, 2)).unsynced());
+                    () -> cluster.step(N2).notifies(new Notice.ReadReady(1, 2)).runWithoutSync());
         }
 
         @Test
@@ -77,29 +79,29 @@ class OtherInvariantsTest {
         void notRequested() {
             commitUpTo(3);
             cluster.oracle.onStep(N1, new Input.ReadRequested(1));
-            cluster.step(N1).notifies(new Notice.ReadReady(1, 3)).unsynced();
+            cluster.step(N1).notifies(new Notice.ReadReady(1, 3)).runWithoutSync();
 
             assertViolates(
                     "R2",
-                    () -> cluster.step(N1).notifies(new Notice.ReadReady(1, 3)).unsynced());
+                    () -> cluster.step(N1).notifies(new Notice.ReadReady(1, 3)).runWithoutSync());
         }
 
         @Test
         @DisplayName("reject a leader that answers before it has committed an entry of its term")
         void beforeOwnCommit() {
             commitUpTo(3);
-            cluster.step(N2).commits(3).unsynced();
+            cluster.step(N2).commits(3).runWithoutSync();
             cluster.elect(N2, 2, N2, N3);
             cluster.oracle.onStep(N2, new Input.ReadRequested(1));
 
             assertViolates(
                     "R2",
-                    () -> cluster.step(N2).notifies(new Notice.ReadReady(1, 3)).unsynced());
+                    () -> cluster.step(N2).notifies(new Notice.ReadReady(1, 3)).runWithoutSync());
             assertViolates(
                     "R2",
                     () -> cluster.step(N2)
-                            .sends(new ReadReply(2, N2, N3, 77, 3))
-                            .unsynced());
+                            .sends(new ReadReply(/* term= */ 2, N2, N3, /* id= */ 77, /* index= */ 3))
+                            .runWithoutSync());
         }
 
         @Test
@@ -110,8 +112,8 @@ class OtherInvariantsTest {
             assertViolates(
                     "R2",
                     () -> cluster.step(N1)
-                            .sends(new ReadReply(1, N1, N2, 77, 4))
-                            .unsynced());
+                            .sends(new ReadReply(/* term= */ 1, N1, N2, /* id= */ 77, /* index= */ 4))
+                            .runWithoutSync());
         }
     }
 
@@ -125,13 +127,13 @@ class OtherInvariantsTest {
         @DisplayName("reject a learner that campaigns")
         void learnerCampaigns() {
             assertViolates(
-                    "M5", () -> cluster.step(N4).role(RaftRole.PRE_CANDIDATE).unsynced());
+                    "M5", () -> cluster.step(N4).role(RaftRole.PRE_CANDIDATE).runWithoutSync());
         }
 
         @Test
         @DisplayName("reject a learner that requests votes")
         void requestsVotes() {
-            cluster.step(N4).role(RaftRole.LEARNER).unsynced();
+            cluster.step(N4).role(RaftRole.LEARNER).runWithoutSync();
 
             assertViolates("M5", () -> cluster.oracle.onSent(new PreVote(1, N4, N1, LogPosition.ZERO)));
         }
@@ -139,7 +141,7 @@ class OtherInvariantsTest {
         @Test
         @DisplayName("reject an election won with a learner's vote")
         void learnerVoteCounted() {
-            cluster.step(N4).votes(1, N1).role(RaftRole.LEARNER).synced();
+            cluster.step(N4).votes(1, N1).role(RaftRole.LEARNER).runAndSync();
 
             assertViolates("M5", () -> cluster.elect(N1, 1, N1));
         }
@@ -148,9 +150,9 @@ class OtherInvariantsTest {
         @DisplayName("reject a commit that counts a learner's disk")
         void learnerDiskCounted() {
             cluster.elect(N1, 1, N1, N2);
-            cluster.step(N4).term(1).role(RaftRole.LEARNER).appends(noOp(1, 1)).synced();
+            cluster.step(N4).term(1).role(RaftRole.LEARNER).appends(noOp(1, 1)).runAndSync();
 
-            assertViolates("M5", () -> cluster.step(N1).commits(1).unsynced());
+            assertViolates("M5", () -> cluster.step(N1).commits(1).runWithoutSync());
         }
 
         @Test
@@ -158,15 +160,15 @@ class OtherInvariantsTest {
         void allowed() {
             cluster.elect(N1, 1, N1, N2);
             cluster.replicate(noOp(1, 1), N2);
-            cluster.step(N1).commits(1).unsynced();
+            cluster.step(N1).commits(1).runWithoutSync();
 
             assertThatCode(() -> {
                         cluster.step(N4)
                                 .term(1)
                                 .role(RaftRole.LEARNER)
                                 .appends(noOp(1, 1))
-                                .synced();
-                        cluster.step(N4).commits(1).unsynced();
+                                .runAndSync();
+                        cluster.step(N4).commits(1).runWithoutSync();
                         cluster.oracle.fullCheck();
                     })
                     .doesNotThrowAnyException();
@@ -177,7 +179,7 @@ class OtherInvariantsTest {
     @DisplayName("for incarnations (A1)")
     class Incarnations {
 
-        private final ScriptedCluster cluster = ScriptedCluster.of(3, 0);
+        private final ScriptedCluster cluster = ScriptedCluster.ofVoters(3);
 
         @Test
         @DisplayName("reject any action of a crashed server")
@@ -189,7 +191,7 @@ class OtherInvariantsTest {
             assertViolates("A1", () -> cluster.oracle.onApplied(N1, noOp(1, 1), 1, new byte[0]));
             assertViolates("A1", () -> cluster.oracle.onDurable(N1, 9));
             assertViolates("A1", () -> cluster.oracle.onStep(N1, new Input.TimePassed(1)));
-            assertViolates("A1", () -> cluster.step(N1).unsynced());
+            assertViolates("A1", () -> cluster.step(N1).runWithoutSync());
         }
 
         @Test
@@ -236,22 +238,22 @@ class OtherInvariantsTest {
             cluster.step(N1)
                     .sends(nextAppend(entry(2, 1, "a")))
                     .sends(nextAppend(entry(3, 1, "b")))
-                    .unsynced();
+                    .runWithoutSync();
 
             assertViolates(
                     "A3",
-                    () -> cluster.step(N1).sends(nextAppend(entry(4, 1, "c"))).unsynced());
+                    () -> cluster.step(N1).sends(nextAppend(entry(4, 1, "c"))).runWithoutSync());
         }
 
         @Test
         @DisplayName("reject too many bytes in flight to a follower")
         void bytes() {
             cluster.elect(N1, 1, N1, N2);
-            cluster.step(N1).sends(nextAppend(large(2, 2048))).unsynced();
+            cluster.step(N1).sends(nextAppend(large(2, 2048))).runWithoutSync();
 
             assertViolates(
                     "A3",
-                    () -> cluster.step(N1).sends(nextAppend(entry(3, 1, "b"))).unsynced());
+                    () -> cluster.step(N1).sends(nextAppend(entry(3, 1, "b"))).runWithoutSync());
         }
 
         @Test
@@ -263,17 +265,17 @@ class OtherInvariantsTest {
                     "A3",
                     () -> cluster.step(N1)
                             .sends(nextAppend(large(2, 600), large(3, 600)))
-                            .unsynced());
+                            .runWithoutSync());
         }
 
         @Test
         @DisplayName("reject too many uncommitted bytes")
         void uncommitted() {
             cluster.elect(N1, 1, N1, N2);
-            cluster.step(N1).appends(large(2, 1090)).unsynced();
+            cluster.step(N1).appends(large(2, 1090)).runWithoutSync();
 
             assertViolates(
-                    "A3", () -> cluster.step(N1).appends(entry(3, 1, "x")).unsynced());
+                    "A3", () -> cluster.step(N1).appends(entry(3, 1, "x")).runWithoutSync());
         }
 
         @Test
@@ -285,25 +287,25 @@ class OtherInvariantsTest {
                         cluster.step(N1)
                                 .sends(nextAppend(entry(2, 1, "a")))
                                 .sends(nextAppend(entry(3, 1, "b")))
-                                .unsynced();
+                                .runWithoutSync();
                         leaderReceives(new AppendEntriesAccepted(1, N2, N1, 2));
-                        cluster.step(N1).sends(nextAppend(entry(4, 1, "c"))).unsynced();
+                        cluster.step(N1).sends(nextAppend(entry(4, 1, "c"))).runWithoutSync();
                         last = 2;
                         cluster.step(N1)
                                 .sends(nextAppend(entry(3, 1, "b")))
                                 .sends(nextAppend(entry(4, 1, "c")))
-                                .unsynced();
+                                .runWithoutSync();
                         cluster.oracle.onStep(
                                 N1, new Input.Received(new AppendEntriesRejected(1, N2, N1, 2, LogPosition.ZERO)));
                         last = 1;
-                        cluster.step(N1).sends(nextAppend(large(2, 2048))).unsynced();
+                        cluster.step(N1).sends(nextAppend(large(2, 2048))).runWithoutSync();
                         cluster.oracle.onStep(N1, new Input.Unreachable(N2));
-                        cluster.step(N1).sends(nextAppend(large(3, 1024))).unsynced();
+                        cluster.step(N1).sends(nextAppend(large(3, 1024))).runWithoutSync();
                         cluster.replicate(noOp(1, 1), N2);
-                        cluster.step(N1).appends(large(2, 1090)).synced();
+                        cluster.step(N1).appends(large(2, 1090)).runAndSync();
                         cluster.replicate(large(2, 1090), N2);
-                        cluster.step(N1).commits(2).unsynced();
-                        cluster.step(N1).appends(large(3, 1090)).synced();
+                        cluster.step(N1).commits(2).runWithoutSync();
+                        cluster.step(N1).appends(large(3, 1090)).runAndSync();
                     })
                     .doesNotThrowAnyException();
         }

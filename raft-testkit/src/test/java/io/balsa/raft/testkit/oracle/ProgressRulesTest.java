@@ -25,7 +25,7 @@ class ProgressRulesTest {
     @BeforeEach
     void followerHasFiveEntries() {
         rules.onReceived(2, new AppendEntriesAccepted(2, N2, N1, 5, STORE));
-        rules.check(2, progress(5, 3, 3));
+        rules.check(2, progress(/* match= */ 5, /* confirmedRound= */ 3, /* leaseRound= */ 3));
     }
 
     @ParameterizedTest
@@ -40,31 +40,36 @@ class ProgressRulesTest {
     @Test
     @DisplayName("starts over in a new term, where earlier acknowledgements do not count")
     void newTerm() {
-        rules.check(3, progress(0, 0, 0));
+        rules.check(3, progress(/* match= */ 0, /* confirmedRound= */ 0, /* leaseRound= */ 0));
         rules.onReceived(3, new AppendEntriesAccepted(2, N2, N1, 5, STORE));
 
-        assertViolates("S11", () -> rules.check(3, progress(5, 0, 0)));
+        assertViolates(
+                "S11", () -> rules.check(3, progress(/* match= */ 5, /* confirmedRound= */ 0, /* leaseRound= */ 0)));
     }
 
     @Test
     @DisplayName("goes back to the last index that the follower reports after a loss, and no further")
     void reportedLoss() {
-        rules.onReceived(2, new AppendEntriesRejected(2, N2, N1, 4, new LogPosition(3, 1), true));
-        rules.check(2, progress(3, 3, 3));
+        rules.onReceived(2, new AppendEntriesRejected(2, N2, N1, 4, new LogPosition(3, 1), /* lost= */ true));
+        rules.check(2, progress(/* match= */ 3, /* confirmedRound= */ 3, /* leaseRound= */ 3));
 
-        assertViolates("S11", () -> rules.check(2, progress(2, 3, 3)));
+        assertViolates(
+                "S11", () -> rules.check(2, progress(/* match= */ 2, /* confirmedRound= */ 3, /* leaseRound= */ 3)));
     }
 
     @Test
     @DisplayName("starts over when the follower replies with a new store id, but only once")
     void newStore() {
-        rules.onReceived(2, new HeartbeatReply(2, N2, N1, 4, STORE + 1, 0));
-        rules.check(2, progress(0, 1, 1));
+        rules.onReceived(
+                2, new HeartbeatReply(/* term= */ 2, N2, N1, /* round= */ 4, STORE + 1, /* leasePromiseNanos= */ 0));
+        rules.check(2, progress(/* match= */ 0, /* confirmedRound= */ 1, /* leaseRound= */ 1));
 
-        assertViolates("S11", () -> rules.check(2, progress(0, 0, 0)));
+        assertViolates(
+                "S11", () -> rules.check(2, progress(/* match= */ 0, /* confirmedRound= */ 0, /* leaseRound= */ 0)));
     }
 
     private static PeerProgress progress(long match, long confirmedRound, long leaseRound) {
-        return new PeerProgress(N2, match, 0, false, false, STORE, confirmedRound, leaseRound);
+        return new PeerProgress(
+                N2, match, 0, /* receivesSnapshot= */ false, /* isLeaving= */ false, STORE, confirmedRound, leaseRound);
     }
 }

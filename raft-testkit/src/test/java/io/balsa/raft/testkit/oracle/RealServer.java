@@ -54,16 +54,31 @@ final class RealServer {
         for (NodeId id : membership.members().keySet()) {
             oracle.onStart(id, StoredState.empty(new NodeIdentity("real", id, 0), membership), List.of());
         }
-        SendWindow window = new SendWindow(16, 1 << 20, 1 << 20);
-        CoreSettings settings =
-                new CoreSettings(TIMEOUT, TIMEOUT / 10, true, true, 1 << 16, window, 1 << 20, 1 << 20, options);
+        SendWindow window = new SendWindow(/* maxMessages= */ 16, /* maxEntries= */ 1 << 20, /* maxBytes= */ 1 << 20);
+        CoreSettings settings = new CoreSettings(
+                /* electionTimeoutNanos= */ TIMEOUT,
+                /* heartbeatIntervalNanos= */ TIMEOUT / 10,
+                /* preVote= */ true,
+                /* checkQuorum= */ true,
+                /* maxBatchBytes= */ 1 << 16,
+                window,
+                /* maxUncommittedBytes= */ 1 << 20,
+                /* recentBytes= */ 1 << 20,
+                options);
         StoredState stored = StoredState.empty(new NodeIdentity("real", SELF, 0), membership);
         core = new RaftCore(SELF, settings, stored, new Draws(7), 0);
         advanceTime(0);
     }
 
     static CoreOptions options(long leaseNanos, long maxSyncNanos) {
-        return new CoreOptions(leaseNanos, maxSyncNanos, Long.MAX_VALUE / 4, TIMEOUT, 0, 1 << 10, 0);
+        return new CoreOptions(
+                leaseNanos,
+                maxSyncNanos,
+                /* silenceNanos= */ Long.MAX_VALUE / 4,
+                /* catchUpNanos= */ TIMEOUT,
+                /* trailingEntries= */ 0,
+                /* chunkBytes= */ 1 << 10,
+                /* snapshotBytesPerSecond= */ 0);
     }
 
     long now() {
@@ -123,22 +138,28 @@ final class RealServer {
         while (core.role() != RaftRole.PRE_CANDIDATE) {
             advanceToDeadline();
         }
-        receive(new PreVoteReply(0, OTHER, SELF, 0, true));
+        receive(new PreVoteReply(0, OTHER, SELF, 0, /* granted= */ true));
         persistVoteOf(OTHER);
-        receive(new RequestVoteReply(1, OTHER, SELF, true));
+        receive(new RequestVoteReply(1, OTHER, SELF, /* granted= */ true));
         persistNoOpOn(OTHER);
         receive(new AppendEntriesAccepted(1, OTHER, SELF, 1));
     }
 
     private void persistVoteOf(NodeId voter) {
         Ready ready = followerReady(1, Optional.of(new HardState(1, Optional.of(SELF))), List.of());
-        oracle.onReady(voter, new CoreState(core.membership(), 0, 0, 0), ready);
+        oracle.onReady(
+                voter,
+                new CoreState(core.membership(), /* membershipIndex= */ 0, /* baseIndex= */ 0, /* durableIndex= */ 0),
+                ready);
         oracle.onDurable(voter, 1);
     }
 
     private void persistNoOpOn(NodeId follower) {
         Ready ready = followerReady(2, Optional.empty(), List.of(ScriptedCluster.noOp(1, 1)));
-        oracle.onReady(follower, new CoreState(core.membership(), 0, 0, 0), ready);
+        oracle.onReady(
+                follower,
+                new CoreState(core.membership(), /* membershipIndex= */ 0, /* baseIndex= */ 0, /* durableIndex= */ 0),
+                ready);
         oracle.onDurable(follower, 2);
     }
 

@@ -49,7 +49,7 @@ public final class ScriptedCluster {
 
     /** A server's state, as last reported to the oracle. */
     private static final class Server {
-        private long number;
+        private long lastReadyNumber;
         private long term;
         private RaftRole role = RaftRole.FOLLOWER;
         private long commitIndex;
@@ -79,6 +79,10 @@ public final class ScriptedCluster {
         this.initialMembership = initialMembership;
         this.oracle = oracle;
         initialMembership.members().keySet().forEach(id -> starts(id, HardState.INITIAL));
+    }
+
+    static ScriptedCluster ofVoters(int voters) {
+        return of(voters, 0);
     }
 
     /** Creates servers numbered from 1: first the voters, then the learners. */
@@ -175,7 +179,7 @@ public final class ScriptedCluster {
         return new Ready(
                 number,
                 messages,
-                new Ready.Metadata(state, false),
+                new Ready.Metadata(state, /* endsRepair= */ false),
                 entries,
                 List.of(),
                 List.of(),
@@ -291,12 +295,12 @@ public final class ScriptedCluster {
         }
 
         /** Shows the Ready to the oracle without syncing it. */
-        void unsynced() {
+        void runWithoutSync() {
 
             Ready ready = new Ready(
-                    ++server.number,
+                    ++server.lastReadyNumber,
                     messages,
-                    new Ready.Metadata(hardState, false),
+                    new Ready.Metadata(hardState, /* endsRepair= */ false),
                     entries,
                     List.of(),
                     List.of(),
@@ -316,9 +320,9 @@ public final class ScriptedCluster {
         }
 
         /** Shows the Ready to the oracle and syncs it. */
-        void synced() {
-            unsynced();
-            oracle.onDurable(id, server.number);
+        void runAndSync() {
+            runWithoutSync();
+            oracle.onDurable(id, server.lastReadyNumber);
             server.durableIndex = server.lastIndex;
         }
     }
@@ -346,7 +350,7 @@ public final class ScriptedCluster {
         oracle.onStart(id, stored, List.of(log));
         Server server = snapshot.map(info -> new Server(info.membershipIndex(), info.membership()))
                 .orElseGet(() -> new Server(0, initialMembership));
-        server.number = servers.containsKey(id) ? server(id).number : 0;
+        server.lastReadyNumber = servers.containsKey(id) ? server(id).lastReadyNumber : 0;
         server.term = state.currentTerm();
         server.baseIndex = base;
         server.commitIndex = snapshot.map(SnapshotInfo::index).orElse(0L);
@@ -396,7 +400,7 @@ public final class ScriptedCluster {
     /** The candidate collects these votes, including its own, but does not lead yet. */
     void collectsVotes(NodeId candidate, long term, NodeId... voters) {
         for (NodeId voter : voters) {
-            step(voter).votes(term, candidate).role(RaftRole.FOLLOWER).synced();
+            step(voter).votes(term, candidate).role(RaftRole.FOLLOWER).runAndSync();
         }
     }
 
@@ -404,14 +408,14 @@ public final class ScriptedCluster {
     void elect(NodeId leader, long term, NodeId... voters) {
         collectsVotes(leader, term, voters);
         long next = server(leader).lastIndex + 1;
-        step(leader).leads().appends(noOp(next, term)).synced();
+        step(leader).leads().appends(noOp(next, term)).runAndSync();
     }
 
     /** Writes the entries to the disks of these followers. */
     void replicate(EntryRun run, NodeId... followers) {
         for (NodeId follower : followers) {
             long term = Math.max(run.term(), server(follower).term);
-            step(follower).term(term).appends(run).synced();
+            step(follower).term(term).appends(run).runAndSync();
         }
     }
 }

@@ -22,8 +22,8 @@ class SessionRulesTest {
     private static final long SESSION = 10;
     private static final long EXPIRY_ENTRIES = 20;
     private static final byte[] RESULT = "result".getBytes(UTF_8);
-    private static final SessionRequest OTHER_SESSION_COMMAND =
-            new SessionRequest.Command(13, 1, 0, ByteBuffer.allocate(1));
+    private static final SessionRequest OTHER_SESSION_COMMAND = new SessionRequest.Command(
+            /* session= */ 13, /* sequence= */ 1, /* acknowledgedUpTo= */ 0, ByteBuffer.allocate(1));
 
     private SessionRules rules = new SessionRules();
 
@@ -52,9 +52,9 @@ class SessionRulesTest {
     @Test
     @DisplayName("accept a duplicate that gets its first result until the client acknowledges it")
     void acceptsDuplicates() {
-        applies(11, command(1, 0, "a"), executed(11, false));
-        applies(12, command(1, 0, "a"), executed(11, true));
-        applies(13, command(2, 1, "b"), executed(13, false));
+        applies(11, command(1, 0, "a"), executed(11, /* repeated= */ false));
+        applies(12, command(1, 0, "a"), executed(11, /* repeated= */ true));
+        applies(13, command(2, 1, "b"), executed(13, /* repeated= */ false));
         applies(14, command(1, 0, "a"), refused(SessionRefusal.ALREADY_ACKNOWLEDGED));
         applies(15, new SessionRequest.Close(SESSION), new SessionAnswer.Closed());
         applies(16, command(2, 0, "b"), refused(SessionRefusal.SESSION_EXPIRED));
@@ -62,9 +62,14 @@ class SessionRulesTest {
 
     /** Session 10 uses up the limit on stored results that all sessions share. Then session 13 is opened. */
     private void reachTheResultLimit() {
-        rules.limitTo(new SessionLimits(5, 2, 2, 100, 100));
-        applies(11, command(1, 0, "a"), executed(11, false));
-        applies(12, command(2, 0, "b"), executed(12, false));
+        rules.limitTo(new SessionLimits(
+                /* maxSessions= */ 5,
+                /* maxUnacknowledged= */ 2,
+                /* maxUnacknowledgedInAll= */ 2,
+                /* maxResultBytes= */ 100,
+                /* maxResultBytesInAll= */ 100));
+        applies(11, command(1, 0, "a"), executed(11, /* repeated= */ false));
+        applies(12, command(2, 0, "b"), executed(12, /* repeated= */ false));
         applies(13, new SessionRequest.Open(EXPIRY_ENTRIES), new SessionAnswer.Opened(13));
     }
 
@@ -80,7 +85,7 @@ class SessionRulesTest {
     void reclaimsTooEarly() {
         reachTheResultLimit();
 
-        assertViolates("R4", () -> applies(14, OTHER_SESSION_COMMAND, executed(14, false)));
+        assertViolates("R4", () -> applies(14, OTHER_SESSION_COMMAND, executed(14, /* repeated= */ false)));
     }
 
     @Test
@@ -97,10 +102,10 @@ class SessionRulesTest {
     void runsAgainAfterReclaiming() {
         reachTheResultLimit();
         activateLevelThree(14);
-        applies(15, OTHER_SESSION_COMMAND, executed(15, false));
+        applies(15, OTHER_SESSION_COMMAND, executed(15, /* repeated= */ false));
         applies(16, command(1, 0, "a"), refused(SessionRefusal.ALREADY_ACKNOWLEDGED));
 
-        assertViolates("R4", () -> applies(17, command(2, 0, "b"), executed(17, false)));
+        assertViolates("R4", () -> applies(17, command(2, 0, "b"), executed(17, /* repeated= */ false)));
     }
 
     @Test
@@ -128,7 +133,7 @@ class SessionRulesTest {
         activateLevelThree(11);
         restoreAt(11);
 
-        assertViolates("R4", () -> applies(13, command(1, 0, "a"), executed(13, false)));
+        assertViolates("R4", () -> applies(13, command(1, 0, "a"), executed(13, /* repeated= */ false)));
     }
 
     private void restoreAt(long index) {
@@ -140,16 +145,16 @@ class SessionRulesTest {
     @Test
     @DisplayName("reject a command that is executed twice")
     void runsAgain() {
-        applies(11, command(1, 0, "a"), executed(11, false));
+        applies(11, command(1, 0, "a"), executed(11, /* repeated= */ false));
 
-        assertViolates("R4", () -> applies(12, command(1, 0, "a"), executed(12, false)));
+        assertViolates("R4", () -> applies(12, command(1, 0, "a"), executed(12, /* repeated= */ false)));
     }
 
     @Test
     @DisplayName("reject a duplicate with a different result")
     void anotherResult() {
-        applies(11, command(1, 0, "a"), executed(11, false));
-        SessionAnswer other = new SessionAnswer.Executed(11, TERM, true, "other".getBytes(UTF_8));
+        applies(11, command(1, 0, "a"), executed(11, /* repeated= */ false));
+        SessionAnswer other = new SessionAnswer.Executed(11, TERM, /* repeated= */ true, "other".getBytes(UTF_8));
 
         assertViolates("R4", () -> applies(12, command(1, 0, "a"), other));
     }
@@ -157,24 +162,24 @@ class SessionRulesTest {
     @Test
     @DisplayName("reject a new command that is not executed")
     void notExecuted() {
-        assertViolates("R4", () -> applies(11, command(1, 0, "a"), executed(10, true)));
+        assertViolates("R4", () -> applies(11, command(1, 0, "a"), executed(10, /* repeated= */ true)));
     }
 
     @Test
     @DisplayName("reject a different command that gets the result of a reused sequence number")
     void reusedNumber() {
-        applies(11, command(1, 0, "a"), executed(11, false));
+        applies(11, command(1, 0, "a"), executed(11, /* repeated= */ false));
 
-        assertViolates("R4", () -> applies(12, command(1, 0, "b"), executed(11, true)));
+        assertViolates("R4", () -> applies(12, command(1, 0, "b"), executed(11, /* repeated= */ true)));
     }
 
     @Test
     @DisplayName("reject an acknowledged command that is executed again")
     void executedAgainAfterAcknowledgement() {
-        applies(11, command(1, 0, "a"), executed(11, false));
+        applies(11, command(1, 0, "a"), executed(11, /* repeated= */ false));
         applies(12, new SessionRequest.KeepAlive(SESSION, 1), new SessionAnswer.KeptAlive());
 
-        assertViolates("R4", () -> applies(13, command(1, 0, "a"), executed(13, false)));
+        assertViolates("R4", () -> applies(13, command(1, 0, "a"), executed(13, /* repeated= */ false)));
     }
 
     @Test
@@ -200,7 +205,10 @@ class SessionRulesTest {
     @DisplayName("accept a session that stays open because it is used")
     void useExtendsASession() {
         applies(SESSION + EXPIRY_ENTRIES, new SessionRequest.KeepAlive(SESSION, 0), new SessionAnswer.KeptAlive());
-        applies(SESSION + 2 * EXPIRY_ENTRIES, command(1, 0, "a"), executed(SESSION + 2 * EXPIRY_ENTRIES, false));
+        applies(
+                SESSION + 2 * EXPIRY_ENTRIES,
+                command(1, 0, "a"),
+                executed(SESSION + 2 * EXPIRY_ENTRIES, /* repeated= */ false));
         applies(SESSION + 3 * EXPIRY_ENTRIES + 1, command(1, 0, "a"), refused(SessionRefusal.SESSION_EXPIRED));
     }
 

@@ -33,9 +33,11 @@ class SnapshotOracleTest {
 
     private static final byte[] RESULT = {1};
 
-    private final ScriptedCluster cluster = ScriptedCluster.of(3, 0);
-    private final SnapshotInfo upTo2 = snapshot(2, 1, 0, cluster.initialMembership);
-    private final SnapshotInfo upTo4 = snapshot(4, 1, 0, cluster.initialMembership);
+    private final ScriptedCluster cluster = ScriptedCluster.ofVoters(3);
+    private final SnapshotInfo upTo2 =
+            snapshot(/* index= */ 2, /* term= */ 1, /* membershipIndex= */ 0, cluster.initialMembership);
+    private final SnapshotInfo upTo4 =
+            snapshot(/* index= */ 4, /* term= */ 1, /* membershipIndex= */ 0, cluster.initialMembership);
 
     /**
      * Server 1 leads term 1. A no-op and three commands are committed on servers 1 and 2. Server 3 has voted and has no
@@ -44,10 +46,10 @@ class SnapshotOracleTest {
     @BeforeEach
     void commit() {
         cluster.elect(N1, 1, N1, N2, N3);
-        cluster.step(N1).appends(entries(2, 4, 1)).synced();
-        cluster.step(N2).appends(noOp(1, 1), entries(2, 4, 1)).synced();
-        cluster.step(N1).commits(4).unsynced();
-        cluster.step(N2).commits(4).unsynced();
+        cluster.step(N1).appends(entries(2, 4, 1)).runAndSync();
+        cluster.step(N2).appends(noOp(1, 1), entries(2, 4, 1)).runAndSync();
+        cluster.step(N1).commits(4).runWithoutSync();
+        cluster.step(N2).commits(4).runWithoutSync();
     }
 
     private void applies(NodeId id, long from, long to) {
@@ -59,7 +61,7 @@ class SnapshotOracleTest {
     /** Server 3 receives the snapshot, installs it, and restores its state machine from it. */
     private void install(SnapshotInfo snapshot) {
         cluster.receives(N3, snapshot);
-        cluster.step(N3).installs(snapshot).synced();
+        cluster.step(N3).installs(snapshot).runAndSync();
         cluster.oracle.onRestored(N3, snapshot);
     }
 
@@ -72,17 +74,17 @@ class SnapshotOracleTest {
     void allowsACorrectRun() {
         applies(N1, 2, 2);
         cluster.takesSnapshot(N1, upTo2);
-        cluster.step(N1).compactsTo(2).unsynced();
+        cluster.step(N1).compactsTo(2).runWithoutSync();
         cluster.oracle.onSent(chunk(upTo2));
         cluster.oracle.onSent(new InstallSnapshotReply(1, N3, N1, upTo2.last(), 0));
         install(upTo2);
         cluster.oracle.onSent(new AppendEntriesAccepted(1, N3, N1, 2));
         cluster.replicate(entries(3, 4, 1), N3);
-        cluster.step(N3).commits(4).unsynced();
+        cluster.step(N3).commits(4).runWithoutSync();
         applies(N3, 3, 4);
-        cluster.step(N1).appends(entry(5, 1, "x")).synced();
+        cluster.step(N1).appends(entry(5, 1, "x")).runAndSync();
         cluster.replicate(entry(5, 1, "x"), N3);
-        cluster.step(N1).commits(5).unsynced(); // the quorum is servers 1 and 3, whose logs are compacted
+        cluster.step(N1).commits(5).runWithoutSync(); // the quorum is servers 1 and 3, whose logs are compacted
         cluster.restartsAfterSnapshot(N3, upTo2, state(1, N1), entries(3, 4, 1), entry(5, 1, "x"));
         cluster.oracle.onRestored(N3, upTo2);
         cluster.restartsAfterSnapshot(N1, upTo2, state(1, N1), entries(3, 4, 1), entry(5, 1, "x"));
@@ -107,14 +109,15 @@ class SnapshotOracleTest {
         @Test
         @DisplayName("accept a snapshot that is written after further applies, or whose last entry is not a command")
         void acceptsAppliesAfterTheCapture() {
-            cluster.step(N1).appends(noOp(5, 1)).synced();
+            cluster.step(N1).appends(noOp(5, 1)).runAndSync();
             cluster.replicate(noOp(5, 1), N2);
-            cluster.step(N1).commits(5).unsynced();
+            cluster.step(N1).commits(5).runWithoutSync();
             applies(N1, 2, 2);
             cluster.oracle.onCaptured(N1);
             applies(N1, 3, 4);
             cluster.oracle.onSnapshotTaken(N1, upTo2);
-            cluster.takesSnapshot(N1, snapshot(5, 1, 0, cluster.initialMembership));
+            cluster.takesSnapshot(
+                    N1, snapshot(/* index= */ 5, /* term= */ 1, /* membershipIndex= */ 0, cluster.initialMembership));
         }
 
         @Test
@@ -129,29 +132,60 @@ class SnapshotOracleTest {
         @DisplayName("reject a snapshot of uncommitted entries (S6)")
         void uncommitted() {
             applies(N1, 2, 4);
-            cluster.step(N1).appends(entry(5, 1, "x")).synced();
+            cluster.step(N1).appends(entry(5, 1, "x")).runAndSync();
 
-            assertViolates("S6", () -> cluster.takesSnapshot(N1, snapshot(5, 1, 0, cluster.initialMembership)));
-            assertViolates("S6", () -> cluster.takesSnapshot(N1, snapshot(4, 2, 0, cluster.initialMembership)));
+            assertViolates(
+                    "S6",
+                    () -> cluster.takesSnapshot(
+                            N1,
+                            snapshot(
+                                    /* index= */ 5,
+                                    /* term= */ 1,
+                                    /* membershipIndex= */ 0,
+                                    cluster.initialMembership)));
+            assertViolates(
+                    "S6",
+                    () -> cluster.takesSnapshot(
+                            N1,
+                            snapshot(
+                                    /* index= */ 4,
+                                    /* term= */ 2,
+                                    /* membershipIndex= */ 0,
+                                    cluster.initialMembership)));
         }
 
         @Test
         @DisplayName("reject a snapshot whose membership is not the one in effect at its index (M8)")
         void wrongMembership() {
             EntryRun addsVoter = membershipEntry(5, 1, voters(1, 2, 3, 4));
-            cluster.step(N1).appends(addsVoter, entry(6, 1, "x")).synced();
-            cluster.step(N2).appends(addsVoter, entry(6, 1, "x")).synced();
+            cluster.step(N1).appends(addsVoter, entry(6, 1, "x")).runAndSync();
+            cluster.step(N2).appends(addsVoter, entry(6, 1, "x")).runAndSync();
             cluster.step(N3)
                     .appends(noOp(1, 1), entries(2, 4, 1), addsVoter, entry(6, 1, "x"))
-                    .synced();
-            cluster.step(N1).commits(6).unsynced();
+                    .runAndSync();
+            cluster.step(N1).commits(6).runWithoutSync();
             applies(N1, 2, 4);
 
-            assertViolates("M8", () -> cluster.takesSnapshot(N1, snapshot(4, 1, 0, voters(1, 2, 3, 4))));
+            assertViolates(
+                    "M8",
+                    () -> cluster.takesSnapshot(
+                            N1, snapshot(/* index= */ 4, /* term= */ 1, /* membershipIndex= */ 0, voters(1, 2, 3, 4))));
             cluster.oracle.onApplied(N1, entry(6, 1, "x"), 6, RESULT);
-            assertViolates("M8", () -> cluster.takesSnapshot(N1, snapshot(6, 1, 0, cluster.initialMembership)));
-            assertViolates("M8", () -> cluster.takesSnapshot(N1, snapshot(6, 1, 4, voters(1, 2, 3, 4))));
-            cluster.takesSnapshot(N1, snapshot(6, 1, 5, voters(1, 2, 3, 4)));
+            assertViolates(
+                    "M8",
+                    () -> cluster.takesSnapshot(
+                            N1,
+                            snapshot(
+                                    /* index= */ 6,
+                                    /* term= */ 1,
+                                    /* membershipIndex= */ 0,
+                                    cluster.initialMembership)));
+            assertViolates(
+                    "M8",
+                    () -> cluster.takesSnapshot(
+                            N1, snapshot(/* index= */ 6, /* term= */ 1, /* membershipIndex= */ 4, voters(1, 2, 3, 4))));
+            cluster.takesSnapshot(
+                    N1, snapshot(/* index= */ 6, /* term= */ 1, /* membershipIndex= */ 5, voters(1, 2, 3, 4)));
         }
     }
 
@@ -163,15 +197,26 @@ class SnapshotOracleTest {
         @DisplayName("reject relying on, installing or sending a snapshot that is not on disk (D3)")
         void notDurable() {
             assertViolates("D3", () -> cluster.oracle.onStep(N3, new Input.SnapshotReceived(upTo2)));
-            assertViolates("D3", () -> cluster.step(N3).installs(upTo2).unsynced());
+            assertViolates("D3", () -> cluster.step(N3).installs(upTo2).runWithoutSync());
             assertViolates("D3", () -> cluster.oracle.onSent(chunk(upTo2)));
         }
 
         @Test
         @DisplayName("reject a snapshot of uncommitted entries, or with a wrong membership (S6 and M8)")
         void wrongContents() {
-            assertViolates("S6", () -> cluster.receives(N3, snapshot(5, 1, 0, cluster.initialMembership)));
-            assertViolates("M8", () -> cluster.receives(N3, snapshot(4, 1, 0, voters(1, 2))));
+            assertViolates(
+                    "S6",
+                    () -> cluster.receives(
+                            N3,
+                            snapshot(
+                                    /* index= */ 5,
+                                    /* term= */ 1,
+                                    /* membershipIndex= */ 0,
+                                    cluster.initialMembership)));
+            assertViolates(
+                    "M8",
+                    () -> cluster.receives(
+                            N3, snapshot(/* index= */ 4, /* term= */ 1, /* membershipIndex= */ 0, voters(1, 2))));
         }
 
         @Test
@@ -179,7 +224,7 @@ class SnapshotOracleTest {
         void belowCommitIndex() {
             cluster.receives(N2, upTo2);
 
-            assertViolates("D5", () -> cluster.step(N2).installs(upTo2).unsynced());
+            assertViolates("D5", () -> cluster.step(N2).installs(upTo2).runWithoutSync());
         }
 
         @Test
@@ -189,7 +234,7 @@ class SnapshotOracleTest {
             cluster.elect(N2, 2, N2, N3);
             cluster.receives(N2, upTo4);
 
-            assertViolates("S2", () -> cluster.step(N2).installs(upTo4).unsynced());
+            assertViolates("S2", () -> cluster.step(N2).installs(upTo4).runWithoutSync());
         }
 
         @Test
@@ -198,7 +243,7 @@ class SnapshotOracleTest {
             install(upTo4);
 
             assertViolates(
-                    "D5", () -> cluster.step(N3).appends(entry(4, 1, "y")).unsynced());
+                    "D5", () -> cluster.step(N3).appends(entry(4, 1, "y")).runWithoutSync());
         }
 
         @Test
@@ -207,7 +252,7 @@ class SnapshotOracleTest {
             install(upTo2);
 
             assertViolates(
-                    "D6", () -> cluster.step(N3).appends(entry(4, 1, "c4")).unsynced());
+                    "D6", () -> cluster.step(N3).appends(entry(4, 1, "c4")).runWithoutSync());
         }
 
         @Test
@@ -218,7 +263,7 @@ class SnapshotOracleTest {
                     .installs(upTo2)
                     .appends(entries(3, 4, 1))
                     .believesDurable(2)
-                    .unsynced();
+                    .runWithoutSync();
 
             assertViolates("D3", () -> cluster.oracle.onSent(new AppendEntriesAccepted(1, N3, N1, 4)));
         }
@@ -243,8 +288,8 @@ class SnapshotOracleTest {
         @DisplayName("reject a state machine that continues after a snapshot without restoring it (S5)")
         void notRestored() {
             cluster.receives(N3, upTo2);
-            cluster.step(N3).installs(upTo2).appends(entries(3, 4, 1)).synced();
-            cluster.step(N3).commits(4).unsynced();
+            cluster.step(N3).installs(upTo2).appends(entries(3, 4, 1)).runAndSync();
+            cluster.step(N3).commits(4).runWithoutSync();
 
             assertViolates("S5", () -> applies(N3, 3, 3));
         }
@@ -260,7 +305,7 @@ class SnapshotOracleTest {
             applies(N1, 2, 2);
             cluster.takesSnapshot(N1, upTo2);
 
-            assertViolates("D6", () -> cluster.step(N1).compactsTo(3).unsynced());
+            assertViolates("D6", () -> cluster.step(N1).compactsTo(3).runWithoutSync());
         }
 
         @Test
@@ -268,9 +313,9 @@ class SnapshotOracleTest {
         void beginsEarlier() {
             applies(N1, 2, 2);
             cluster.takesSnapshot(N1, upTo2);
-            cluster.step(N1).compactsTo(2).unsynced();
+            cluster.step(N1).compactsTo(2).runWithoutSync();
 
-            assertViolates("D1", () -> cluster.step(N1).logBeginsAfter(1).unsynced());
+            assertViolates("D1", () -> cluster.step(N1).logBeginsAfter(1).runWithoutSync());
         }
     }
 
@@ -304,15 +349,22 @@ class SnapshotOracleTest {
             assertViolates(
                     "S6",
                     () -> cluster.restartsAfterSnapshot(
-                            N3, snapshot(5, 1, 0, cluster.initialMembership), state(1, N1)));
+                            N3,
+                            snapshot(
+                                    /* index= */ 5, /* term= */ 1, /* membershipIndex= */ 0, cluster.initialMembership),
+                            state(1, N1)));
             assertViolates(
-                    "M8", () -> cluster.restartsAfterSnapshot(N3, snapshot(4, 1, 0, voters(2, 3)), state(1, N1)));
+                    "M8",
+                    () -> cluster.restartsAfterSnapshot(
+                            N3,
+                            snapshot(/* index= */ 4, /* term= */ 1, /* membershipIndex= */ 0, voters(2, 3)),
+                            state(1, N1)));
         }
 
         @Test
         @DisplayName("accept a log that was dropped because it ended before the snapshot")
         void logEndsBeforeSnapshot() {
-            cluster.step(N3).appends(noOp(1, 1)).synced();
+            cluster.step(N3).appends(noOp(1, 1)).runAndSync();
             cluster.oracle.onSnapshotReceived(N3, upTo4);
             cluster.restartsAfterSnapshot(N3, upTo4, state(1, N1));
             cluster.oracle.onRestored(N3, upTo4);
@@ -322,15 +374,16 @@ class SnapshotOracleTest {
         @Test
         @DisplayName("accept a log that was dropped because it conflicted with the snapshot")
         void logConflictsWithSnapshot() {
-            ScriptedCluster other = ScriptedCluster.of(3, 0);
+            ScriptedCluster other = ScriptedCluster.ofVoters(3);
             other.elect(N3, 1, N3, N2);
-            other.step(N3).appends(entries(2, 4, 1)).synced();
+            other.step(N3).appends(entries(2, 4, 1)).runAndSync();
             other.elect(N1, 2, N1, N2);
             other.replicate(noOp(1, 2), N2);
-            other.step(N1).commits(1).unsynced();
-            SnapshotInfo upTo1 = snapshot(1, 2, 0, other.initialMembership);
+            other.step(N1).commits(1).runWithoutSync();
+            SnapshotInfo upTo1 =
+                    snapshot(/* index= */ 1, /* term= */ 2, /* membershipIndex= */ 0, other.initialMembership);
             other.oracle.onSnapshotReceived(N3, upTo1);
-            other.step(N3).unsynced(); // its core has not been notified yet, and may continue as before
+            other.step(N3).runWithoutSync(); // its core has not been notified yet, and may continue as before
             other.restartsAfterSnapshot(N3, upTo1, new HardState(2, Optional.empty()));
             other.oracle.fullCheck();
         }

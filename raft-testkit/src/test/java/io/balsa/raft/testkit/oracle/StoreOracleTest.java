@@ -25,8 +25,8 @@ class StoreOracleTest {
     private static final long STORE_ID = 33;
     private static final long STORE_ID_AFTER_WIPE = 34;
 
-    private final ScriptedCluster cluster = ScriptedCluster.of(3, 0);
-    private final EntryRun recordsStore = membershipEntry(2, 1, withStore(cluster.initialMembership, N3, STORE_ID));
+    private final ScriptedCluster cluster = ScriptedCluster.ofVoters(3);
+    private final EntryRun entryWithStoreId = membershipEntry(2, 1, withStore(cluster.initialMembership, N3, STORE_ID));
 
     /** Server 1 leads term 1. A membership with server 3's store id is committed on servers 1 and 3. */
     @BeforeEach
@@ -34,10 +34,10 @@ class StoreOracleTest {
         cluster.restartsWiped(N3, STORE_ID);
         cluster.elect(N1, 1, N1, N3);
         cluster.replicate(noOp(1, 1), N3);
-        cluster.step(N1).commits(1).unsynced();
-        cluster.step(N1).appends(recordsStore).synced();
-        cluster.replicate(recordsStore, N3);
-        cluster.step(N1).commits(2).unsynced();
+        cluster.step(N1).commits(1).runWithoutSync();
+        cluster.step(N1).appends(entryWithStoreId).runAndSync();
+        cluster.replicate(entryWithStoreId, N3);
+        cluster.step(N1).commits(2).runWithoutSync();
     }
 
     @Test
@@ -50,10 +50,11 @@ class StoreOracleTest {
         cluster.step(N3)
                 .votes(1, N2)
                 .role(RaftRole.FOLLOWER)
-                .appends(noOp(1, 1), recordsStore)
-                .synced();
-        cluster.oracle.onSent(new RequestVoteReply(1, N3, N2, true, STORE_ID_AFTER_WIPE, 0));
-        cluster.oracle.onSent(new HeartbeatReply(1, N3, N1, 1, STORE_ID_AFTER_WIPE, 0));
+                .appends(noOp(1, 1), entryWithStoreId)
+                .runAndSync();
+        cluster.oracle.onSent(new RequestVoteReply(1, N3, N2, /* granted= */ true, STORE_ID_AFTER_WIPE, 0));
+        cluster.oracle.onSent(new HeartbeatReply(
+                /* term= */ 1, N3, N1, /* round= */ 1, STORE_ID_AFTER_WIPE, /* leasePromiseNanos= */ 0));
         cluster.oracle.fullCheck();
     }
 
@@ -62,7 +63,7 @@ class StoreOracleTest {
     void allowsAnEarlierVote() {
         cluster.collectsVotes(N1, 2, N1, N3);
         cluster.restartsWiped(N3, STORE_ID_AFTER_WIPE);
-        cluster.step(N1).leads().appends(noOp(3, 2)).unsynced();
+        cluster.step(N1).leads().appends(noOp(3, 2)).runWithoutSync();
 
         assertThat(cluster.oracle.leaders()).isEqualTo(2);
     }
@@ -72,10 +73,10 @@ class StoreOracleTest {
     void electedByWipedVoter() {
         cluster.restartsWiped(N3, STORE_ID_AFTER_WIPE);
         cluster.replicate(noOp(1, 1), N2);
-        cluster.step(N2).appends(recordsStore).synced();
+        cluster.step(N2).appends(entryWithStoreId).runAndSync();
         cluster.collectsVotes(N2, 2, N2, N3);
 
-        assertViolates("S1", () -> cluster.step(N2).leads().appends(noOp(3, 2)).unsynced());
+        assertViolates("S1", () -> cluster.step(N2).leads().appends(noOp(3, 2)).runWithoutSync());
     }
 
     @Test
@@ -84,31 +85,31 @@ class StoreOracleTest {
         cluster.restartsWiped(N1, 11);
         cluster.collectsVotes(N1, 1, N1, N2);
 
-        assertViolates("S1", () -> cluster.step(N1).leads().appends(noOp(1, 1)).unsynced());
+        assertViolates("S1", () -> cluster.step(N1).leads().appends(noOp(1, 1)).runWithoutSync());
     }
 
     @Test
     @DisplayName("reject a commit that counts a wiped voter (S7)")
     void committedByWipedVoter() {
-        cluster.step(N1).appends(entry(3, 1, "x")).synced();
+        cluster.step(N1).appends(entry(3, 1, "x")).runAndSync();
         cluster.restartsWiped(N3, STORE_ID_AFTER_WIPE);
         cluster.step(N3)
                 .votes(1, N1)
                 .role(RaftRole.FOLLOWER)
-                .appends(noOp(1, 1), recordsStore, entry(3, 1, "x"))
-                .synced();
+                .appends(noOp(1, 1), entryWithStoreId, entry(3, 1, "x"))
+                .runAndSync();
 
-        assertViolates("S7", () -> cluster.step(N1).commits(3).unsynced());
+        assertViolates("S7", () -> cluster.step(N1).commits(3).runWithoutSync());
     }
 
     @Test
     @DisplayName("accept a commit that counts an acknowledgement from before the wipe")
     void allowsAnEarlierAcknowledgement() {
-        cluster.step(N1).appends(entry(3, 1, "x")).synced();
+        cluster.step(N1).appends(entry(3, 1, "x")).runAndSync();
         cluster.replicate(entry(3, 1, "x"), N3);
         cluster.oracle.onSent(new AppendEntriesAccepted(1, N3, N1, 3, STORE_ID));
         cluster.restartsWiped(N3, STORE_ID_AFTER_WIPE);
-        cluster.step(N1).commits(3).unsynced();
+        cluster.step(N1).commits(3).runWithoutSync();
         cluster.oracle.fullCheck();
 
         assertThat(cluster.oracle.committed()).isEqualTo(3);
@@ -118,9 +119,17 @@ class StoreOracleTest {
     @DisplayName("reject replies that name a store which the server does not have (D3)")
     void wrongStore() {
         assertViolates(
-                "D3", () -> cluster.oracle.onSent(new RequestVoteReply(1, N3, N1, true, STORE_ID_AFTER_WIPE, 0)));
-        assertViolates("D3", () -> cluster.oracle.onSent(new AppendEntriesAccepted(1, N3, N1, 2, 0)));
-        assertViolates("D3", () -> cluster.oracle.onSent(new HeartbeatReply(1, N3, N1, 1, STORE_ID_AFTER_WIPE, 0)));
+                "D3",
+                () -> cluster.oracle.onSent(
+                        new RequestVoteReply(1, N3, N1, /* granted= */ true, STORE_ID_AFTER_WIPE, 0)));
+        assertViolates(
+                "D3",
+                () -> cluster.oracle.onSent(
+                        new AppendEntriesAccepted(/* term= */ 1, N3, N1, /* matchIndex= */ 2, /* storeId= */ 0)));
+        assertViolates(
+                "D3",
+                () -> cluster.oracle.onSent(new HeartbeatReply(
+                        /* term= */ 1, N3, N1, /* round= */ 1, STORE_ID_AFTER_WIPE, /* leasePromiseNanos= */ 0)));
     }
 
     @Test
@@ -133,8 +142,8 @@ class StoreOracleTest {
     @DisplayName("reject a second vote in a term, from the same store (D2)")
     void votesTwice() {
         cluster.restartsWiped(N3, STORE_ID_AFTER_WIPE);
-        cluster.step(N3).votes(1, N2).role(RaftRole.FOLLOWER).synced();
+        cluster.step(N3).votes(1, N2).role(RaftRole.FOLLOWER).runAndSync();
 
-        assertViolates("D2", () -> cluster.step(N3).votes(1, N1).unsynced());
+        assertViolates("D2", () -> cluster.step(N3).votes(1, N1).runWithoutSync());
     }
 }

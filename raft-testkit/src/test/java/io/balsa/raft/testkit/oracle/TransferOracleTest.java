@@ -31,30 +31,30 @@ class TransferOracleTest {
     private static final LogPosition END = new LogPosition(2, 1);
     private static final byte[] RESULT = {1};
 
-    private final ScriptedCluster cluster = ScriptedCluster.of(3, 1);
+    private final ScriptedCluster cluster = ScriptedCluster.of(3, 1); // server 4 is a learner
 
     /** Server 1 leads term 1. Entries 1 and 2 are committed, and durable on servers 1 and 2 and on learner 4. */
     @BeforeEach
     void commit() {
         cluster.elect(N1, 1, N1, N2);
-        cluster.step(N1).appends(entry(2, 1, "x")).synced();
-        cluster.step(N2).appends(noOp(1, 1), entry(2, 1, "x")).synced();
+        cluster.step(N1).appends(entry(2, 1, "x")).runAndSync();
+        cluster.step(N2).appends(noOp(1, 1), entry(2, 1, "x")).runAndSync();
         cluster.step(N4)
                 .term(1)
                 .role(RaftRole.LEARNER)
                 .appends(noOp(1, 1), entry(2, 1, "x"))
-                .synced();
-        cluster.step(N1).commits(2).unsynced();
+                .runAndSync();
+        cluster.step(N1).commits(2).runWithoutSync();
     }
 
     private void requestTransfer() {
         cluster.oracle.onStep(N1, new Input.TransferRequested(7, Optional.of(N2)));
-        cluster.step(N1).unsynced();
+        cluster.step(N1).runWithoutSync();
     }
 
     private void sendTimeoutNow(NodeId target) {
         TimeoutNow request = new TimeoutNow(1, N1, target);
-        cluster.step(N1).sends(request).unsynced();
+        cluster.step(N1).sends(request).runWithoutSync();
         cluster.oracle.onSent(request);
     }
 
@@ -67,10 +67,10 @@ class TransferOracleTest {
         void allowed() {
             requestTransfer();
             sendTimeoutNow(N2);
-            cluster.step(N2).votes(2, N2).role(RaftRole.CANDIDATE).synced();
-            cluster.oracle.onSent(new RequestVote(2, N2, N3, END, true));
-            cluster.step(N3).votes(2, N2).role(RaftRole.FOLLOWER).synced();
-            cluster.step(N2).leads().appends(noOp(3, 2)).unsynced();
+            cluster.step(N2).votes(2, N2).role(RaftRole.CANDIDATE).runAndSync();
+            cluster.oracle.onSent(new RequestVote(2, N2, N3, END, /* transfer= */ true));
+            cluster.step(N3).votes(2, N2).role(RaftRole.FOLLOWER).runAndSync();
+            cluster.step(N2).leads().appends(noOp(3, 2)).runWithoutSync();
 
             assertThat(cluster.oracle.leaders()).isEqualTo(2);
         }
@@ -83,7 +83,7 @@ class TransferOracleTest {
             sendTimeoutNow(N2);
 
             assertViolates(
-                    "L2", () -> cluster.step(N1).appends(entry(3, 1, "y")).unsynced());
+                    "L2", () -> cluster.step(N1).appends(entry(3, 1, "y")).runWithoutSync());
         }
 
         @Test
@@ -91,13 +91,13 @@ class TransferOracleTest {
         void pausesWithoutAReadyTarget() {
             requestTransfer();
             targetReplies(Readiness.BEHIND);
-            cluster.step(N1).appends(entry(3, 1, "y")).unsynced();
+            cluster.step(N1).appends(entry(3, 1, "y")).runWithoutSync();
 
             assertViolates(
                     "L2",
                     () -> cluster.step(N1)
                             .notifies(new Notice.ProposalsRefused(1, 0, Notice.Refusal.TRANSFER_IN_PROGRESS))
-                            .unsynced());
+                            .runWithoutSync());
         }
 
         private void targetReplies(Readiness readiness) {
@@ -111,8 +111,8 @@ class TransferOracleTest {
             cluster.step(N1)
                     .notifies(new Notice.ChangeRefused(7, ChangeRefusal.TRANSFER_TIMED_OUT))
                     .appends(entry(3, 1, "y"))
-                    .unsynced();
-            cluster.step(N1).appends(entry(4, 1, "z")).unsynced();
+                    .runWithoutSync();
+            cluster.step(N1).appends(entry(4, 1, "z")).runWithoutSync();
         }
 
         @Test
@@ -120,7 +120,7 @@ class TransferOracleTest {
         void ineligibleTarget() {
             assertViolates("L4", () -> sendTimeoutNow(N3));
             assertViolates("L4", () -> sendTimeoutNow(N4));
-            cluster.step(N1).appends(entry(3, 1, "y")).unsynced();
+            cluster.step(N1).appends(entry(3, 1, "y")).runWithoutSync();
             assertViolates("L4", () -> sendTimeoutNow(N2));
         }
 
@@ -128,10 +128,12 @@ class TransferOracleTest {
         @DisplayName("reject a vote request with the transfer flag from a server that was not the target (L4)")
         void falseClaim() {
             sendTimeoutNow(N2);
-            cluster.step(N3).votes(2, N3).role(RaftRole.CANDIDATE).synced();
+            cluster.step(N3).votes(2, N3).role(RaftRole.CANDIDATE).runAndSync();
 
-            assertViolates("L4", () -> cluster.oracle.onSent(new RequestVote(2, N3, N1, LogPosition.ZERO, true)));
-            cluster.oracle.onSent(new RequestVote(2, N3, N1, LogPosition.ZERO, false));
+            assertViolates(
+                    "L4",
+                    () -> cluster.oracle.onSent(new RequestVote(2, N3, N1, LogPosition.ZERO, /* transfer= */ true)));
+            cluster.oracle.onSent(new RequestVote(2, N3, N1, LogPosition.ZERO, /* transfer= */ false));
         }
 
         @Test
@@ -146,16 +148,16 @@ class TransferOracleTest {
     class Leases {
 
         private void grantLeaseRead(long read, long index) {
-            cluster.oracle.onStep(N1, new Input.ReadRequested(read, true));
-            cluster.step(N1).notifies(new Notice.LeaseReady(read, index, 99)).unsynced();
+            cluster.oracle.onStep(N1, new Input.ReadRequested(read, /* lease= */ true));
+            cluster.step(N1).notifies(new Notice.LeaseReady(read, index, 99)).runWithoutSync();
         }
 
         /** Server 2 leads term 2, and has committed an entry with server 3. */
         private void nextLeaderCommits() {
-            cluster.step(N2).commits(2).unsynced();
+            cluster.step(N2).commits(2).runWithoutSync();
             cluster.elect(N2, 2, N2, N3);
-            cluster.step(N3).appends(noOp(1, 1), entry(2, 1, "x"), noOp(3, 2)).synced();
-            cluster.step(N2).commits(3).unsynced();
+            cluster.step(N3).appends(noOp(1, 1), entry(2, 1, "x"), noOp(3, 2)).runAndSync();
+            cluster.step(N2).commits(3).runWithoutSync();
         }
 
         @Test
@@ -176,13 +178,13 @@ class TransferOracleTest {
         @DisplayName("reject a lease after a commit in a later term")
         void laterLeader() {
             nextLeaderCommits();
-            cluster.oracle.onStep(N1, new Input.ReadRequested(1, true));
+            cluster.oracle.onStep(N1, new Input.ReadRequested(1, /* lease= */ true));
 
             assertViolates(
                     "R3",
                     () -> cluster.step(N1)
-                            .notifies(new Notice.LeaseReady(1, 3, 99))
-                            .unsynced());
+                            .notifies(new Notice.LeaseReady(/* read= */ 1, /* index= */ 3, /* untilNanos= */ 99))
+                            .runWithoutSync());
         }
 
         @Test
@@ -205,7 +207,7 @@ class TransferOracleTest {
             sendTimeoutNow(N2);
             nextLeaderCommits();
             cluster.oracle.onLeaseRead(N1, 2);
-            cluster.step(N1).term(2).role(RaftRole.FOLLOWER).unsynced();
+            cluster.step(N1).term(2).role(RaftRole.FOLLOWER).runWithoutSync();
             cluster.oracle.onLeaseRead(N1, 2);
         }
 

@@ -27,7 +27,8 @@ import org.junit.jupiter.api.Test;
 final class LifecycleScenariosTest {
 
     private static final int SEEDS = Integer.getInteger("lifecycle.seeds", 25);
-    private static final SupportedLevels LEVEL_TWO = new SupportedLevels(2, 1, 2);
+    private static final SupportedLevels LEVEL_TWO =
+            new SupportedLevels(/* maxLibrary= */ 2, /* minApplication= */ 1, /* maxApplication= */ 2);
 
     private final LifecycleCluster cluster = new LifecycleCluster(1, Optional.empty());
 
@@ -61,16 +62,16 @@ final class LifecycleScenariosTest {
 
     @Test
     void aNewClusterReachesTheLatestLibraryLevelWhateverItsApplicationLevel() {
-        bootstrap(new SupportedLevels(Levels.LATEST_LIBRARY, 3, 4));
+        bootstrap(new SupportedLevels(Levels.LATEST_LIBRARY, /* minApplication= */ 3, /* maxApplication= */ 4));
 
         assertThat(status(1).active()).isEqualTo(new Levels(Levels.LATEST_LIBRARY, 3));
     }
 
     @Test
     void aNewClusterStopsAtTheLevelOfItsOldestMember() {
-        cluster.start(cluster.newStore(1, 1, 2, 3), SupportedLevels.DEFAULT);
-        cluster.start(cluster.newStore(2, 1, 2, 3), SupportedLevels.DEFAULT);
-        cluster.start(cluster.newStore(3, 1, 2, 3), LEVEL_TWO);
+        cluster.start(cluster.newStore(1, List.of(1, 2, 3)), SupportedLevels.DEFAULT);
+        cluster.start(cluster.newStore(2, List.of(1, 2, 3)), SupportedLevels.DEFAULT);
+        cluster.start(cluster.newStore(3, List.of(1, 2, 3)), LEVEL_TWO);
         cluster.write("first", 1, 2, 3);
         cluster.advance(3 * LifecycleCluster.SECOND);
 
@@ -92,7 +93,7 @@ final class LifecycleScenariosTest {
 
     @Test
     void anActivationDoesNotLowerTheLibraryLevel() {
-        bootstrap(new SupportedLevels(Levels.LATEST_LIBRARY, 1, 2));
+        bootstrap(new SupportedLevels(Levels.LATEST_LIBRARY, /* minApplication= */ 1, /* maxApplication= */ 2));
 
         cluster.retryUntilDone(node -> node.features().activate(new Levels(2, 2)), 1, 2, 3);
 
@@ -101,7 +102,7 @@ final class LifecycleScenariosTest {
 
     @Test
     void aNewClusterStartsAtItsLowestApplicationLevel() {
-        bootstrap(new SupportedLevels(2, 3, 4));
+        bootstrap(new SupportedLevels(/* maxLibrary= */ 2, /* minApplication= */ 3, /* maxApplication= */ 4));
 
         assertThat(cluster.get(2).journal()).startsWith("level 1 to 3", "first");
     }
@@ -117,7 +118,7 @@ final class LifecycleScenariosTest {
 
     @Test
     void anUpgradedClusterRefusesForeignDataWithoutAHistoryId() {
-        LifecycleCluster.Store foreign = cluster.newStore(4, 4);
+        LifecycleCluster.Store foreign = cluster.newStore(4, List.of(4));
         cluster.start(foreign, SupportedLevels.BASELINE);
         cluster.write("foreign", 4);
         cluster.killAll();
@@ -141,7 +142,7 @@ final class LifecycleScenariosTest {
         cluster.retryUntilDone(node -> node.membership().addLearner(4, address(4)), 1, 2, 3);
 
         assertRefused(node -> node.features().activate(new Levels(2, 2)), "node 4 did not reply");
-        cluster.start(cluster.newStore(4, 1, 2, 3), SupportedLevels.DEFAULT);
+        cluster.start(cluster.newStore(4, List.of(1, 2, 3)), SupportedLevels.DEFAULT);
         assertRefused(node -> node.features().activate(new Levels(2, 2)), "node 4 supports");
     }
 
@@ -167,7 +168,7 @@ final class LifecycleScenariosTest {
     void anOutdatedJoiningNodeStopsAndNeverVotes() {
         bootstrap(LEVEL_TWO);
         cluster.retryUntilDone(node -> node.features().activate(new Levels(2, 2)), 1, 2, 3);
-        cluster.start(cluster.newStore(4, 1, 2, 3), SupportedLevels.DEFAULT);
+        cluster.start(cluster.newStore(4, List.of(1, 2, 3)), SupportedLevels.DEFAULT);
 
         assertRefused(node -> node.membership().addVoter(4, address(4)), "catch up");
 
@@ -176,7 +177,7 @@ final class LifecycleScenariosTest {
 
     @Test
     void aDowngradedNodeAppliesNothingBeyondTheActivation() {
-        cluster.start(cluster.newStore(1, 1), LEVEL_TWO);
+        cluster.start(cluster.newStore(1, List.of(1)), LEVEL_TWO);
         cluster.retryUntilDone(node -> node.features().activate(new Levels(2, 2)), 1);
         cluster.write("new command", 1);
 
@@ -195,7 +196,7 @@ final class LifecycleScenariosTest {
         cluster.killAll();
         OfflineStore.on(survivor.disk()).forceMembership(Membership.ofVoters(List.of(LifecycleCluster.member(1))));
         cluster.start(survivor, LEVEL_TWO);
-        cluster.start(cluster.newStore(2, 1), LEVEL_TWO);
+        cluster.start(cluster.newStore(2, List.of(1)), LEVEL_TWO);
 
         cluster.retryUntilDone(node -> node.membership().addVoter(2, address(2)), 1);
         cluster.write("second", 1, 2);

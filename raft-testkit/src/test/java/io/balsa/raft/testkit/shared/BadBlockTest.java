@@ -66,6 +66,7 @@ class BadBlockTest extends BothStores {
     private void assertRecovers(Store store, Block block) {
         StoredState state = open(store);
         assertThat(state.hardState()).as("%s", block).isEqualTo(vote(1));
+        // promised() is where the log ended before any loss to corruption.
         assertThat(state.promised().isAtLeastAsUpToDateAs(LAST)).as("%s", block).isTrue();
 
         storage.writeHardState(vote(2));

@@ -91,6 +91,7 @@ class GrowingLogTest extends BothStores {
 
             StoredState state = open(store);
             assertThat(state.last().index()).isIn(lastSyncedIndex, lastSyncedIndex + LARGE_BATCH_ENTRIES);
+            // promised() is where the log ended before any loss to corruption.
             assertThat(state.promised()).isEqualTo(state.last());
         }
     }

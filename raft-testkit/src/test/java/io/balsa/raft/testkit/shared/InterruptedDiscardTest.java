@@ -26,6 +26,9 @@ import org.junit.jupiter.params.provider.EnumSource;
  * list it as the only voter. Only the log, which is being discarded, shows that it has a peer.
  */
 class InterruptedDiscardTest {
+    /** The index that {@code promised()} reports if the store cannot tell where its log ended before the loss. */
+    private static final long UNKNOWN_END = Long.MAX_VALUE;
+
     private static final Membership ALONE = Membership.ofVoters(List.of(Member.of(1, "a")));
     private static final LogPosition LAST = new LogPosition(5, 1);
 
@@ -78,7 +81,8 @@ class InterruptedDiscardTest {
         StoredState state = storage(store).open(TestHost.HOST, ALONE);
 
         assertThat(state.last()).isEqualTo(LogPosition.ZERO);
-        assertThat(state.promised()).isEqualTo(new LogPosition(Long.MAX_VALUE, 1));
+        // promised() is where the log ended before any loss to corruption.
+        assertThat(state.promised()).isEqualTo(new LogPosition(UNKNOWN_END, 1));
     }
 
     private void crashAtEveryOperation(Store store, SimulatedDisk.Crash mode) {

@@ -39,7 +39,11 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class SharedCorruptionTest {
 
+    /** The index that {@code promised()} reports if the store cannot tell where its log ended before the loss. */
+    private static final long UNKNOWN_END = Long.MAX_VALUE;
+
     private static final String FIRST_SEGMENT = "wal-00000000.seg";
+    private static final long OTHER_STORE_ID = 77;
     private static final int RECORD_BYTES = 264;
     private static final LogPosition LAST = new LogPosition(6, 2);
 
@@ -142,7 +146,7 @@ class SharedCorruptionTest {
                 }
                 operationsUntilPowerCut = -1;
 
-                assertThat(lastIndexes(new LogPosition(Long.MAX_VALUE, 2))).containsOnly(0L);
+                assertThat(lastIndexes(new LogPosition(UNKNOWN_END, 2))).containsOnly(0L);
                 assertThat(disk.list()).anyMatch(file -> file.endsWith(".damaged"));
             }
         }
@@ -163,7 +167,7 @@ class SharedCorruptionTest {
 
         try (TestHost restarted = new TestHost(disk)) {
             assertThat(restarted.open(1).promised()).isEqualTo(LAST);
-            assertThat(restarted.open(2).promised().index()).isEqualTo(Long.MAX_VALUE);
+            assertThat(restarted.open(2).promised().index()).isEqualTo(UNKNOWN_END);
         }
     }
 
@@ -232,7 +236,7 @@ class SharedCorruptionTest {
 
             assertThatThrownBy(() -> host.snapshot(0, new LogPosition(2, 2), 10))
                     .isInstanceOf(StorageException.class);
-            host.compact(0, 3, 2);
+            host.compact(/* id= */ 0, /* index= */ 3, /* term= */ 2);
         }
         try (TestHost host = new TestHost(new NioDisk(directory))) {
             assertThat(host.open(0).snapshot().orElseThrow().index()).isEqualTo(3);
@@ -274,7 +278,7 @@ class SharedCorruptionTest {
         assertThat(host.group(0).scrub()).isEqualTo(Scrub.NEVER);
         assertThat(host.group(1).scrub().damage().orElseThrow().lastIndex()).isEqualTo(2);
         assertThatThrownBy(() -> host.runs(1, 1)).isInstanceOf(CorruptionException.class);
-        host.compact(1, 2, 2);
+        host.compact(/* id= */ 1, /* index= */ 2, /* term= */ 2);
         assertThat(host.storage.corruptGroups()).containsExactly(2);
         host.close();
         disk.delete("catalog-b");
@@ -304,12 +308,12 @@ class SharedCorruptionTest {
     @Test
     void discardingKeepsTheVoteAndTheOtherGroups() {
         try (TestHost host = fill()) {
-            host.compact(1, 4, 2);
+            host.compact(/* id= */ 1, /* index= */ 4, /* term= */ 2);
 
-            assertThat(host.open(1, groupStorage -> groupStorage.discardOnOpen(77))
+            assertThat(host.open(1, groupStorage -> groupStorage.discardOnOpen(OTHER_STORE_ID))
                             .snapshot())
                     .isPresent();
-            assertThat(host.open(1, groupStorage -> groupStorage.discardOnOpen(1))
+            assertThat(host.open(1, groupStorage -> groupStorage.discardOnOpen(/* storeId= */ 1))
                             .snapshot())
                     .isEmpty();
         }

@@ -83,7 +83,7 @@ class SharedCrashTest {
             this.point = point;
             draws = new Draws(seed * 10_000L + point);
             for (int id = 0; id < GROUPS; id++) {
-                possibleStates.add(new ArrayList<>(List.of(new GroupState(false, 0, List.of()))));
+                possibleStates.add(new ArrayList<>(List.of(new GroupState(/* stored= */ false, 0, List.of()))));
             }
         }
 
@@ -128,7 +128,7 @@ class SharedCrashTest {
                         ? 0
                         : 1 + random.nextInt(GROUPS - 1); // group 0 rarely writes, so the collector copies its entries
                 if (!latest(id).stored) {
-                    possibleStates.get(id).add(new GroupState(true, latest(id).term, List.of()));
+                    possibleStates.get(id).add(new GroupState(/* stored= */ true, latest(id).term, List.of()));
                     host.open(id);
                     markDurable(id);
                 }
@@ -161,7 +161,7 @@ class SharedCrashTest {
             possibleStates
                     .get(id)
                     .add(new GroupState(
-                            true,
+                            /* stored= */ true,
                             run.term(),
                             Stream.concat(latest(id).log.stream().limit(kept), run.entries().stream())
                                     .toList()));
@@ -175,14 +175,14 @@ class SharedCrashTest {
             }
             snapshotIndexes[id] = Math.max(snapshotIndexes[id] + 1, size + offsetFromEnd);
             List<LogEntry> prefix = latest(id).log.subList(0, snapshotIndexes[id]);
-            possibleStates.get(id).add(0, new GroupState(true, latest(id).term, prefix));
+            possibleStates.get(id).add(0, new GroupState(/* stored= */ true, latest(id).term, prefix));
             host.group(id)
                     .installSnapshot(
                             host.snapshot(id, prefix.get(prefix.size() - 1).position(), 10));
         }
 
         private void delete(TestHost host, int id) {
-            possibleStates.get(id).add(new GroupState(false, latest(id).term, List.of()));
+            possibleStates.get(id).add(new GroupState(/* stored= */ false, latest(id).term, List.of()));
             snapshotIndexes[id] = 0;
             host.group(id).close();
             host.storage.delete(id);
@@ -207,11 +207,13 @@ class SharedCrashTest {
                 boolean stored = host.storage.groups().contains(id);
                 allowed.removeIf(candidate -> candidate.stored != stored);
                 assertThat(allowed).as(where).isNotEmpty();
-                allowed.add(new GroupState(true, latest(id).term, latest(id).log));
+                // Opening creates the group if it is missing, and a crash may interrupt that.
+                allowed.add(new GroupState(/* stored= */ true, latest(id).term, latest(id).log));
                 StoredState state = host.open(id);
                 long term = state.hardState().currentTerm();
                 assertThat(allowed.stream().map(GroupState::term)).as(where).contains(term);
                 assertThat(term).as(where).isGreaterThanOrEqualTo(state.last().term());
+                // promised() is where the log ended before any loss to corruption.
                 assertThat(state.promised()).as(where).isEqualTo(state.last());
                 int base = (int) state.base().index();
                 List<LogEntry> found = host.runs(id, base + 1).stream()
@@ -221,7 +223,8 @@ class SharedCrashTest {
                         || !candidate.log.subList(base, candidate.log.size()).equals(found)
                         || (base > 0 && !candidate.log.get(base - 1).position().equals(state.base())));
                 assertThat(allowed).as(where).isNotEmpty();
-                allowed.add(new GroupState(true, term, latest(id).log));
+                // The recovered term and log are durable, so they become the only possible state.
+                allowed.add(new GroupState(/* stored= */ true, term, latest(id).log));
                 markDurable(id);
             }
             host.collect();

@@ -95,7 +95,7 @@ class SharedFileStorageTest {
     void reopeningAGroupWithASnapshotOnlyReads() {
         try (TestHost host = new TestHost(disk)) {
             host.group(0).append(run(1, 1, 2));
-            host.compact(0, 1, 1);
+            host.compact(/* id= */ 0, /* index= */ 1, /* term= */ 1);
         }
         TestHost host = new TestHost(disk);
         operations.clear();
@@ -301,11 +301,14 @@ class SharedFileStorageTest {
         TestHost host = new TestHost(root.get());
         host.group(0).append(run(1, 1, 1));
 
-        assertThatThrownBy(() -> host.compact(0, 1, 1)).isInstanceOf(StorageFullException.class);
+        assertThatThrownBy(() -> host.compact(/* id= */ 0, /* index= */ 1, /* term= */ 1))
+                .isInstanceOf(StorageFullException.class);
         host.group(0).sync();
-        assertThatThrownBy(() -> host.compact(0, 1, 1)).hasMessageContaining("No space");
+        assertThatThrownBy(() -> host.compact(/* id= */ 0, /* index= */ 1, /* term= */ 1))
+                .hasMessageContaining("No space");
 
-        assertThatThrownBy(() -> host.compact(0, 1, 1)).hasMessageContaining("can no longer be used");
+        assertThatThrownBy(() -> host.compact(/* id= */ 0, /* index= */ 1, /* term= */ 1))
+                .hasMessageContaining("can no longer be used");
     }
 
     @Test
@@ -328,7 +331,7 @@ class SharedFileStorageTest {
         TestHost host = new TestHost(disk);
         host.group(0).append(run(1, 1, 20));
         host.group(0).append(run(21, 1, 20));
-        host.compact(0, 20, 1);
+        host.compact(/* id= */ 0, /* index= */ 20, /* term= */ 1);
 
         host.collect();
 

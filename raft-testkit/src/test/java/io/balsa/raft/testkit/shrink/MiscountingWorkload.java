@@ -5,7 +5,7 @@ import io.balsa.raft.Command;
 import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.testkit.workload.ByteFormat;
-import io.balsa.raft.testkit.workload.Call;
+import io.balsa.raft.testkit.workload.ClientOperation;
 import io.balsa.raft.testkit.workload.Ledger;
 import io.balsa.raft.testkit.workload.Workload;
 import java.nio.charset.StandardCharsets;
@@ -49,7 +49,7 @@ final class MiscountingWorkload implements Workload {
     }
 
     @Override
-    public void operate(Call call) {
+    public void operate(ClientOperation call) {
         Counting machine = (Counting) call.machine();
         long minIndex = ledger.minVisibleIndex();
         if (call.draws().nextBoolean()) {
@@ -57,7 +57,7 @@ final class MiscountingWorkload implements Workload {
                     .read(ReadPolicy.LINEARIZABLE, () -> machine.lastIndex)
                     .whenComplete((Long index, @Nullable Throwable failure) -> {
                         if (failure == null) {
-                            ledger.check(() -> ledger.onRead(minIndex, index));
+                            ledger.runRecordingViolation(() -> ledger.onRead(minIndex, index));
                         }
                         call.done().run();
                     });
@@ -67,7 +67,7 @@ final class MiscountingWorkload implements Workload {
         ledger.propose(command);
         var unused = call.node().propose(command.clone()).whenComplete((Applied done, @Nullable Throwable failure) -> {
             if (failure == null) {
-                ledger.check(() -> ledger.onAcknowledged(minIndex, command, done));
+                ledger.runRecordingViolation(() -> ledger.onAcknowledged(minIndex, command, done));
             } else {
                 ledger.onFailed(command, failure);
             }
@@ -76,7 +76,7 @@ final class MiscountingWorkload implements Workload {
     }
 
     @Override
-    public void flood(Call call) {
+    public void flood(ClientOperation call) {
         operate(call);
     }
 

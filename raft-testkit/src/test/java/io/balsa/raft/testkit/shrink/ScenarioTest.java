@@ -47,7 +47,14 @@ class ScenarioTest {
                 .orElseThrow();
         Shrinker.Recorded recorded = Shrinker.record(plan, new RegisterWorkload(plan));
         NetworkProfile drawn = recorded.scenario().plan().networkProfile();
-        NetworkProfile other = new NetworkProfile(1, 2, drawn.inOrder(), 0.5, 0.5, 0.5, 0.5);
+        NetworkProfile other = new NetworkProfile(
+                /* minDelayNanos= */ 1,
+                /* maxDelayNanos= */ 2,
+                drawn.inOrder(),
+                /* loss= */ 0.5,
+                /* duplication= */ 0.5,
+                /* lateness= */ 0.5,
+                /* staleness= */ 0.5);
 
         Scenario scenario = recorded.scenario().with(recorded.scenario().plan().with(other));
 

@@ -86,7 +86,12 @@ class SweepTest {
     @Test
     @DisplayName("that stops at the first failure ignores later seeds")
     void stopsAtTheFirstFailure() {
-        Sweep.Request request = new Sweep.Request(101, 50, 3, true, Long.MAX_VALUE);
+        Sweep.Request request = new Sweep.Request(
+                /* from= */ 101,
+                /* count= */ 50,
+                /* threads= */ 3,
+                /* stopAtFirst= */ true,
+                /* timeLimitNanos= */ Long.MAX_VALUE);
 
         SweepResult result = new Sweep(request, everyFifthFails(), NO_LISTENER).run();
 
@@ -138,7 +143,15 @@ class SweepTest {
     @Test
     @DisplayName("starts no run after its time limit")
     void stopsAtTheTimeLimit() {
-        SweepResult result = new Sweep(new Sweep.Request(1, 1_000_000, 2, false, 1), NO_LISTENER).run();
+        SweepResult result = new Sweep(
+                        new Sweep.Request(
+                                /* from= */ 1,
+                                /* count= */ 1_000_000,
+                                /* threads= */ 2,
+                                /* stopAtFirst= */ false,
+                                /* timeLimitNanos= */ 1),
+                        NO_LISTENER)
+                .run();
 
         assertThat(result.seeds()).isLessThan(3);
         if (result.seeds() == 0) {
@@ -150,7 +163,13 @@ class SweepTest {
     @DisplayName("without seeds is rejected")
     void needsSeeds() {
         assertThatThrownBy(() -> new Sweep.Request(1, 0, 1)).isInstanceOf(IllegalArgumentException.class);
-        assertThatThrownBy(() -> new Sweep.Request(1, 1, 1, false, 0)).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> new Sweep.Request(
+                        /* from= */ 1,
+                        /* count= */ 1,
+                        /* threads= */ 1,
+                        /* stopAtFirst= */ false,
+                        /* timeLimitNanos= */ 0))
+                .isInstanceOf(IllegalArgumentException.class);
     }
 
     private static SweepResult sweep(long seeds) {

@@ -14,7 +14,7 @@ class LedgerTest {
     @Test
     @DisplayName("keeps an exception from a result check, which a future would swallow")
     void keepsExceptions() {
-        ledger.check(() -> {
+        ledger.runRecordingViolation(() -> {
             throw new IllegalStateException("unexpected");
         });
 
@@ -29,7 +29,7 @@ class LedgerTest {
         byte[] command = "p k v".getBytes(UTF_8);
         ledger.propose(command);
 
-        ledger.check(() -> ledger.onFailed(command, new NullPointerException("uncaught exception")));
+        ledger.runRecordingViolation(() -> ledger.onFailed(command, new NullPointerException("uncaught exception")));
 
         assertThat(ledger.violation())
                 .hasValueSatisfying(found ->

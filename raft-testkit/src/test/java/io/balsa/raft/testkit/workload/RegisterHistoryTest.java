@@ -74,7 +74,7 @@ class RegisterHistoryTest {
         for (int i = 0; i < MANY; i++) {
             acknowledge(puts.get(i), indexOf(i));
         }
-        assertThatCode(() -> history.check(false)).doesNotThrowAnyException();
+        assertThatCode(() -> history.check(/* searchWithoutHint= */ false)).doesNotThrowAnyException();
     }
 
     /** The log index of a put. The puts are applied in descending order, with a deletion after every third one. */
@@ -100,7 +100,7 @@ class RegisterHistoryTest {
         acknowledge(second, 1);
         read(Registers.ABSENT);
 
-        assertThatCode(() -> history.check(true)).doesNotThrowAnyException();
+        assertThatCode(() -> history.check(/* searchWithoutHint= */ true)).doesNotThrowAnyException();
     }
 
     @Test
@@ -115,7 +115,7 @@ class RegisterHistoryTest {
         long get = history.beginGet(2, "k", 0);
         history.completeRead(get, "a", 1, 0);
 
-        assertThatThrownBy(() -> history.check(false))
+        assertThatThrownBy(() -> history.check(/* searchWithoutHint= */ false))
                 .isInstanceOfSatisfying(
                         Violation.class, found -> assertThat(found.invariant()).isEqualTo("R1"));
     }
@@ -126,6 +126,6 @@ class RegisterHistoryTest {
         history.fail(put("a"), Outcome.NOT_APPLIED, 0);
         read("a");
 
-        assertThatThrownBy(() -> history.check(false)).isInstanceOf(Violation.class);
+        assertThatThrownBy(() -> history.check(/* searchWithoutHint= */ false)).isInstanceOf(Violation.class);
     }
 }

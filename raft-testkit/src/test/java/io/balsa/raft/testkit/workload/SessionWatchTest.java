@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @DisplayName("The session checks of clients (R4)")
 class SessionWatchTest {
 
-    private static final SessionAnswer.Executed FIRST = executed(7, false, "done");
+    private static final SessionAnswer.Executed FIRST = executed(7, /* repeated= */ false, "done");
 
     private final SessionWatch watch = new SessionWatch();
 
@@ -72,11 +72,11 @@ class SessionWatchTest {
     @Test
     @DisplayName("reject a late duplicate that is executed, or gets a different index or result")
     void repetitions() {
-        SessionWatch.requireDuplicateAnswer(FIRST, executed(7, true, "done"));
+        SessionWatch.requireDuplicateAnswer(FIRST, executed(7, /* repeated= */ true, "done"));
 
-        assertViolates(() -> SessionWatch.requireDuplicateAnswer(FIRST, executed(9, false, "done")));
-        assertViolates(() -> SessionWatch.requireDuplicateAnswer(FIRST, executed(9, true, "done")));
-        assertViolates(() -> SessionWatch.requireDuplicateAnswer(FIRST, executed(7, true, "not done")));
+        assertViolates(() -> SessionWatch.requireDuplicateAnswer(FIRST, executed(9, /* repeated= */ false, "done")));
+        assertViolates(() -> SessionWatch.requireDuplicateAnswer(FIRST, executed(9, /* repeated= */ true, "done")));
+        assertViolates(() -> SessionWatch.requireDuplicateAnswer(FIRST, executed(7, /* repeated= */ true, "not done")));
     }
 
     @ParameterizedTest
@@ -98,6 +98,6 @@ class SessionWatchTest {
     void reusedNumber() {
         SessionWatch.requireRefusal(new SessionAnswer.Refused(SessionRefusal.SEQUENCE_REUSED));
 
-        assertViolates(() -> SessionWatch.requireRefusal(executed(7, true, "done")));
+        assertViolates(() -> SessionWatch.requireRefusal(executed(7, /* repeated= */ true, "done")));
     }
 }

@@ -57,7 +57,10 @@ final class RunningTransport {
     private final PeerLinks links;
     private long lastTickNanos;
 
-    /** Creates the parts without starting them. The server is already bound, or empty if the transport is mounted. */
+    /**
+     * Creates the parts without starting them. {@code server} is already bound. It is empty if the transport runs
+     * inside the application's HTTP server.
+     */
     RunningTransport(
             NodeIdentity self,
             HttpTransportOptions options,

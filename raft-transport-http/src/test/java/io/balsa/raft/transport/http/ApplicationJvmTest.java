@@ -157,7 +157,8 @@ class ApplicationJvmTest {
 
     @Test
     void reportsADeadServerThread() {
-        StandaloneServer server = StandaloneServer.bind(Address.parse("127.0.0.1:0"), Optional.empty(), false);
+        StandaloneServer server =
+                StandaloneServer.bind(Address.parse("127.0.0.1:0"), Optional.empty(), /* plainAllowed= */ false);
         server.start(HttpTransport.PATH, RaftHandler.UNAVAILABLE, Runnable::run);
         Optional<String> whileRunning = server.failure();
 

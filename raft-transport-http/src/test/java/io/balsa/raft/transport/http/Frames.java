@@ -51,7 +51,7 @@ public final class Frames {
             boolean complete = encoder.write(type, group, List.of(payload), payload.remaining(), out);
             assertThat(complete).as("the frame fits the buffer").isTrue();
         }
-        encoder.finishRun(out);
+        encoder.finishRunOfFrames(out);
         return out.array();
     }
 }

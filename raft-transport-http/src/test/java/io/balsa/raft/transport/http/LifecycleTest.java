@@ -137,7 +137,7 @@ class LifecycleTest {
         Server two = Server.start(2, security);
         Server.connect(one, two);
         for (Lane lane : Lane.values()) {
-            int number = lane.name().length();
+            int number = lane.name().length(); // any number that differs between the lanes
             await().untilAsserted(() -> {
                 one.send(two.id, Frames.numbered(lane, number));
                 two.send(one.id, Frames.numbered(lane, number));

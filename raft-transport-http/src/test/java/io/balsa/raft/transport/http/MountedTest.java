@@ -164,7 +164,7 @@ class MountedTest {
 
     private void awaitBothWays(HttpTransport mounted, Server two) {
         for (Lane lane : Lane.values()) {
-            int number = lane.name().length();
+            int number = lane.name().length(); // any number that differs between the lanes
             await().untilAsserted(() -> {
                 Frame frame = Frames.numbered(lane, number);
                 mounted.send(two.id, frame);

@@ -45,7 +45,7 @@ class PeerAddressTest {
         "bücher.example:1, xn--bcher-kva.example:1"
     })
     void mayBeSpelledInOrdinaryWays(String text, String dialled) {
-        assertThat(Address.ofPeer(text, false)).hasToString(dialled);
+        assertThat(Address.ofPeer(text, /* tls= */ false)).hasToString(dialled);
     }
 
     @ParameterizedTest

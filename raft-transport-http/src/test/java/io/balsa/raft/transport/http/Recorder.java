@@ -14,8 +14,8 @@ public final class Recorder implements Receiver {
     public record Received(NodeId from, int group, ByteBuffer payload) {}
 
     private final List<Received> frames = new ArrayList<>();
-    private final List<NodeId> unreachable = new ArrayList<>();
-    private final List<NodeId> gone = new ArrayList<>();
+    private final List<NodeId> unreachable = new ArrayList<>(); // peers to which sending failed
+    private final List<NodeId> gone = new ArrayList<>(); // peers whose process is known to have ended
     private final Semaphore permit = new Semaphore(1);
 
     /** Blocks the delivery of frames until {@link #resume}. */

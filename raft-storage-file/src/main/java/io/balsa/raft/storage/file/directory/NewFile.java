@@ -9,7 +9,7 @@ import java.nio.ByteBuffer;
 
 /**
  * Creates files atomically: a file is written and synced under a temporary name, then renamed. A crash therefore never
- * leaves an incomplete file under its final name, and recovery can treat one as corruption.
+ * leaves an incomplete file under its final name, so recovery can treat any such file as corrupt.
  */
 public final class NewFile {
 

@@ -28,7 +28,7 @@ public final class Preallocation {
     }
 
     /** The size that a new segment begins with. */
-    public static long first(long segmentBytes) {
+    public static long initialSegmentBytes(long segmentBytes) {
         return Math.min(INITIAL_BYTES, segmentBytes);
     }
 

@@ -22,7 +22,7 @@ import java.util.Optional;
 public final class Examination {
 
     private final InspectedDisk disk;
-    private final IdentityFile identity;
+    private final IdentityFile identityFile;
     private final SnapshotExamination snapshots;
     private final List<CorruptionException> refusals = new ArrayList<>();
     private Optional<StoredHardState> hardState = Optional.empty();
@@ -32,10 +32,10 @@ public final class Examination {
     /** The report, and the index with which the log's entries can be read. */
     public record Result(StoreReport report, RunIndex index) {}
 
-    public Examination(InspectedDisk disk, IdentityFile identity) {
+    public Examination(InspectedDisk disk, IdentityFile identityFile) {
         this.disk = disk;
-        this.identity = identity;
-        this.snapshots = new SnapshotExamination(disk, identity.identity());
+        this.identityFile = identityFile;
+        this.snapshots = new SnapshotExamination(disk, identityFile.identity());
     }
 
     /**
@@ -50,7 +50,7 @@ public final class Examination {
         disk.reportTo(progress, logBytes + snapshotBytes);
         readHardState(files);
         LogRecovery recovery = new LogRecovery(
-                disk, owner(), hardState.map(StoredHardState::logSynced).orElse(0L));
+                disk, identity(), hardState.map(StoredHardState::logSynced).orElse(0L));
         Optional<RecoveredLog> log = replay(recovery, files);
         List<StoreReport.Snapshot> snapshotReports = snapshots.readSnapshots(files, verifySnapshots);
         if (log.isPresent()) {
@@ -58,8 +58,8 @@ public final class Examination {
         }
         int segments = (int) files.stream().filter(FileNames::isSegment).count();
         StoreReport report = new StoreReport(
-                owner(),
-                identity.initialMembership(),
+                identity(),
+                identityFile.initialMembership(),
                 disk.isInUse(),
                 hardState.map(StoredHardState::state),
                 logOf(recovery.replayed(), segments, logBytes),
@@ -69,12 +69,12 @@ public final class Examination {
         return new Result(report, recovery.replayed().index());
     }
 
-    private NodeIdentity owner() {
-        return identity.identity();
+    private NodeIdentity identity() {
+        return identityFile.identity();
     }
 
     private void readHardState(List<String> files) throws IOException {
-        try (HardStateFile file = StoreOpening.openHardState(disk, owner(), files)) {
+        try (HardStateFile file = StoreOpening.openHardState(disk, identity(), files)) {
             hardState = Optional.of(new StoredHardState(file.state(), file.version(), file.logSynced()));
         } catch (CorruptionException e) {
             refusals.add(e);

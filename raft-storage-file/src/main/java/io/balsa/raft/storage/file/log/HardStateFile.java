@@ -149,7 +149,7 @@ final class HardStateFile implements Closeable {
      * Copies term and vote to the older slot, together with the end of the log, so that recovery detects a truncated
      * log.
      */
-    void writeClosed(long syncedOffset) throws IOException {
+    void recordLogEndOnClose(long syncedOffset) throws IOException {
         replaceOlder(newest.version, newest.state, syncedOffset);
     }
 

@@ -93,7 +93,11 @@ final class LogRecovery {
      */
     LogRemains remains(List<String> files) throws IOException {
         if (replayedFully) {
-            return new LogRemains(recovered(List.of(), syncedOffset), false, List.of(), Optional.of(summary.last()));
+            return new LogRemains(
+                    recovered(List.of(), syncedOffset),
+                    /* endsWithContinued= */ false,
+                    List.of(),
+                    Optional.of(summary.last()));
         }
         LostTail tail = new LostTail(syncedOffset);
         List<String> names = segmentsOf(files);
@@ -157,7 +161,7 @@ final class LogRecovery {
         replayedSegments.add(first);
         end = first.base();
         chain = first.chain();
-        restartAfter(first.before());
+        restartAfter(first.previousEntry());
     }
 
     /**
@@ -167,8 +171,8 @@ final class LogRecovery {
     private void enter(SegmentHeader segment) {
         replayedSegments.add(segment);
         endsWithContinued = false;
-        if (!segment.before().equals(summary.last())) {
-            restartAfter(segment.before());
+        if (!segment.previousEntry().equals(summary.last())) {
+            restartAfter(segment.previousEntry());
         }
     }
 

@@ -8,7 +8,8 @@ import java.util.Optional;
  * The usable part of a corrupt log.
  *
  * @param intact the log up to the corruption; it has no segments if the first header is lost
- * @param endsWithContinued whether that part ends with a CONTINUED record, whose segment is corrupt or missing
+ * @param endsWithContinued whether that part ends with a CONTINUED record, so that the next segment is corrupt or
+ *     missing
  * @param laterSegments the segment files beyond the corruption, in offset order
  * @param last the log's last entry before it was corrupted; empty if unknown
  */

@@ -58,7 +58,7 @@ final class LogSegments {
     void compact(long upTo) throws IOException {
         int firstKept = 0;
         for (int i = 1; i < segments.size(); i++) {
-            if (segments.get(i).before().index() <= upTo) {
+            if (segments.get(i).previousEntry().index() <= upTo) {
                 firstKept = i;
             }
         }

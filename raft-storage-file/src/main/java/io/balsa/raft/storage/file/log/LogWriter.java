@@ -181,12 +181,12 @@ final class LogWriter implements Closeable {
      *
      * @throws DiskFullException if the disk is too full for the segment and the record; the log is unchanged
      */
-    private void continueInNextSegment(LogPosition before, long hardStateVersion) throws IOException {
+    private void continueInNextSegment(LogPosition previousEntry, long hardStateVersion) throws IOException {
         sync();
         ensureCapacity(0); // a CLOSED record may have used the space kept for the CONTINUED record
         RecordHeader emptyRecord = emptyRecord(RecordKind.CONTINUED, hardStateVersion);
         int nextChain = RecordHeader.chainValueOf(emptyRecord.encode(headerBytes, checksum));
-        SegmentHeader header = new SegmentHeader(identity, end() + emptyRecord.recordBytes(), before, nextChain);
+        SegmentHeader header = new SegmentHeader(identity, end() + emptyRecord.recordBytes(), previousEntry, nextChain);
         String name = FileNames.segment(header.base());
         DiskFile next = prepare(name, header);
         try {
@@ -213,7 +213,7 @@ final class LogWriter implements Closeable {
             try {
                 return spares.moveTo(name)
                         ? NewFile.overwrite(disk, name, header.inReusedFile().encode(), segmentBytes)
-                        : NewFile.prepare(disk, name, header.encode(), Preallocation.first(segmentBytes));
+                        : NewFile.prepare(disk, name, header.encode(), Preallocation.initialSegmentBytes(segmentBytes));
             } catch (DiskFullException e) {
                 if (!releaseSpace()) {
                     throw e;

@@ -48,7 +48,7 @@ public record OpenStore(
     /** Durably records a clean shutdown, in both the log and the hard state. */
     public void markClosed() throws IOException {
         log.markClosed(hardState.version());
-        hardState.writeClosed(log.synced());
+        hardState.recordLogEndOnClose(log.synced());
     }
 
     /** Closes the files and releases the lock. Writes nothing. */

@@ -82,7 +82,11 @@ public final class Scrubber implements Closeable {
         return new Scrub(ROUND_PAUSE_NANOS, Optional.of(new Scrub.Damage(current.corruption.finding(), lastIndex)));
     }
 
-    /** Opens the next file. A round covers the segments in order, then the newest snapshot. */
+    /**
+     * Opens the next file. A round covers the segments in order, then the newest snapshot.
+     *
+     * @return the approximate number of bytes read, which sets the pause before the next step; 0 for a long pause
+     */
     private long openNextFile() throws IOException {
         if (!remainingSegments.isEmpty()) {
             segmentBase = remainingSegments.remove();
@@ -132,6 +136,7 @@ public final class Scrubber implements Closeable {
         }
     }
 
+    /** Reads on in the open file, and returns the number of bytes read, but at least 1 to avoid the long pause. */
     private long continueFile() throws IOException {
         SegmentScan scan = segment;
         return scan != null ? readSegment(scan) : readSnapshot();

@@ -23,27 +23,30 @@ import java.util.Optional;
  *
  * @param identity the owner of the store
  * @param base the log offset of the file's first byte; a record's log offset is {@code base + position}
- * @param before the log's last entry when the segment was started
+ * @param previousEntry the log's last entry when the segment was started
  * @param chain the chain value of the preceding record; 0 in the first segment
  * @param reused whether the file held an earlier segment, whose bytes remain until they are overwritten
  */
-public record SegmentHeader(NodeIdentity identity, long base, LogPosition before, int chain, boolean reused) {
+public record SegmentHeader(NodeIdentity identity, long base, LogPosition previousEntry, int chain, boolean reused) {
 
     public static final int BYTES = 512;
 
     /** The header of a segment in a new file. */
-    public SegmentHeader(NodeIdentity identity, long base, LogPosition before, int chain) {
-        this(identity, base, before, chain, false);
+    public SegmentHeader(NodeIdentity identity, long base, LogPosition previousEntry, int chain) {
+        this(identity, base, previousEntry, chain, false);
     }
 
     /** This header for a recycled file. */
     SegmentHeader inReusedFile() {
-        return new SegmentHeader(identity, base, before, chain, true);
+        return new SegmentHeader(identity, base, previousEntry, chain, /* reused= */ true);
     }
 
     public ByteBuffer encode() {
         ByteBuffer block = FileStamp.begin(FileStamp.SEGMENT_MAGIC, BYTES, identity);
-        block.putLong(base).putLong(before.index()).putLong(before.term()).putInt(chain);
+        block.putLong(base)
+                .putLong(previousEntry.index())
+                .putLong(previousEntry.term())
+                .putInt(chain);
         block.putInt(reused ? 1 : 0);
         return FileStamp.seal(block);
     }
@@ -65,8 +68,8 @@ public record SegmentHeader(NodeIdentity identity, long base, LogPosition before
         try {
             NodeIdentity identity = FileStamp.identityOf(block);
             long base = block.getLong();
-            LogPosition before = new LogPosition(block.getLong(), block.getLong());
-            return Optional.of(new SegmentHeader(identity, base, before, block.getInt(), block.getInt() == 1));
+            LogPosition previousEntry = new LogPosition(block.getLong(), block.getLong());
+            return Optional.of(new SegmentHeader(identity, base, previousEntry, block.getInt(), block.getInt() == 1));
         } catch (IllegalArgumentException e) {
             return Optional.empty();
         }

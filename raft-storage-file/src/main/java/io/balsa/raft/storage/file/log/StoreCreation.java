@@ -67,7 +67,7 @@ public final class StoreCreation {
     void create(IdentityFile identity, LogPosition base, long segmentBytes) throws IOException {
         HardStateFile.prepare(disk, identity.identity(), new HardState(base.term(), Optional.empty()));
         SegmentHeader header = new SegmentHeader(identity.identity(), 0, base, 0);
-        NewFile.prepare(disk, FIRST_SEGMENT, header.encode(), Preallocation.first(segmentBytes))
+        NewFile.prepare(disk, FIRST_SEGMENT, header.encode(), Preallocation.initialSegmentBytes(segmentBytes))
                 .close();
         NewFile.prepare(disk, FileNames.IDENTITY, identity.encode(), 0).close();
         disk.syncDirectory();

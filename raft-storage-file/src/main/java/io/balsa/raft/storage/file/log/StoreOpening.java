@@ -30,6 +30,12 @@ import java.util.OptionalLong;
 /** Opens a single-group store. It first reads and verifies everything, and only then repairs and cleans up. */
 public final class StoreOpening {
 
+    /**
+     * The resume index at which snapshots are verified in full. A durable state machine that resumes at its own index
+     * needs no snapshot, so a quick check is enough, unless the log turns out to be too short or corrupt.
+     */
+    private static final long VERIFY_FULLY = 0;
+
     private final Disk disk;
     private final Settings settings;
     private final OpenRequest request;
@@ -82,12 +88,12 @@ public final class StoreOpening {
             IdentityFile found = IdentityFile.read(disk);
             found.requireOwner(disk, requested.identity());
             creation.finish(files);
-            return new FoundIdentity(found, false, 0);
+            return new FoundIdentity(found, /* created= */ false, 0);
         }
         StoreDirectory.requireIdentity(disk, files);
         int deletedFiles = StoreDirectory.deleteTemporaryFiles(disk);
         creation.create(requested, LogPosition.ZERO, settings.segmentBytes());
-        return new FoundIdentity(IdentityFile.read(disk), true, deletedFiles);
+        return new FoundIdentity(IdentityFile.read(disk), /* created= */ true, deletedFiles);
     }
 
     private OpenStore recover(FoundIdentity found) throws IOException {
@@ -169,7 +175,7 @@ public final class StoreOpening {
             RecoveredLog log = recovery.recover(files);
             requireNewest(disk, hardState.version(), log);
             if (log.summary().last().index() < request.resumeIndex()) {
-                snapshots = findSnapshots(identity.identity(), files, 0);
+                snapshots = findSnapshots(identity.identity(), files, VERIFY_FULLY);
             }
             log.requireCovered(disk, snapshots.newest(), snapshots.corruption());
             return new Examined(log, snapshots, Optional.empty(), List.of());
@@ -178,7 +184,7 @@ public final class StoreOpening {
                 throw corruption;
             }
             if (request.resumeIndex() > 0) {
-                snapshots = findSnapshots(identity.identity(), files, 0);
+                snapshots = findSnapshots(identity.identity(), files, VERIFY_FULLY);
             }
             StoreRepair repair = new StoreRepair(disk, identity, hardState);
             List<String> setAside = repair.removeCorruption(corruption, recovery.remains(files), snapshots);
@@ -216,7 +222,7 @@ public final class StoreOpening {
             List<String> setAside)
             throws IOException {
         List<String> files = disk.list();
-        SnapshotRecovery snapshots = findSnapshots(identity, files, 0);
+        SnapshotRecovery snapshots = findSnapshots(identity, files, VERIFY_FULLY);
         RecoveredLog log = new LogRecovery(disk, identity, hardState.logSynced()).recover(files);
         log.requireCovered(disk, snapshots.newest(), snapshots.corruption());
         return new Examined(log, snapshots, corruption, setAside);

@@ -31,20 +31,20 @@ final class StoreRepair {
     private static final int COPY_BYTES = 256 * 1024;
 
     private final Disk disk;
-    private final IdentityFile identity;
+    private final IdentityFile identityFile;
     private final HardStateFile hardState;
     private final Optional<RepairMarker> earlierMarker;
     private final List<String> setAside = new ArrayList<>();
 
-    StoreRepair(Disk disk, IdentityFile identity, HardStateFile hardState) throws IOException {
+    StoreRepair(Disk disk, IdentityFile identityFile, HardStateFile hardState) throws IOException {
         this.disk = disk;
-        this.identity = identity;
+        this.identityFile = identityFile;
         this.hardState = hardState;
-        this.earlierMarker = RepairMarker.read(disk, owner(), currentTerm());
+        this.earlierMarker = RepairMarker.read(disk, identity(), currentTerm());
     }
 
-    private NodeIdentity owner() {
-        return identity.identity();
+    private NodeIdentity identity() {
+        return identityFile.identity();
     }
 
     private long currentTerm() {
@@ -76,7 +76,7 @@ final class StoreRepair {
             throw corruption;
         }
         RepairMarker marker = new RepairMarker(positionToRecord(remains), RepairMarker.Phase.TRUNCATING);
-        marker.write(disk, owner());
+        marker.write(disk, identity());
         LogPosition covered = snapshots.newest().map(SnapshotInfo::last).orElse(LogPosition.ZERO);
         if (remains.isEmpty() || log.summary().base().index() > covered.index()) {
             restartLog(covered);
@@ -102,7 +102,7 @@ final class StoreRepair {
     }
 
     private List<String> discard(RepairMarker marker) throws IOException {
-        marker.write(disk, owner());
+        marker.write(disk, identity());
         restartLog(LogPosition.ZERO);
         moveAside(disk.list().stream().filter(FileNames::isSnapshot).sorted().toList());
         markWritable(marker);
@@ -161,7 +161,7 @@ final class StoreRepair {
         if (!promised(log.last()).equals(log.last()) && !promised(covered).equals(covered)) {
             return false; // a repair implies other voters, even if their membership entry is lost
         }
-        return identity.isSoleVoter(log.memberships(), snapshots.newestHeader());
+        return identityFile.isSoleVoter(log.memberships(), snapshots.newestHeader());
     }
 
     private void truncate(LogRemains remains) throws IOException {
@@ -170,7 +170,7 @@ final class StoreRepair {
         copyAside(FileNames.segment(active.base()));
         moveAside(remains.laterSegments());
         if (remains.endsWithContinued()) {
-            createSegment(new SegmentHeader(owner(), log.end(), log.summary().last(), log.chain()));
+            createSegment(new SegmentHeader(identity(), log.end(), log.summary().last(), log.chain()));
         }
         new TailCleanup(disk, log).run();
         hardState.repair(log.end());
@@ -192,7 +192,7 @@ final class StoreRepair {
             }
         }
         base = (base + SegmentHeader.BYTES) / SegmentHeader.BYTES * SegmentHeader.BYTES;
-        createSegment(new SegmentHeader(owner(), base, after, 0));
+        createSegment(new SegmentHeader(identity(), base, after, 0));
         moveAside(segments);
         hardState.repair(base + SegmentHeader.BYTES);
     }
@@ -246,6 +246,6 @@ final class StoreRepair {
     }
 
     private void markWritable(RepairMarker marker) throws IOException {
-        new RepairMarker(marker.promised(), RepairMarker.Phase.WRITABLE).write(disk, owner());
+        new RepairMarker(marker.promised(), RepairMarker.Phase.WRITABLE).write(disk, identity());
     }
 }

@@ -43,7 +43,7 @@ public final class Catalog implements Closeable {
     /** Creates the catalog from a recovered image. The caller must call {@link #rewrite} before the first commit. */
     Catalog(StoreContext context, CatalogImage image) {
         storeId = context.host().storeId();
-        slackBytes = Preallocation.first(context.settings().segmentBytes()) / 4;
+        slackBytes = Preallocation.initialSegmentBytes(context.settings().segmentBytes()) / 4;
         latch = context.latch();
         files = new CatalogFiles(context.disk(), context.watch(), image.file());
         entries = new ConcurrentHashMap<>(image.entries());
@@ -143,6 +143,7 @@ public final class Catalog implements Closeable {
         write(() -> planImage(0));
     }
 
+    /** Calls {@code plan}, which queues I/O steps without running them, and then runs the queued steps. */
     private void write(IoStep plan) {
         synchronized (files) {
             latch.run("write the catalog", () -> {

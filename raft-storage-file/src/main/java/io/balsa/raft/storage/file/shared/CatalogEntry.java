@@ -98,7 +98,7 @@ public record CatalogEntry(
         return state == State.LIVE;
     }
 
-    public IdentityFile owner() {
+    public IdentityFile identityFile() {
         return replica.orElseThrow();
     }
 
@@ -106,9 +106,9 @@ public record CatalogEntry(
         if (replica.isEmpty()) {
             return encodeChange();
         }
-        NodeIdentity identity = owner().identity();
+        NodeIdentity identity = identityFile().identity();
         byte[] name = identity.cluster().getBytes(StandardCharsets.US_ASCII);
-        byte[] membership = owner().initialMembership().encode();
+        byte[] membership = identityFile().initialMembership().encode();
         ByteBuffer out =
                 ByteBuffer.allocate(FIXED_BYTES + name.length + Long.BYTES + Integer.BYTES + membership.length);
         out.put(encodeChange()).put(FIXED_BYTES - 1, (byte) name.length).put(name);

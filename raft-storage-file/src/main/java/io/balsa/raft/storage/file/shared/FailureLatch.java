@@ -22,7 +22,7 @@ public final class FailureLatch {
         this.disk = disk;
     }
 
-    /** Runs a step. Only a full disk leaves the store usable. */
+    /** Runs a step. If it fails for any reason other than a full disk, all later steps fail too. */
     public void run(String action, IoStep step) {
         check();
         try {

@@ -3,7 +3,7 @@ package io.balsa.raft.storage.file.shared;
 import io.balsa.raft.storage.file.Disk;
 import io.balsa.raft.storage.file.directory.SharedNames;
 import io.balsa.raft.storage.file.io.DiskFullException;
-import io.balsa.raft.storage.file.io.NamingDisk;
+import io.balsa.raft.storage.file.io.FileNameInErrorsDisk;
 import io.balsa.raft.storage.file.io.PrefixedDisk;
 import io.balsa.raft.storage.file.snapshot.SnapshotRecovery;
 import java.io.IOException;
@@ -26,7 +26,7 @@ final class GroupDirectories {
 
     Disk of(int group) {
         Disk directory = disk.directory(SharedNames.directory(group));
-        if (directory instanceof NamingDisk named && named.disk() instanceof PrefixedDisk prefixed) {
+        if (directory instanceof FileNameInErrorsDisk named && named.disk() instanceof PrefixedDisk prefixed) {
             // An emulated subdirectory syncs the shared directory, so a failed sync must fail every group.
             return new PrefixedDisk(disk, prefixed.prefix(), latch::fail);
         }
@@ -73,7 +73,7 @@ final class GroupDirectories {
 
     SnapshotRecovery findSnapshots(CatalogEntry group, long resumeIndex) throws IOException {
         SnapshotRecovery snapshots =
-                new SnapshotRecovery(of(group.id()), group.owner().identity());
+                new SnapshotRecovery(of(group.id()), group.identityFile().identity());
         snapshots.find(list(group.id()), resumeIndex);
         return snapshots;
     }

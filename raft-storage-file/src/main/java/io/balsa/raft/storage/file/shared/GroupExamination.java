@@ -31,7 +31,7 @@ public final class GroupExamination {
         this.disk = disk;
         this.id = id;
         host = SharedOpening.readIdentity(disk);
-        owner = readCatalog().requireGroup(disk, id).owner();
+        owner = readCatalog().requireGroup(disk, id).identityFile();
     }
 
     private CatalogImage readCatalog() throws IOException {
@@ -50,7 +50,7 @@ public final class GroupExamination {
         }
     }
 
-    public IdentityFile owner() {
+    public IdentityFile identityFile() {
         return owner;
     }
 
@@ -77,13 +77,13 @@ public final class GroupExamination {
         List<StoreReport.Snapshot> snapshots = snapshotExamination.readSnapshots(snapshotFiles(), verifySnapshots);
         Optional<SnapshotInfo> newest = snapshotExamination.newest();
         ReplayedLog replayed = replay.logOf(group);
-        replayed = replayed.firstBroken().isPresent() ? replayed.compactedBy(newest) : replayed;
+        replayed = replayed.firstCorruptOrMissing().isPresent() ? replayed.compactedBy(newest) : replayed;
         List<CorruptionException> refusals = new ArrayList<>();
         if (replay.needsNewerCatalog()) {
             refusals.add(CatalogImage.lost(disk));
         }
         replay.unattributedCorruption().ifPresent(refusals::add);
-        replayed.firstBroken().ifPresent(run -> refusals.add(run.corruption(disk, id)));
+        replayed.firstCorruptOrMissing().ifPresent(run -> refusals.add(run.corruption(disk, id)));
         GroupOpening.missingSnapshot(
                         directory(), replayed.base().index(), newest, snapshotExamination.corruptSnapshots())
                 .ifPresent(refusals::add);

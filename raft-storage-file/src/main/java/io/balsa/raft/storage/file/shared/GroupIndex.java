@@ -115,8 +115,8 @@ public final class GroupIndex {
 
     /**
      * Drops the run that holds this entry, and all later runs. Records in the catalog where the log ended before. No
-     * log record is needed: until the next append truncates these runs, recovery stops at the same corruption, or at
-     * the gap that remains once the corrupt record is collected.
+     * log record is needed, because recovery drops the same runs: it stops at the corrupt record, or at the gap that
+     * the collector leaves in its place. The next append then truncates the runs durably.
      */
     synchronized void truncateCorrupt(long index) {
         LogPosition last = runs.get(runs.size() - 1).lastPosition();

@@ -35,7 +35,9 @@ final class GroupOpening {
         this.request = request;
         id = index.id();
         directory = store.directories.of(id);
+        // Reads the membership entries only to mark those that are corrupt.
         index.log().memberships(store.segments, index::markCorrupt);
+        // A durable state machine resumes from its own data at resumeIndex, so it may not need the snapshot.
         boolean canResume =
                 index.lastIndex() >= request.resumeIndex() && index.corrupt().isEmpty() && !isRepairing();
         snapshots = store.directories.findSnapshots(entry(), canResume ? request.resumeIndex() : 0);
@@ -58,7 +60,8 @@ final class GroupOpening {
         }
         if (snapshots.newest().isPresent()
                 && request.discardedStore()
-                        .equals(OptionalLong.of(entry().owner().identity().storeId()))
+                        .equals(OptionalLong.of(
+                                entry().identityFile().identity().storeId()))
                 && !isSoleVoter()) {
             discard();
         }
@@ -176,8 +179,8 @@ final class GroupOpening {
             List<LogEntry> memberships = log.memberships(store.segments, unreadable::add);
             if (unreadable.isEmpty()) {
                 return new StoredState(
-                        entry.owner().identity(),
-                        entry.owner().initialMembership(),
+                        entry.identityFile().identity(),
+                        entry.identityFile().initialMembership(),
                         entry.hardState(),
                         log.base(),
                         log.last(),
@@ -209,6 +212,7 @@ final class GroupOpening {
      * the membership entry that names them may be among the lost entries.
      */
     private boolean isSoleVoter() throws IOException {
-        return !isRepairing() && index.log().isSoleVoter(store.segments, entry().owner(), snapshots.newestHeader());
+        return !isRepairing()
+                && index.log().isSoleVoter(store.segments, entry().identityFile(), snapshots.newestHeader());
     }
 }

@@ -66,7 +66,7 @@ public final class GroupStorage implements Storage, Snapshots.Owner {
                 index = store.create(id, requested, LogPosition.ZERO);
             }
             Disk directory = store.directories.of(id);
-            store.catalog.entry(id).owner().requireOwner(directory, identity);
+            store.catalog.entry(id).identityFile().requireOwner(directory, identity);
             GroupOpening opening = new GroupOpening(store, index, request);
             StoredState state = opening.recover();
             opened = new Opened(

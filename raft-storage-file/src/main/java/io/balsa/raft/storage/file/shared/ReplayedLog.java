@@ -36,7 +36,7 @@ record ReplayedLog(LogPosition base, List<WalRun> runs) {
     }
 
     /** The first run that is corrupt or follows a gap. */
-    Optional<WalRun> firstBroken() {
+    Optional<WalRun> firstCorruptOrMissing() {
         return runs.stream().skip(intactPrefix().runs.size()).findFirst();
     }
 

@@ -172,7 +172,8 @@ public final class SharedOpening {
      */
     private ReplayedLog recoverLog(CatalogEntry group) throws IOException {
         ReplayedLog replayed = replay.logOf(group);
-        if (replay.unattributedCorruption().isEmpty() && replayed.firstBroken().isEmpty()) {
+        if (replay.unattributedCorruption().isEmpty()
+                && replayed.firstCorruptOrMissing().isEmpty()) {
             return replayed;
         }
         SnapshotRecovery snapshots = directories.findSnapshots(group, 0);
@@ -181,7 +182,7 @@ public final class SharedOpening {
         boolean repairing = Stream.concat(Stream.of(replayed.last()), snapshot.map(SnapshotInfo::last).stream())
                 .noneMatch(last -> last.isAtLeastAsUpToDateAs(group.promised()));
         boolean repairable = context.settings().repairFromPeers()
-                && (repairing || !replayed.isSoleVoter(segments, group.owner(), snapshots.newestHeader()));
+                && (repairing || !replayed.isSoleVoter(segments, group.identityFile(), snapshots.newestHeader()));
         if (replay.unattributedCorruption().isPresent()) {
             long term =
                     Math.max(group.hardState().currentTerm(), replayed.last().term());
@@ -197,9 +198,9 @@ public final class SharedOpening {
         if (snapshot.isPresent()) {
             directories.of(group.id()).syncDirectory(); // the new base relies on the snapshot
         }
-        if (log.firstBroken().isPresent() && !group.promised().isAtLeastAsUpToDateAs(log.last())) {
+        if (log.firstCorruptOrMissing().isPresent() && !group.promised().isAtLeastAsUpToDateAs(log.last())) {
             if (!repairable) {
-                throw log.firstBroken().get().corruption(disk, group.id());
+                throw log.firstCorruptOrMissing().get().corruption(disk, group.id());
             }
             catalog.update(group.id(), entry -> entry.withPromisedAtLeast(log.last()));
         }

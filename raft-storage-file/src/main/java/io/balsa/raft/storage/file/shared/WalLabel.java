@@ -25,7 +25,14 @@ record WalLabel(int kind, int group, int epoch, long first, int count, long term
     static final int END = 4;
 
     static WalLabel of(int kind) {
-        return new WalLabel(kind, 0, 0, 0, 0, 0, false);
+        return new WalLabel(
+                kind,
+                /* group= */ 0,
+                /* epoch= */ 0,
+                /* first= */ 0,
+                /* count= */ 0,
+                /* term= */ 0,
+                /* membership= */ false);
     }
 
     static WalLabel of(int group, int epoch, EntryRun run) {

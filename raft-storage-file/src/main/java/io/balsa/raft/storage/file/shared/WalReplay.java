@@ -139,6 +139,7 @@ final class WalReplay {
             return;
         }
         if (body.isPresent() && pendingRuns.size() < runsSinceApplied) {
+            // Some runs lost their headers. This summary repeats the labels of the latest runs, so use those.
             for (int i = runsSinceApplied - header.length() / WalLabel.BYTES; i < runsSinceApplied; i++) {
                 pendingRuns.putIfAbsent(i, new PendingRun(WalLabel.decode(body.get()), lastGapOffset, 0));
             }

@@ -30,6 +30,7 @@ record WalRun(long first, int count, long term, boolean membership, long offset,
         return WalMark.segmentOf(offset);
     }
 
+    /** The size of the record, plus the copy of its label in a summary. */
     long diskBytes() {
         return WalHeader.recordBytes(length) + WalLabel.BYTES;
     }

@@ -136,7 +136,7 @@ final class WalSpace {
 
     static void createSegment(Disk disk, int number, int segmentBytes) throws IOException {
         String name = SharedNames.segment(number);
-        NewFile.prepare(disk, name, ByteBuffer.allocate(0), Preallocation.first(segmentBytes))
+        NewFile.prepare(disk, name, ByteBuffer.allocate(0), Preallocation.initialSegmentBytes(segmentBytes))
                 .close();
         NewFile.publish(disk, name);
         disk.syncDirectory();

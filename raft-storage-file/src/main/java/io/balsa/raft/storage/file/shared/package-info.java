@@ -9,8 +9,9 @@
  * corruption the catalog also holds the <em>promised</em> position, where the group's log ended before the loss. A
  * <em>summary</em> record repeats the labels of the runs since the previous summary. A <em>mark</em> is a point between
  * two records. A group's <em>epoch</em> increases when its whole log is dropped, and records of other epochs are
- * ignored. A <em>tombstone</em> is the catalog entry of a deleted group. An <em>image</em> is the catalog's whole
- * contents, as opposed to a batch of changes.
+ * ignored. A <em>tombstone</em> is the catalog entry of a deleted group. A group's <em>synced snapshot</em> is the
+ * index of a snapshot whose file name is known to be durable. An <em>image</em> is the catalog's whole contents, as
+ * opposed to a batch of changes.
  */
 @org.jspecify.annotations.NullMarked
 package io.balsa.raft.storage.file.shared;

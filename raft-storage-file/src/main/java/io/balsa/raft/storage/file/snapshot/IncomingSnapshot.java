@@ -93,6 +93,7 @@ final class IncomingSnapshot implements DraftWriter {
         } catch (IOException invalid) {
             throw new DamagedSnapshotException(String.valueOf(invalid.getMessage()));
         }
+        // describe() computes the size and checksum that the manifest implies.
         if (!manifest.describe(header.info()).equals(header.info())) {
             throw new DamagedSnapshotException("the manifest does not match the announced size and checksum");
         }

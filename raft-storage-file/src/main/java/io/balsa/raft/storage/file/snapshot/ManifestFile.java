@@ -34,6 +34,7 @@ final class ManifestFile {
         int size = (int) Math.min(MAX_BYTES, file.size());
         ByteBuffer bytes = BadBlocks.read(file, ByteBuffer.allocate(size), header.bytes());
         try {
+            // describe() computes the size and checksum that the manifest implies.
             return Optional.of(FileManifest.read(new ByteArrayInputStream(bytes.array(), 0, bytes.limit())))
                     .filter(manifest -> manifest.describe(header.info()).equals(header.info()));
         } catch (IOException corrupt) {

@@ -67,6 +67,7 @@ public final class SnapshotImport {
     private void copy(InputStream contents, DraftWriter writer) throws IOException {
         byte[] buffer = new byte[STEP_BYTES];
         long read = 0;
+        // The writer may skip content that it already has. If it moves back, stop: a stream cannot be rewound.
         while (read < snapshot.sizeBytes() && read <= writer.position()) {
             int length = contents.read(buffer, 0, (int) Math.min(STEP_BYTES, snapshot.sizeBytes() - read));
             if (length < 0) {

@@ -57,6 +57,7 @@ public final class SnapshotRecovery {
                 .forEach(partialSnapshots::add);
         published.sort(Snapshots.OLDEST_FIRST.reversed());
         partialSnapshots.sort(Snapshots.OLDEST_FIRST.reversed());
+        // Each failed attempt adds one corruption, so their number is also the index of the next snapshot to try.
         while (newest.isEmpty() && corruption.size() < published.size()) {
             String name = FileNames.snapshot(published.get(corruption.size()));
             try (StoredSnapshot snapshot = StoredSnapshot.open(disk, name, identity)) {

@@ -38,7 +38,7 @@ final class SnapshotWriter implements DraftWriter {
     static SnapshotWriter create(Disk disk, String name, SnapshotHeader header) throws IOException {
         SnapshotWriter writer = new SnapshotWriter(disk.create(name), header);
         try {
-            return start(writer, false);
+            return start(writer, /* resumed= */ false);
         } catch (IOException e) {
             disk.delete(name);
             throw e;
@@ -60,7 +60,7 @@ final class SnapshotWriter implements DraftWriter {
                 file.close();
             }
         }
-        return same ? Optional.of(start(new SnapshotWriter(file, header), true)) : Optional.empty();
+        return same ? Optional.of(start(new SnapshotWriter(file, header), /* resumed= */ true)) : Optional.empty();
     }
 
     private static SnapshotWriter start(SnapshotWriter writer, boolean resumed) throws IOException {

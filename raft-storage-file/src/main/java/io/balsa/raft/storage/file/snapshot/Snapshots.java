@@ -63,7 +63,7 @@ public final class Snapshots implements Closeable {
     public Snapshots(
             Disk disk, NodeIdentity identity, int snapshotsToKeep, Collection<LogPosition> published, Owner owner) {
         this.disk = disk;
-        this.draftDisk = new BorrowingDisk(disk, () -> owner.freeSpace() || deleteOldestForSpace());
+        this.draftDisk = new DiskWithReserve(disk, () -> owner.freeSpace() || deleteOldestForSpace());
         this.identity = identity;
         this.snapshotsToKeep = snapshotsToKeep;
         this.owner = owner;
@@ -100,7 +100,7 @@ public final class Snapshots implements Closeable {
             disk.delete(file);
         }
         SnapshotWriter writer = create(file, new SnapshotHeader(identity, unfinished));
-        draft = new SnapshotDraft(this, file, unfinished, false, writer);
+        draft = new SnapshotDraft(this, file, unfinished, /* fromLeader= */ false, writer);
         return draft;
     }
 
@@ -115,7 +115,7 @@ public final class Snapshots implements Closeable {
             String file, SnapshotInfo unfinished, List<SnapshotFile> files, SnapshotFile.Progress progress)
             throws IOException {
         FileManifest manifest = new FileSetWriter(draftDisk, pool, progress).write(files);
-        SnapshotInfo info = manifest.describe(unfinished);
+        SnapshotInfo info = manifest.describe(unfinished); // adds the size and checksum
         ManifestFile.write(draftDisk, file, new SnapshotHeader(identity, info), manifest);
         return info;
     }
@@ -137,7 +137,7 @@ public final class Snapshots implements Closeable {
         if (writer == null) {
             writer = new IncomingSnapshot(draftDisk, pool, file, header, create(file, header));
         }
-        draft = new SnapshotDraft(this, file, announced, true, writer);
+        draft = new SnapshotDraft(this, file, announced, /* fromLeader= */ true, writer);
         return draft;
     }
 
@@ -163,8 +163,8 @@ public final class Snapshots implements Closeable {
     }
 
     /**
-     * If a full disk caused this failure, releases some space for the next snapshot. The failed operation, such as a
-     * sync, could not be retried.
+     * If a full disk caused this failure, releases some space, so that the next snapshot can succeed. This snapshot is
+     * lost, because an operation such as a sync cannot be retried.
      */
     void freeSpaceAfter(IOException failure) {
         if (disk.isFull(failure)) {
@@ -205,7 +205,8 @@ public final class Snapshots implements Closeable {
 
     /** Durably gives a synced draft its final name, then deletes the surplus snapshots. */
     synchronized void publish(String file, SnapshotInfo info) throws IOException {
-        pool.requireFilesOf(file); // readers set files aside under this lock
+        // A reader that finds a pool file corrupt sets it aside. That needs this lock, so this check stays true.
+        pool.requireFilesOf(file);
         disk.rename(file, FileNames.snapshot(info.last()));
         syncDirectory();
         published.add(info.last());
@@ -227,7 +228,7 @@ public final class Snapshots implements Closeable {
 
     private void collectPoolFiles() {
         try {
-            if (hasPoolFiles || pool.isPrepared()) {
+            if (hasPoolFiles || pool.isPrepared()) { // a prepared pool may have gained files since the last listing
                 pool.collect(disk.list(), coveredIndex());
             }
         } catch (IOException e) {

@@ -171,7 +171,7 @@ class CompactionTest {
         open(storage);
         storage.append(run(1, 1, "1"));
         AtomicLong indexToRead = new AtomicLong(1);
-        CompletableFuture<Long> reader = CompletableFuture.supplyAsync(() -> readUntilNegative(storage, indexToRead));
+        CompletableFuture<Long> reader = CompletableFuture.supplyAsync(() -> readUntilStopped(storage, indexToRead));
 
         for (int i = 2; i <= 3000; i++) {
             storage.append(run(i, 1, "" + i));
@@ -188,7 +188,8 @@ class CompactionTest {
         storage.close();
     }
 
-    private static long readUntilNegative(FileStorage storage, AtomicLong indexToRead) {
+    /** Reads the entries up to {@code indexToRead} again and again. A negative index stops it. */
+    private static long readUntilStopped(FileStorage storage, AtomicLong indexToRead) {
         long reads = 0;
         long index = indexToRead.get();
         while (index >= 0) {

@@ -7,7 +7,7 @@ import static io.balsa.raft.storage.file.fixture.Samples.runOfSize;
 import static io.balsa.raft.storage.file.fixture.Samples.voted;
 import static io.balsa.raft.storage.file.fixture.Stores.closedStore;
 import static io.balsa.raft.storage.file.fixture.Stores.corruptionOf;
-import static io.balsa.raft.storage.file.fixture.Stores.crashedStore;
+import static io.balsa.raft.storage.file.fixture.Stores.crashedAfterLastSync;
 import static io.balsa.raft.storage.file.fixture.Stores.flip;
 import static io.balsa.raft.storage.file.fixture.Stores.recordBytes;
 import static io.balsa.raft.storage.file.fixture.Stores.secondSegment;
@@ -91,7 +91,7 @@ class CorruptionTest {
     @Test
     @DisplayName("reports the file, offset, index and remedy for corruption in the middle of the log")
     void corruptionInTheMiddle() {
-        FaultyDisk disk = crashedStore(true);
+        FaultyDisk disk = crashedAfterLastSync();
         long second = FIRST_RECORD + recordBytes(1, "a", "b");
         flip(disk, FIRST_SEGMENT, second + RecordHeader.BYTES + 30);
 
@@ -110,7 +110,7 @@ class CorruptionTest {
     @Test
     @DisplayName("truncates a corrupt last batch after a crash, because it looks like a torn write")
     void corruptionInTheLastBatch() {
-        FaultyDisk disk = crashedStore(true);
+        FaultyDisk disk = crashedAfterLastSync();
         long third = FIRST_RECORD + recordBytes(1, "a", "b") + recordBytes(3, "c", "d");
         flip(disk, FIRST_SEGMENT, third + RecordHeader.BYTES + 30);
 
@@ -124,7 +124,7 @@ class CorruptionTest {
     @Test
     @DisplayName("truncates the intact records that follow a torn one in the last batch")
     void tornBatch() {
-        FaultyDisk disk = crashedStore(true);
+        FaultyDisk disk = crashedAfterLastSync();
         FileStorage storage = FileStorage.on(disk);
         open(storage);
         int end = (int) (FIRST_RECORD + recordBytes(1, "a", "b") + recordBytes(3, "c", "d") + recordBytes(5, "e"));
@@ -162,7 +162,7 @@ class CorruptionTest {
     @Test
     @DisplayName("is refused if a record refers to a lost hard state")
     void newestSlotLost() {
-        FaultyDisk disk = crashedStore(true);
+        FaultyDisk disk = crashedAfterLastSync();
         corruptNewestSlot(disk);
 
         assertThat(corruptionOf(disk)).hasMessageContaining("the newest term and vote are lost");

@@ -38,6 +38,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 @DisplayName("A store never returns a wrong entry or silently loses one")
 class ExhaustiveCorruptionTest {
 
+    /** The index that {@code promised()} reports if the store cannot tell where its log ended before the loss. */
+    private static final long UNKNOWN_END = Long.MAX_VALUE;
+
     private enum Outcome {
         UNCHANGED,
         TORN_TAIL,
@@ -199,6 +202,7 @@ class ExhaustiveCorruptionTest {
         }
         StoredState intact = sample.intact.state();
         assertThat(found.hardState()).as(what).isEqualTo(intact.hardState());
+        // promised() is where the log ended before any loss to corruption.
         assertThat(found.promised().isAtLeastAsUpToDateAs(intact.last()))
                 .as(what)
                 .isTrue();
@@ -219,7 +223,7 @@ class ExhaustiveCorruptionTest {
             counts.lostNothing++;
         } else {
             counts.lostEntries++;
-            counts.lostUnknownNumber += found.promised().index() == Long.MAX_VALUE ? 1 : 0;
+            counts.lostUnknownNumber += found.promised().index() == UNKNOWN_END ? 1 : 0;
         }
         FaultyDisk again = disk.crash(Crash.LOSE_ALL, new Random(0));
         assertThat(open(storageWithRepair(again)))

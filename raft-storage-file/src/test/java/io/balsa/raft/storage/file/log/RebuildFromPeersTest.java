@@ -55,6 +55,7 @@ final class RebuildFromPeersTest {
         long id = leaderId % 3 + 1;
         RaftNode diverged = nodes.get(id);
         Counter counter = counters.get(id);
+        // Changes the state outside the log, which makes this node diverge. A query runs on the apply thread.
         diverged.read(ReadPolicy.LOCAL, increment(leader, 1), () -> counter.value = 100)
                 .get();
         diverged.snapshots().trigger().get();

@@ -38,7 +38,17 @@ class RecoveryTest {
     private static final String FIRST_SEGMENT = FileNames.segment(0);
 
     private static Recovery reportOfNewStore() {
-        return new Recovery(true, false, false, 1, 0, new Tail(0, 0, 0), 0, 0, Snapshots.NONE, Optional.empty());
+        return new Recovery(
+                /* founded= */ true,
+                /* closed= */ false,
+                /* slotLost= */ false,
+                /* segments= */ 1,
+                /* runs= */ 0,
+                new Tail(/* cutRuns= */ 0, /* cutBytes= */ 0, /* rewrittenBytes= */ 0),
+                /* deletedSegments= */ 0,
+                /* deletedFiles= */ 0,
+                Snapshots.NONE,
+                Optional.empty());
     }
 
     private static Recovery recoveryOf(FaultyDisk disk) {
@@ -88,7 +98,16 @@ class RecoveryTest {
 
         assertThat(recoveryOf(disk))
                 .isEqualTo(new Recovery(
-                        false, true, false, 2, 2, new Tail(0, 0, 0), 0, 0, Snapshots.NONE, Optional.empty()));
+                        /* founded= */ false,
+                        /* closed= */ true,
+                        /* slotLost= */ false,
+                        /* segments= */ 2,
+                        /* runs= */ 2,
+                        new Tail(0, 0, 0),
+                        /* deletedSegments= */ 0,
+                        /* deletedFiles= */ 0,
+                        Snapshots.NONE,
+                        Optional.empty()));
     }
 
     @Test
@@ -99,7 +118,16 @@ class RecoveryTest {
         long lastBatch = recordBytes(3, "c") + recordBytes(4, "d");
         assertThat(recovery)
                 .isEqualTo(new Recovery(
-                        false, false, false, 1, 3, new Tail(0, 0, lastBatch), 0, 0, Snapshots.NONE, Optional.empty()));
+                        /* founded= */ false,
+                        /* closed= */ false,
+                        /* slotLost= */ false,
+                        /* segments= */ 1,
+                        /* runs= */ 3,
+                        new Tail(0, 0, lastBatch),
+                        /* deletedSegments= */ 0,
+                        /* deletedFiles= */ 0,
+                        Snapshots.NONE,
+                        Optional.empty()));
     }
 
     @Test
@@ -167,7 +195,11 @@ class RecoveryTest {
         assertThat(recoveryOf(disk).snapshots())
                 .as("the next time")
                 .isEqualTo(new Snapshots(
-                        Optional.of(new LogPosition(2, 1)), List.of(), false, Optional.of(new LogPosition(9, 1)), 0));
+                        Optional.of(new LogPosition(2, 1)),
+                        List.of(),
+                        /* logRestarted= */ false,
+                        Optional.of(new LogPosition(9, 1)),
+                        0));
     }
 
     @Test
@@ -182,10 +214,10 @@ class RecoveryTest {
         storage.close();
 
         assertThat(recoveryOf(disk).snapshots())
-                .isEqualTo(new Snapshots(Optional.of(last), List.of(), true, Optional.empty(), 1));
+                .isEqualTo(new Snapshots(Optional.of(last), List.of(), /* logRestarted= */ true, Optional.empty(), 1));
         assertThat(recoveryOf(disk).snapshots())
                 .as("the next time")
-                .isEqualTo(new Snapshots(Optional.of(last), List.of(), false, Optional.empty(), 0));
+                .isEqualTo(new Snapshots(Optional.of(last), List.of(), /* logRestarted= */ false, Optional.empty(), 0));
     }
 
     @Test
@@ -227,7 +259,7 @@ class RecoveryTest {
 
     @SuppressWarnings("deprecation") // checks the former names too
     private static void countOutcomes(Map<String, Integer> seen, Recovery recovery) {
-        count(seen, "all", true);
+        count(seen, "all", /* happened= */ true);
         assertThat(recovery.founded()).isEqualTo(recovery.created());
         assertThat(recovery.mending()).isEqualTo(recovery.repair());
         count(seen, "created", recovery.created());

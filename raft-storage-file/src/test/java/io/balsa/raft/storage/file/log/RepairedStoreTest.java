@@ -44,6 +44,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 @DisplayName("A store that has lost entries to corruption")
 class RepairedStoreTest {
 
+    /** The index that {@code promised()} reports if the store cannot tell where its log ended before the loss. */
+    private static final long UNKNOWN_END = Long.MAX_VALUE;
+
     private static final String FIRST_SEGMENT = FileNames.segment(0);
     private static final LogPosition LAST = new LogPosition(9, 2);
     private static final long SECOND_RECORD = SegmentHeader.BYTES + Stores.recordBytes(1, "a", "b");
@@ -90,6 +93,7 @@ class RepairedStoreTest {
         StoredState found = open(storage);
 
         assertThat(found.last()).isEqualTo(new LogPosition(2, 1));
+        // promised() is where the log ended before any loss to corruption.
         assertThat(found.promised()).isEqualTo(LAST);
         assertThat(found.hardState()).isEqualTo(voted(2, 3));
         assertThat(entries(storage, 2)).isEqualTo(allEntries().subList(0, 2));
@@ -158,7 +162,7 @@ class RepairedStoreTest {
 
         StoredState found = open(storageWithRepair(disk));
 
-        assertThat(found.promised()).isEqualTo(new LogPosition(Long.MAX_VALUE, 2));
+        assertThat(found.promised()).isEqualTo(new LogPosition(UNKNOWN_END, 2));
     }
 
     @Test
@@ -311,12 +315,12 @@ class RepairedStoreTest {
         FaultyDisk crashed = disk.crash(Crash.PROCESS_ONLY, new Random(0));
         flip(crashed, FileNames.REPAIR_MARKER, 100);
         FileStorage storage = storageWithRepair(crashed);
-        assertThat(open(storage).promised()).isEqualTo(new LogPosition(Long.MAX_VALUE, 2));
+        assertThat(open(storage).promised()).isEqualTo(new LogPosition(UNKNOWN_END, 2));
         storage.writeHardState(voted(5, 2));
         storage.sync();
         storage.close();
 
-        assertThat(open(storageWithRepair(crashed)).promised()).isEqualTo(new LogPosition(Long.MAX_VALUE, 2));
+        assertThat(open(storageWithRepair(crashed)).promised()).isEqualTo(new LogPosition(UNKNOWN_END, 2));
     }
 
     @Test
@@ -328,7 +332,7 @@ class RepairedStoreTest {
         FaultyDisk crashed = disk.crash(Crash.PROCESS_ONLY, new Random(0));
         flip(crashed, FileNames.REPAIR_MARKER, 100);
         FileStorage storage = storageWithRepair(crashed);
-        assertThat(open(storage).promised().index()).isEqualTo(Long.MAX_VALUE);
+        assertThat(open(storage).promised().index()).isEqualTo(UNKNOWN_END);
 
         storage.finishRepair();
         FaultyDisk restarted = crashed.crash(Crash.LOSE_ALL, new Random(0));

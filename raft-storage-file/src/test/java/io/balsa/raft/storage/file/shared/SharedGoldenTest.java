@@ -71,7 +71,7 @@ class SharedGoldenTest {
         CatalogEntry entry = CatalogEntry.absent(7)
                 .created(new IdentityFile(REPLICA, MEMBERS))
                 .withPromisedAtLeast(new LogPosition(4, 2))
-                .withSyncedSnapshot(CatalogEntry.DISCARDING);
+                .withSyncedSnapshot(CatalogEntry.DISCARDING); // this special index marks an unfinished discard
 
         GoldenFiles.assertGolden("format3-discard-entry", entry.encode());
         assertThat(CatalogEntry.decode(ByteBuffer.wrap(entry.encode()), HOST.node(), Map.of()))

@@ -121,10 +121,8 @@ class FileSetNodeTest {
         leader.awaitLeader().get();
         long index = 0;
         for (int size : sizes) {
-            index = leader.propose(
-                            Samples.contents(new LogPosition(size + 1, 1), size).array())
-                    .get()
-                    .index();
+            LogPosition seed = new LogPosition(size + 1, 1); // commands of equal size get equal content
+            index = leader.propose(Samples.contents(seed, size).array()).get().index();
         }
         return leader.snapshots().covering(index).get().index();
     }

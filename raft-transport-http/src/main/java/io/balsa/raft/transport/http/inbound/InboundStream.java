@@ -147,7 +147,7 @@ final class InboundStream {
     }
 
     /** Whether this node, rather than the peer, ended the stream. */
-    boolean isEnded() {
+    boolean wasEndedLocally() {
         return ended;
     }
 

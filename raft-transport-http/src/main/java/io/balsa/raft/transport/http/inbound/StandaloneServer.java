@@ -18,8 +18,8 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 
 /**
- * The HTTP server of a transport that is not mounted. It holds its port from {@link #bind} on, and serves requests from
- * {@link #start} on.
+ * The transport's own HTTP server, for applications that do not provide one. It holds its port from {@link #bind} on,
+ * and serves requests from {@link #start} on.
  */
 public final class StandaloneServer {
 
@@ -141,8 +141,8 @@ public final class StandaloneServer {
     }
 
     /**
-     * Warns of system properties that would end streams. They apply to every JDK server in the JVM, including one that
-     * the transport is mounted in.
+     * Warns of system properties that would end streams. They apply to every JDK server in the JVM, including the
+     * application's own.
      */
     public static void warnOfRequestLimits() {
         for (String property : REQUEST_LIMITS) {

@@ -67,7 +67,7 @@ public final class StreamHandler {
                     "the " + hello.kind().label() + " stream of " + stream.peer(), String.valueOf(e.getMessage()));
         } finally {
             streams.remove(stream);
-            if (!stream.isEnded()) {
+            if (!stream.wasEndedLocally()) {
                 listener.onStreamClosed(stream.peer());
             }
         }

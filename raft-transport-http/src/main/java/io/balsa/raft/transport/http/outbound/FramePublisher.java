@@ -203,7 +203,7 @@ final class FramePublisher implements Flow.Publisher<ByteBuffer>, Flow.Subscript
             if (frameComplete && takesNewFrames && writeKeepAlive(out)) {
                 while (writeNext(out)) {}
             }
-            encoder.finishRun(out);
+            encoder.finishRunOfFrames(out);
             return out.flip();
         }
     }

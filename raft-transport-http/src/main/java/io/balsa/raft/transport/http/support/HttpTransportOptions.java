@@ -10,7 +10,7 @@ import java.util.random.RandomGenerator;
 /**
  * The validated settings of a transport; its builder documents them.
  *
- * @param listen the listen address, not parsed yet; empty if the transport is mounted
+ * @param listen the listen address, not parsed yet; empty if the application's HTTP server is used
  * @param random the source of reconnect jitter; not thread-safe
  */
 public record HttpTransportOptions(

@@ -59,7 +59,7 @@ public final class CertificateMonitor {
             }
             return;
         }
-        tls.ownPath().forEach(this::warnOfExpiry);
+        tls.ownCertificateAndIssuers().forEach(this::warnOfExpiry);
     }
 
     private void warnOfExpiry(X509Certificate certificate) {

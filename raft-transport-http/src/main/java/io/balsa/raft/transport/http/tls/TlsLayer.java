@@ -133,7 +133,7 @@ public final class TlsLayer {
     }
 
     /** This node's certificate and its issuers; empty if the application supplied its own context. */
-    List<X509Certificate> ownPath() {
+    List<X509Certificate> ownCertificateAndIssuers() {
         return Optional.ofNullable(credentials).map(Credentials::path).orElse(List.of());
     }
 

@@ -46,11 +46,11 @@ public final class FrameEncoder {
                 && out.position() - runStart + WireFrame.LENGTH_BYTES + length + WireFrame.TRAILER_BYTES
                         <= WireFrame.MAX_RUN_BYTES;
         if (!joinsOpenRun) {
-            finishRun(out);
+            finishRunOfFrames(out);
         }
         int overhead = joinsOpenRun ? WireFrame.LENGTH_BYTES + WireFrame.TRAILER_BYTES : WireFrame.OVERHEAD_BYTES;
         if (out.remaining() < length + overhead) {
-            finishRun(out);
+            finishRunOfFrames(out);
             beginUnfinishedFrame(type, group, newParts, length);
             return writeRest(out);
         }
@@ -58,7 +58,7 @@ public final class FrameEncoder {
             runStart = out.position();
             runType = type;
             runGroup = group;
-            putHeader(0, type, group, out); // finishRun fills in the length
+            putHeader(0, type, group, out); // finishRunOfFrames fills in the length
         }
         out.putInt(length);
         for (int i = 0; i < newParts.size(); i++) { // storing the list in a field would cost a GC barrier
@@ -69,7 +69,7 @@ public final class FrameEncoder {
     }
 
     /** Completes the open run. Call this before sending the buffer. */
-    public void finishRun(ByteBuffer out) {
+    public void finishRunOfFrames(ByteBuffer out) {
         if (runStart != NONE) {
             out.putInt(runStart, out.position() - runStart - WireFrame.HEADER_BYTES);
             crc.reset();

@@ -132,7 +132,7 @@ class ConnectionCheckTest {
     @Test
     @DisplayName("rejects other machines, even if the enclosing server has TLS")
     void rejectsRemoteConnections() throws UnknownHostException {
-        ConnectionCheck check = new ConnectionCheck(Optional.empty(), false);
+        ConnectionCheck check = new ConnectionCheck(Optional.empty(), /* plainAllowed= */ false);
 
         assertThat(check.refusalReason(new StubExchange("192.0.2.1"), SENDER))
                 .hasValueSatisfying(text -> assertThat(text).contains("rejects remote connections without TLS"));
@@ -142,7 +142,7 @@ class ConnectionCheckTest {
     @Test
     @DisplayName("accepts other machines if plain HTTP is allowed")
     void acceptsRemoteConnectionsIfAllowed() throws UnknownHostException {
-        ConnectionCheck check = new ConnectionCheck(Optional.empty(), true);
+        ConnectionCheck check = new ConnectionCheck(Optional.empty(), /* plainAllowed= */ true);
 
         assertThat(check.refusalReason(new StubExchange("192.0.2.1"), SENDER)).isEmpty();
     }

@@ -20,7 +20,7 @@ class DialerTest {
 
     private static final HttpTransportOptions OPTIONS = new HttpTransportOptions(
             Optional.empty(),
-            new HttpTransportOptions.Security(false, false, Duration.ofSeconds(10)),
+            new HttpTransportOptions.Security(/* tls= */ false, /* plainAllowed= */ false, Duration.ofSeconds(10)),
             ProtocolRange.SUPPORTED,
             new HttpTransportOptions.Limits(Map.of(), 1024),
             Duration.ofSeconds(1),

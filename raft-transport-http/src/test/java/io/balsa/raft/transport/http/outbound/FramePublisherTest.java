@@ -68,7 +68,7 @@ class FramePublisherTest {
     private final Queue<Runnable> executorTasks = new ArrayDeque<>();
     private final List<String> events = new ArrayList<>();
     private final Client client = new Client();
-    private final FramePublisher publisher = publisher(false);
+    private final FramePublisher publisher = publisher(/* encrypted= */ false);
 
     private FramePublisher publisher(boolean encrypted) {
         SendBuffers buffers = new SendBuffers(encrypted);

@@ -70,7 +70,7 @@ class FrameReaderTest {
         }
         encoder.write(FrameType.ENTRIES, 2, List.of(payload), 1000, out);
         encoder.write(FrameType.URGENT, 2, List.of(payload), 1000, out);
-        encoder.finishRun(out);
+        encoder.finishRunOfFrames(out);
 
         int runs = 3 + 2; // three runs of 8, 8 and 4 frames, and one run for each of the last two frames
         assertThat(out.position())
@@ -191,7 +191,7 @@ class FrameReaderTest {
                 complete = encoder.writeRest(buffer.clear());
             }
         }
-        encoder.finishRun(buffer);
+        encoder.finishRunOfFrames(buffer);
         out.write(buffer.array(), 0, buffer.position());
         return out.toByteArray();
     }

@@ -42,7 +42,7 @@ class WireFuzzTest {
     /** An allowance for a few objects per header and one exception. */
     private static final long MAX_HELLO_ALLOCATED_BYTES = 64 << 10;
 
-    /** Boundary values for a run's length. */
+    /** Boundary values for the length field of a run of frames. */
     private static final int[] BOUNDARY_LENGTHS = {
         -1, Integer.MIN_VALUE, Integer.MAX_VALUE, MAX_FRAME_BYTES, MAX_FRAME_BYTES + 1, 8 << 20, 0, 1, 65_536
     };

@@ -69,7 +69,11 @@ class WireValuesTest {
     @Test
     @DisplayName("decodes a keep-alive as it was encoded, and refuses other lengths")
     void readsKeepAlives() throws FrameException {
-        KeepAlive keepAlive = new KeepAlive(5, List.of(new KeepAlive.Ack(1, 2, 3), new KeepAlive.Ack(-4, 5, 6)));
+        KeepAlive keepAlive = new KeepAlive(
+                5,
+                List.of(
+                        new KeepAlive.Ack(/* session= */ 1, /* echoNanos= */ 2, /* heldNanos= */ 3),
+                        new KeepAlive.Ack(/* session= */ -4, /* echoNanos= */ 5, /* heldNanos= */ 6)));
 
         assertThat(KeepAlive.decode(keepAlive.encode())).isEqualTo(keepAlive);
         for (int length : new int[] {0, 7, 9, 24, 57}) {

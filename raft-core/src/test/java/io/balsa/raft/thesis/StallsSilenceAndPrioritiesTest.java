@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 
 /** Cases that the dissertation does not cover: stalled disks, silent peers, priorities and toggling PreVote. */
 @DisplayName("Beyond the dissertation")
-class StalledDiskTest {
+class StallsSilenceAndPrioritiesTest {
 
     private static final long MAX_SYNC = 50_000_000;
     private static final long SILENCE = 5 * ELECTION_TIMEOUT;
@@ -46,10 +46,10 @@ class StalledDiskTest {
     void aStalledLeaderStepsDown() {
         TestServer leader = Setup.cluster(3).maxSync(MAX_SYNC).leader(1);
         propose(leader, "x");
-        replyToHeartbeat(leader, 2, 1, 0);
+        replyToHeartbeat(leader, 2, /* round= */ 1, /* storeId= */ 0);
 
         leader.advanceTime(MAX_SYNC - 1);
-        replyToHeartbeat(leader, 2, 1, 0);
+        replyToHeartbeat(leader, 2, /* round= */ 1, /* storeId= */ 0);
         assertThat(leader.core().role()).isEqualTo(RaftRole.LEADER);
         leader.advanceTime(1);
 
@@ -65,7 +65,7 @@ class StalledDiskTest {
         long due = leader.nowNanos() + MAX_SYNC;
 
         while (leader.core().role() == RaftRole.LEADER) {
-            replyToHeartbeat(leader, 2, 1, 0);
+            replyToHeartbeat(leader, 2, /* round= */ 1, /* storeId= */ 0);
             leader.advanceToDeadline();
         }
 
@@ -80,7 +80,7 @@ class StalledDiskTest {
         propose(leader, "x");
         for (int i = 0; i < 20; i++) {
             leader.advanceTime(MAX_SYNC - 1);
-            replyToHeartbeat(leader, 2, 1, 0);
+            replyToHeartbeat(leader, 2, /* round= */ 1, /* storeId= */ 0);
             int before = leader.pendingWrites();
             propose(leader, "y");
             leader.sync(before);
@@ -139,7 +139,7 @@ class StalledDiskTest {
     private static void advanceWithQuorum(TestServer leader, long nanos) {
         for (long left = nanos; left > 0; left -= HEARTBEAT) {
             leader.advanceTime(HEARTBEAT);
-            replyToHeartbeat(leader, 2, 1, 0);
+            replyToHeartbeat(leader, 2, /* round= */ 1, /* storeId= */ 0);
         }
     }
 
@@ -147,13 +147,15 @@ class StalledDiskTest {
     @DisplayName("a silent peer is reported once, and again when it responds")
     void reportsSilence() {
         TestServer leader = Setup.cluster(3).silence(SILENCE).leader(1);
-        replyToHeartbeat(leader, 3, 1, 0);
+        replyToHeartbeat(leader, 3, /* round= */ 1, /* storeId= */ 0);
         advanceWithQuorum(leader, SILENCE - HEARTBEAT);
         assertThat(silence(leader)).isEmpty();
 
         advanceWithQuorum(leader, 2 * SILENCE);
-        assertThat(silence(leader)).singleElement().isEqualTo(new Notice.PeerSilence(THREE, true, SILENCE));
-        replyToHeartbeat(leader, 3, 1, 0);
+        assertThat(silence(leader))
+                .singleElement()
+                .isEqualTo(new Notice.PeerSilence(THREE, /* silent= */ true, SILENCE));
+        replyToHeartbeat(leader, 3, /* round= */ 1, /* storeId= */ 0);
         advanceWithQuorum(leader, SILENCE / 2);
 
         assertThat(silence(leader))

@@ -10,11 +10,11 @@ import java.util.Set;
  * A disk on which retrying a failed sync reports success, but makes nothing durable. Linux behaves like this, because
  * it marks a page clean after a failed write. Not thread-safe.
  */
-final class FailedSyncDisk extends SyncFilterDisk {
+final class FalseSyncRetryDisk extends SyncFilterDisk {
 
     private final Set<String> failed = new HashSet<>(); // the names of files whose sync has failed
 
-    FailedSyncDisk(Disk disk) {
+    FalseSyncRetryDisk(Disk disk) {
         super(disk);
     }
 

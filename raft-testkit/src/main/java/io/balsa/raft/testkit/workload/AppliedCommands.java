@@ -10,7 +10,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** The commands of a run in apply order, each with the reply of the first state machine that applied it. */
-final class History {
+final class AppliedCommands {
 
     /**
      * An applied command.

@@ -14,7 +14,7 @@ import java.util.Optional;
  * The disk that snapshots are written to. When it is full, a write borrows from the store's reserved space and retries
  * (ADR 84).
  */
-record BorrowingDisk(Disk disk, Lender lender) implements Disk {
+record DiskWithReserve(Disk disk, Lender lender) implements Disk {
 
     @FunctionalInterface
     interface Lender {
@@ -99,7 +99,7 @@ record BorrowingDisk(Disk disk, Lender lender) implements Disk {
     }
 
     /** Retries only writes, because a repeated sync could falsely succeed. */
-    private record BorrowingFile(BorrowingDisk disk, DiskFile file) implements DiskFile {
+    private record BorrowingFile(DiskWithReserve disk, DiskFile file) implements DiskFile {
 
         @Override
         public int write(ByteBuffer from, long position) throws IOException {

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Adds the file name to a disk's exceptions, because those of a file channel lack it. */
-public record NamingDisk(Disk disk) implements Disk {
+public record FileNameInErrorsDisk(Disk disk) implements Disk {
 
     private static <T> T withFileName(String name, IoCall<T> action) throws IOException {
         try {
@@ -43,7 +43,7 @@ public record NamingDisk(Disk disk) implements Disk {
 
     @Override
     public Disk directory(String name) {
-        return new NamingDisk(disk.directory(name));
+        return new FileNameInErrorsDisk(disk.directory(name));
     }
 
     @Override

@@ -16,7 +16,7 @@ import io.balsa.raft.testkit.world.World;
  * index. This class therefore restarts the follower, which resets its commit index, and delivers the leader's snapshot
  * first. Raft allows a leader to send a snapshot at any time.
  */
-final class SnapshotsInsideTail {
+final class SnapshotsOfAcknowledgedEntries {
 
     private static final long DOWN_NANOS = 1_000_000;
     private static final long INTERVAL_NANOS = 1_000_000_000;
@@ -27,7 +27,7 @@ final class SnapshotsInsideTail {
     private final Draws draws;
     private long nextAttemptNanos;
 
-    SnapshotsInsideTail(World world, SimulatedNetwork network, Nemesis nemesis, Draws draws) {
+    SnapshotsOfAcknowledgedEntries(World world, SimulatedNetwork network, Nemesis nemesis, Draws draws) {
         this.world = world;
         this.network = network;
         this.nemesis = nemesis;

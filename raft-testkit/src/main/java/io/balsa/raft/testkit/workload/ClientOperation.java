@@ -16,7 +16,7 @@ import java.util.function.LongSupplier;
  * @param clock the virtual time
  * @param done must be run when the operation completes, with any outcome
  */
-public record Call(
+public record ClientOperation(
         int client, long number, Draws draws, RaftNode node, StateMachine machine, LongSupplier clock, Runnable done) {
 
     /** The virtual time, in nanoseconds. */
@@ -25,7 +25,7 @@ public record Call(
     }
 
     /** Returns a copy whose completion is ignored. */
-    Call withoutCompletion() {
-        return new Call(client, number, draws, node, machine, clock, () -> {});
+    ClientOperation withoutCompletion() {
+        return new ClientOperation(client, number, draws, node, machine, clock, () -> {});
     }
 }
