@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.lang.reflect.Method;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
@@ -35,6 +36,20 @@ class UnitTestMutantsTest {
                 .isNotEmpty()
                 .allSatisfy(
                         mutant -> assertThat(mutant.patch().applyTo(sources)).isNotEmpty());
+    }
+
+    /** Only the soak runs the named tests, so it would be the first to notice that one was renamed. */
+    @Test
+    void everyNamedTestExists() throws IOException {
+        assertThat(Mutant.allIn(PATCHES)).isNotEmpty().allSatisfy(mutant -> {
+            String[] name = mutant.header("breaks").split("#", 2);
+            String file = name[0].replaceFirst("\\$.*", "").replace('.', '/') + ".java";
+            assertThat(Stream.of("raft-core", "raft-remote", "raft-testkit")
+                            .map(module -> MutantRunner.ROOT.resolve(module + "/src/test/java/io/balsa/raft/" + file))
+                            .filter(Files::exists))
+                    .as("the test of %s", mutant.name())
+                    .anySatisfy(source -> assertThat(source).content().contains("void " + name[1] + "("));
+        });
     }
 
     @Tag("soak")
