@@ -453,7 +453,7 @@ public interface RaftNode extends AutoCloseable {
             return this;
         }
 
-        /** Enables {@link RaftNode#metrics} and Flight Recorder events. On by default; costs about 1 % of CPU time. */
+        /** Enables {@link RaftNode#metrics} and Flight Recorder events. On by default; costs little CPU time. */
         public Builder metrics(boolean on) {
             metrics = on;
             return this;

@@ -14,7 +14,7 @@ final class Table {
 
     static String ofCommits(List<Run> runs) {
         StringBuilder table = new StringBuilder("""
-                | Run | Load | Subject | Commits/s | Rounds | Of baseline | p50 (ms) | p99 (ms) | CPU per commit (µs) | Bytes allocated, leader | All processes | JIT (% of CPU) |
+                | Run | Load | Subject | Commits/s | Rounds | Of baseline | p50 (ms) | p99 (ms) | CPU per commit (µs) | Bytes allocated, leader | All processes | JIT, percent of CPU |
                 |---|---|---|--:|--:|--:|--:|--:|--:|--:|--:|--:|
                 """);
         for (int number = 1; number <= runs.size(); number++) {

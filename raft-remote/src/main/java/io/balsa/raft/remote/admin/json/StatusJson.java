@@ -105,7 +105,8 @@ public final class StatusJson {
         Membership membership = status.membership();
         List<Map<String, Object>> members = new ArrayList<>();
         for (Member member : membership.members().values()) {
-            Map<String, Object> one = AdminJson.member(member, membership.voters()::contains);
+            Map<String, Object> one =
+                    AdminJson.member(member, id -> membership.voters().contains(id));
             if (membership.isJoint()) {
                 one.put("outgoingVoter", membership.outgoingVoters().contains(member.id()));
             }
