@@ -25,8 +25,8 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.MissingNode;
 
 /** The running hosts of one cluster, as one survey found them: those in {@code --cluster}, and those that they lead to. */
 public final class Hosts {
@@ -211,13 +211,6 @@ public final class Hosts {
 
     /** The replicas of a host from this group id on. Each page after the first is fetched when the stream reaches it. */
     static Stream<Replica> list(HostClient host, HostClient.Filter filter, int from, int pageRows) {
-        return Stream.iterate(
-                        host.groups(filter, from, pageRows),
-                        page -> !page.isMissingNode(),
-                        page -> page.path("next").isNumber()
-                                ? host.groups(filter, page.path("next").asInt(), pageRows)
-                                : MissingNode.getInstance())
-                .flatMap(page -> page.path("groups").valueStream())
-                .map(Replica::new);
+        return StreamSupport.stream(new ReplicaPages(host, filter, from, pageRows), /* parallel= */ false);
     }
 }
