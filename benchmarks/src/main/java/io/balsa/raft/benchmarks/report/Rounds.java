@@ -173,6 +173,7 @@ public final class Rounds {
         Double idleCores = values.get(Machine.CORES_OF_IDLE_SUBJECTS);
         if (idleCores != null) {
             all.put(Disturbance.IDLE_BURST.reading(), idleCores - leastIdleCores.getOrDefault(subject, idleCores));
+            all.put(Disturbance.BACKGROUND.reading(), idleCores + values.getOrDefault(Machine.CORES_OF_OTHERS, 0.0));
         }
         Double cpuMillis = values.get(CPU_CALIBRATION);
         Double syncMicros = values.get(SYNC_CALIBRATION);
