@@ -10,9 +10,9 @@ import java.util.stream.Stream;
 enum Disturbance {
     /** Never zero, because the kernel samples busy time at each tick but measures a process's time exactly. */
     OTHERS(Machine.CORES_OF_OTHERS, 0.2, "other processes used %.2f cores"),
-    /** The heartbeats and timers of five idle clusters take a constant 0.25 cores, in every turn alike. */
-    BACKGROUND("others and idle subjects", 0.35, "other processes and the idle subjects used %.2f cores"),
-    /** More than that constant means that a compiler, collector or compaction is at work. */
+    /** Other processes, the kernel's I/O threads and the idle subjects, whose timers take up to 0.25 cores. */
+    BACKGROUND("cores used in the background", 0.35, "background work used %.2f cores"),
+    /** More than their timers' constant share means that a compiler, collector or compaction is at work. */
     IDLE_BURST("idle subjects above least", 0.15, "the idle subjects used %.2f cores more than their least"),
     /** Steal time is never zero, because it includes the delay in waking an idle virtual CPU. */
     STEAL(Machine.CORES_WITHHELD, 0.15, "the hypervisor withheld %.2f cores"),

@@ -1,5 +1,6 @@
 package io.balsa.raft.benchmarks.report;
 
+import java.util.stream.Stream;
 import io.balsa.raft.benchmarks.measure.Calibration;
 import io.balsa.raft.benchmarks.measure.Calibrator;
 import io.balsa.raft.benchmarks.measure.Machine;
@@ -173,8 +174,13 @@ public final class Rounds {
         Double idleCores = values.get(Machine.CORES_OF_IDLE_SUBJECTS);
         if (idleCores != null) {
             all.put(Disturbance.IDLE_BURST.reading(), idleCores - leastIdleCores.getOrDefault(subject, idleCores));
-            all.put(Disturbance.BACKGROUND.reading(), idleCores + values.getOrDefault(Machine.CORES_OF_OTHERS, 0.0));
         }
+        all.put(
+                Disturbance.BACKGROUND.reading(),
+                Stream.of(Machine.CORES_OF_OTHERS, Machine.CORES_OF_KERNEL, Machine.CORES_OF_IDLE_SUBJECTS)
+                        .mapToDouble(reading -> values.getOrDefault(reading, 0.0))
+                        .filter(cores -> !Double.isNaN(cores))
+                        .sum());
         Double cpuMillis = values.get(CPU_CALIBRATION);
         Double syncMicros = values.get(SYNC_CALIBRATION);
         if (cpuMillis != null && syncMicros != null) {

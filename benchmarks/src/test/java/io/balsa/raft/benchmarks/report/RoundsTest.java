@@ -67,7 +67,7 @@ final class RoundsTest {
     @ParameterizedTest(name = "{0} {1}")
     @DisplayName("is repeated when the kernel reports that CPU time went elsewhere")
     @CsvSource({
-        Machine.CORES_OF_IDLE_SUBJECTS + ", 0.5, other processes and the idle subjects used 0.50 cores",
+        Machine.CORES_OF_IDLE_SUBJECTS + ", 0.5, background work used 0.50 cores",
         Machine.CORES_WITHHELD + ", 0.5, the hypervisor withheld 0.50 cores",
         Machine.CORES_THROTTLED + ", 0.1, a CPU quota withheld 0.10 cores"
     })
@@ -193,15 +193,15 @@ final class RoundsTest {
     }
 
     @Test
-    @DisplayName("is repeated when other processes and the idle subjects exceed the limit only together")
+    @DisplayName("is repeated when the kinds of background work exceed the limit only together")
     void limitsTheirSum() throws Exception {
         Map<String, Double> busy =
-                Map.of("rate", 1.0, Machine.CORES_OF_OTHERS, 0.15, Machine.CORES_OF_IDLE_SUBJECTS, 0.25);
+                Map.of("rate", 1.0, Machine.CORES_OF_OTHERS, 0.1, Machine.CORES_OF_KERNEL, 0.05, Machine.CORES_OF_IDLE_SUBJECTS, 0.25);
 
         rounds.add(1, "balsa", SETTING, List.of(busy, quiet(2)).iterator()::next);
 
         assertThat(rounds.measurements().get(0).disturbances())
-                .containsExactly("other processes and the idle subjects used 0.40 cores");
+                .containsExactly("background work used 0.40 cores");
     }
 
     @Test
