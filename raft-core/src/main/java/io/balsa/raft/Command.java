@@ -10,19 +10,32 @@ public final class Command {
 
     private final long index;
     private final long term;
+    private final long time;
     private final @Nullable EntryRun run; // whose payload at the index it is, whole,
     private final @Nullable ByteBuffer part; // unless it is a part of that
 
-    /** The command at {@code index} of {@code run}. */
+    /** The command at {@code index} of {@code run}, at log time 0. */
     public Command(EntryRun run, long index) {
+        this(run, index, 0);
+    }
+
+    /** The command at {@code index} of {@code run}, at this log time. */
+    public Command(EntryRun run, long index, long time) {
+        this.time = time;
         this.run = Objects.requireNonNull(run, "run");
         this.index = index;
         term = run.term();
         part = null;
     }
 
-    /** Wraps the buffer's remaining bytes, which are part of the entry at {@code index}. */
+    /** Wraps the buffer's remaining bytes, which are part of the entry at {@code index}, at log time 0. */
     public Command(long index, long term, ByteBuffer bytes) {
+        this(index, term, 0, bytes);
+    }
+
+    /** Wraps the buffer's remaining bytes, which are part of the entry at {@code index}, at this log time. */
+    public Command(long index, long term, long time, ByteBuffer bytes) {
+        this.time = time;
         this.index = index;
         this.term = term;
         part = bytes.isReadOnly() ? bytes.slice() : bytes.slice().asReadOnlyBuffer();
@@ -37,6 +50,14 @@ public final class Command {
     /** The term in which it was appended. */
     public long term() {
         return term;
+    }
+
+    /**
+     * The log time at this command, in milliseconds: the same on every server, and never decreasing. It is 0 unless the state
+     * machine is a {@link TimedStateMachine} and the cluster runs at library level 3.
+     */
+    public long time() {
+        return time;
     }
 
     /** Length of the command in bytes. */

@@ -4,7 +4,7 @@ package io.balsa.raft;
  * The feature levels of a cluster. They are replicated and only increase; see {@link FeatureAdmin}.
  *
  * @param library the library's level: 1 is the baseline, 2 enforces the history id on every message, and 3 binds
- *     sessions to their history and reclaims the results of idle ones
+ *     sessions to their history, reclaims the results of idle ones, and provides log time
  * @param application the application's level, from 1; the application defines what each level means
  */
 public record Levels(int library, int application) {

@@ -53,7 +53,9 @@ public record RaftHealth(boolean live, boolean ready, List<Problem> problems) {
          */
         CANNOT_VOTE,
         /** The stored log or snapshot is corrupt, and no new snapshot has replaced it yet. */
-        STORE_CORRUPT
+        STORE_CORRUPT,
+        /** The {@link TimedStateMachine} has a deadline that cannot pass until library level 3 is activated. */
+        TIME_INACTIVE
     }
 
     /**

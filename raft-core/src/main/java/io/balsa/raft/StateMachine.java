@@ -8,7 +8,8 @@ import java.util.Optional;
  * The application's replicated state machine.
  *
  * <p>Every server applies the same commands in the same order, so {@code apply} must be deterministic: no clocks,
- * random numbers or unstable hash order. Put such inputs in the command.
+ * random numbers or unstable hash order. Put such inputs in the command. For deadlines, implement
+ * {@link TimedStateMachine}.
  *
  * <p>Only {@link #apply} is required, so a lambda works, but without snapshots the log grows forever.
  *

@@ -59,6 +59,7 @@ import io.balsa.raft.runtime.consensus.ReadyDispatcher;
 import io.balsa.raft.runtime.consensus.RemovalWatch;
 import io.balsa.raft.runtime.consensus.Requests;
 import io.balsa.raft.runtime.consensus.StatusPublisher;
+import io.balsa.raft.runtime.consensus.Timekeeper;
 import io.balsa.raft.runtime.consensus.Upkeep;
 import io.balsa.raft.runtime.divergence.Checkpoint;
 import io.balsa.raft.runtime.divergence.DivergenceLog;
@@ -84,6 +85,7 @@ import io.balsa.raft.runtime.snapshot.SnapshotPublisher;
 import io.balsa.raft.runtime.snapshot.SnapshotReceiver;
 import io.balsa.raft.runtime.state.GroupState;
 import io.balsa.raft.runtime.state.ReplicatedState;
+import io.balsa.raft.runtime.state.TimeEntry;
 import io.balsa.raft.runtime.telemetry.DroppedFrameLog;
 import io.balsa.raft.runtime.telemetry.RoleLog;
 import io.balsa.raft.runtime.telemetry.StallLog;
@@ -184,6 +186,8 @@ public final class RunningNode implements Transport.Receiver {
         RaftConfig config = parts.config();
         identity = stored.identity();
         StoredState state = Bootstrap.withConfiguredAddresses(stored, parts);
+        quarantine = new Quarantine(seams.clock().nanoTime()); // differs from earlier incarnations
+        replicated = replicatedState(levels);
         RaftCore core = core(state, levels, lowest);
         GroupLog group = new GroupLog(parts.storage(), state, database.flatMap(Database::resumable));
         gate = new HistoryGate(core, group, parts, levels, identity.storeId(), seams.clock());
@@ -197,8 +201,6 @@ public final class RunningNode implements Transport.Receiver {
         log = logAgent(sender);
         load = loadAgent();
         snapshots = snapshotAgent(group);
-        quarantine = new Quarantine(seams.clock().nanoTime()); // differs from earlier incarnations
-        replicated = replicatedState(levels);
         restorer = restorer(state);
         localSnapshots = localSnapshots();
         apply = applyAgent(state, new CommittedEntries(budgets.committed()));
@@ -218,7 +220,7 @@ public final class RunningNode implements Transport.Receiver {
         loader = new FollowerLoader(load, leadership, quarantine, this::step, seams.hosting());
         removal = new RemovalWatch(core, sender, config);
         Requests requests = new Requests(peers, apply, completer, pendingBytes, leadership);
-        consensus = consensusAgent(core, sender, dispatcher(core, sender, leadership, requests), requests);
+        consensus = consensusAgent(core, group, sender, dispatcher(core, sender, leadership, requests), requests);
         agents = new AgentGroup(seams.clock(), List.of(consensus, log, load, snapshots, apply));
     }
 
@@ -231,13 +233,16 @@ public final class RunningNode implements Transport.Receiver {
     }
 
     private RaftCore core(StoredState state, SupportedLevels levels, Levels lowest) {
+        // No release without log time can run a timed state machine, so a new cluster need not survey its members.
+        int library = replicated.time().isUsed() ? Math.min(TimeEntry.LEVEL, levels.maxLibrary()) : 1;
+        Levels initial = new Levels(Math.max(lowest.library(), library), lowest.application());
         RaftCore core = new RaftCore(
                 parts.self(),
                 CoreTuning.of(parts.config(), seams.hosting().isPresent()),
                 state,
                 seams.random(),
                 seams.clock().nanoTime(),
-                GroupState.bootstrapPayload(state, levels, lowest));
+                GroupState.bootstrapPayload(state, levels, initial));
         database.flatMap(Database::resumable)
                 .ifPresent(saved ->
                         core.resume(saved.last().index(), saved.progress().commitTerm()));
@@ -261,12 +266,17 @@ public final class RunningNode implements Transport.Receiver {
         return new ReadyDispatcher(core, seams.probe(), gate, targets, leadership, requests, monitor);
     }
 
-    private ConsensusAgent consensusAgent(RaftCore core, Sender sender, ReadyDispatcher dispatcher, Requests requests) {
+    private ConsensusAgent consensusAgent(
+            RaftCore core, GroupLog group, Sender sender, ReadyDispatcher dispatcher, Requests requests) {
         NodeMessageRouter router = router(core, sender, requests);
         HostLink host = seams.hosting()
                 .<HostLink>map(hosting -> new HostUpkeep(core, hosting, parts.config(), dispatcher, router))
                 .orElse(HostLink.NONE);
-        Upkeep upkeep = new Upkeep(core, dispatcher, requests, router, features, host, droppedFrames);
+        Timekeeper timekeeper = replicated.time().isUsed()
+                ? new Timekeeper(
+                        core, group, replicated.time(), seams.clock(), requests, () -> consensus.requestUpkeep())
+                : null;
+        Upkeep upkeep = new Upkeep(core, dispatcher, requests, router, features, timekeeper, host, droppedFrames);
         return new ConsensusAgent(core, seams, parts.config(), dispatcher, requests, upkeep);
     }
 

@@ -144,13 +144,28 @@ public final class SteppedNode implements AutoCloseable {
             Executor callbackExecutor,
             MemoryStorage store,
             SupportedLevels levels) {
+        this(given, config, callbackExecutor, store, levels, Optional.empty());
+    }
+
+    /** A node whose state machine is this one, not the recorder. */
+    SteppedNode(int size, MemoryStorage store, SupportedLevels levels, StateMachine machine) {
+        this(voters(size), config().build(), Runnable::run, store, levels, Optional.of(machine));
+    }
+
+    private SteppedNode(
+            Membership given,
+            RaftConfig config,
+            Executor callbackExecutor,
+            MemoryStorage store,
+            SupportedLevels levels,
+            Optional<StateMachine> machine) {
         storage = new TracedStorage(trace, store);
         node = new NodeRuntime(
                 new NodeParts(
                         "test",
                         ONE,
                         given,
-                        recorder,
+                        machine.orElse(recorder),
                         storage,
                         transport,
                         config,

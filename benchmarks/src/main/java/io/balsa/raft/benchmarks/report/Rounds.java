@@ -1,6 +1,5 @@
 package io.balsa.raft.benchmarks.report;
 
-import java.util.stream.Stream;
 import io.balsa.raft.benchmarks.measure.Calibration;
 import io.balsa.raft.benchmarks.measure.Calibrator;
 import io.balsa.raft.benchmarks.measure.Machine;
@@ -14,6 +13,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Collects interleaved rounds. A failed or {@linkplain Disturbance disturbed} round is reported and repeated.

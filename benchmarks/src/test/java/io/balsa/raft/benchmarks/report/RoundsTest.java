@@ -195,13 +195,19 @@ final class RoundsTest {
     @Test
     @DisplayName("is repeated when the kinds of background work exceed the limit only together")
     void limitsTheirSum() throws Exception {
-        Map<String, Double> busy =
-                Map.of("rate", 1.0, Machine.CORES_OF_OTHERS, 0.1, Machine.CORES_OF_KERNEL, 0.05, Machine.CORES_OF_IDLE_SUBJECTS, 0.25);
+        Map<String, Double> busy = Map.of(
+                "rate",
+                1.0,
+                Machine.CORES_OF_OTHERS,
+                0.1,
+                Machine.CORES_OF_KERNEL,
+                0.05,
+                Machine.CORES_OF_IDLE_SUBJECTS,
+                0.25);
 
         rounds.add(1, "balsa", SETTING, List.of(busy, quiet(2)).iterator()::next);
 
-        assertThat(rounds.measurements().get(0).disturbances())
-                .containsExactly("background work used 0.40 cores");
+        assertThat(rounds.measurements().get(0).disturbances()).containsExactly("background work used 0.40 cores");
     }
 
     @Test

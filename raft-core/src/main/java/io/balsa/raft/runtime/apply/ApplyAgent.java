@@ -265,6 +265,9 @@ public final class ApplyAgent extends AbstractAgent {
     }
 
     private void endCycle(long commitIndex) {
+        if (!stopped) {
+            replicated.publishDeadline();
+        }
         committed.releaseBefore(position.index() + 1);
         if (snapshots.mayBeDue(position)) {
             snapshots.poll(position, commitIndex - position.index(), pendingBytes.isNearlyUsedUp(), this::execute);

@@ -233,8 +233,12 @@ public final class Database {
                 replicated.group(),
                 state.quarantine().divergence());
         savedAsQuarantined = replica.divergence().isPresent();
-        SavedState.Progress progress =
-                new SavedState.Progress(position.last(), term, position.meanEntryBytes(), replicated.savedHashes());
+        SavedState.Progress progress = new SavedState.Progress(
+                position.last(),
+                term,
+                position.meanEntryBytes(),
+                replicated.savedHashes(),
+                replicated.time().now());
         return new SavedState(progress, replica, replicated.sessions());
     }
 

@@ -304,7 +304,7 @@ public final class ConsensusAgent extends AbstractAgent {
         reportedDeadlineNanos = nowNanos;
         // A little more than an interval, so that a follower's next heartbeat usually comes first.
         long pauseNanos = core.heartbeatIntervalNanos() + core.heartbeatIntervalNanos() / 4;
-        nextUpkeepNanos = nowNanos + Math.min(pauseNanos, core.nextDeadlineNanos() - nowNanos);
+        nextUpkeepNanos = upkeep.earlierTimeEntry(nowNanos + Math.min(pauseNanos, core.nextDeadlineNanos() - nowNanos));
         return work;
     }
 
@@ -333,6 +333,9 @@ public final class ConsensusAgent extends AbstractAgent {
         }
         List<Proposal> batch = batching.due(arrived, nowNanos, core.lastIndex());
         takenProposals = batch;
+        if (!batch.isEmpty()) {
+            upkeep.beforeProposals(nowNanos);
+        }
         for (int from = 0; from < batch.size(); ) {
             EntryKind kind = batch.get(from).kind();
             int to = from + 1;
@@ -342,11 +345,11 @@ public final class ConsensusAgent extends AbstractAgent {
             List<Proposal> alike = to - from == batch.size() ? batch : batch.subList(from, to);
             long number = requests.propose(alike);
             takenProposals = to == batch.size() ? List.of() : batch.subList(to, batch.size());
-            upkeep.beforeProposals(nowNanos);
             dispatcher.step(new Input.Proposed(number, kind, commandsOf(alike)));
             batching.onAppended(batch.size(), core.lastIndex());
             from = to;
         }
+
         proposals.wakeAt(batching.missingCommands(), batching.missingBytes());
         return batch.size();
     }
@@ -373,7 +376,7 @@ public final class ConsensusAgent extends AbstractAgent {
 
     @Override
     public long nanosToDeadline() {
-        long deadline = core.nextDeadlineNanos();
+        long deadline = upkeep.earlierTimeEntry(core.nextDeadlineNanos());
         deadline = mayHoldBatch() ? batching.earlierDeadline(deadline) : deadline;
         deadline = steady ? deadline : upkeep.earlierDeadline(deadline);
         if (deadline - reportedDeadlineNanos > 0) {

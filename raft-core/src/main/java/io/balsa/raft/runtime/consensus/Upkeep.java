@@ -18,10 +18,11 @@ import io.balsa.raft.runtime.telemetry.DroppedFrameLog;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Everything that the consensus agent does besides replicating commands: elections, heartbeats, reads, admin requests, feature
- * levels, forwarding, divergence checks, status and a host's timers. It runs in full cycles only, on the consensus thread. Any
+ * levels, log time, forwarding, divergence checks, status and a host's timers. It runs in full cycles only, on the consensus thread. Any
  * thread may queue work, and must then ask the agent for a full cycle.
  */
 public final class Upkeep {
@@ -32,6 +33,7 @@ public final class Upkeep {
     private final NodeMessageRouter router;
     private final ConsensusMonitor monitor;
     private final FeatureCoordinator features;
+    private final @Nullable Timekeeper timekeeper; // null if the state machine does not use time
     private final RemovalWatch removal;
     private final HostLink host;
     private final DroppedFrameLog droppedFrames;
@@ -53,6 +55,7 @@ public final class Upkeep {
             Requests requests,
             NodeMessageRouter router,
             FeatureCoordinator features,
+            @Nullable Timekeeper timekeeper,
             HostLink host,
             DroppedFrameLog droppedFrames) {
         this.core = core;
@@ -60,6 +63,7 @@ public final class Upkeep {
         this.requests = requests;
         this.router = router;
         this.features = features;
+        this.timekeeper = timekeeper;
         this.host = host;
         this.droppedFrames = droppedFrames;
         monitor = dispatcher.monitor();
@@ -170,6 +174,9 @@ public final class Upkeep {
     /** Also called in routine cycles. */
     void beforeProposals(long nowNanos) {
         host.beforeProposals(nowNanos);
+        if (timekeeper != null) {
+            timekeeper.beforeCommands(dispatcher::step);
+        }
     }
 
     int stepRequests(long nowNanos) {
@@ -205,7 +212,7 @@ public final class Upkeep {
 
     /** Ends the cycle. The core must have no Ready pending. */
     int poll(long nowNanos) {
-        int work = stepFeatures(nowNanos) + sendForwardedReplies();
+        int work = stepFeatures(nowNanos) + stepTime() + sendForwardedReplies();
         router.poll(nowNanos);
         removal.poll();
         host.poll(nowNanos);
@@ -237,6 +244,10 @@ public final class Upkeep {
             features.onRefused(nowNanos);
         }
         return dispatchReady();
+    }
+
+    private int stepTime() {
+        return timekeeper != null && timekeeper.poll(this::step) ? dispatchReady() : 0;
     }
 
     private int dispatchReady() {
@@ -286,6 +297,11 @@ public final class Upkeep {
     long earlierDeadline(long deadlineNanos) {
         long earliest = inquiry.earlierDeadline(features.earlierDeadline(deadlineNanos));
         return host.earlierDeadline(reads.earlierDeadline(router.earlierDeadline(earliest)));
+    }
+
+    /** The earlier of this and the next time entry, which a steady or quiescent leader must also append. */
+    long earlierTimeEntry(long deadlineNanos) {
+        return timekeeper == null ? deadlineNanos : timekeeper.earlierDeadline(deadlineNanos);
     }
 
     void expectCycleBy(long deadlineNanos) {

@@ -17,6 +17,7 @@ import io.balsa.raft.storage.StorageException;
 import io.balsa.raft.storage.StoredState;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
@@ -76,6 +77,12 @@ public final class GroupLog {
     /** The state at the end of the log. */
     public GroupState latest() {
         return pending.isEmpty() ? committed : pending.lastEntry().getValue();
+    }
+
+    /** The committed library level, given a commit index that no Ready has reported yet. */
+    public int libraryLevelAt(long commitIndex) {
+        Map.Entry<Long, GroupState> newer = pending.floorEntry(commitIndex);
+        return (newer == null ? committed : newer.getValue()).levels().library();
     }
 
     public boolean hasPending() {

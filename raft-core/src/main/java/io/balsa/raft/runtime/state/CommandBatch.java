@@ -14,19 +14,21 @@ final class CommandBatch extends AbstractList<Command> implements RandomAccess {
     private final EntryRun run;
     private final long first;
     private final long last;
+    private final long time;
     private final Runnable afterEach;
     private long currentIndex; // 0 unless an action is running or has thrown
 
-    CommandBatch(EntryRun run, long first, long last, Runnable afterEach) {
+    CommandBatch(EntryRun run, long first, long last, long time, Runnable afterEach) {
         this.run = run;
         this.first = first;
         this.last = last;
+        this.time = time;
         this.afterEach = afterEach;
     }
 
     @Override
     public Command get(int offset) {
-        return new Command(run, first + Objects.checkIndex(offset, size()));
+        return new Command(run, first + Objects.checkIndex(offset, size()), time);
     }
 
     @Override
@@ -38,7 +40,7 @@ final class CommandBatch extends AbstractList<Command> implements RandomAccess {
     public void forEach(Consumer<? super Command> action) {
         for (long index = first; index <= last; index++) {
             currentIndex = index;
-            action.accept(new Command(run, index));
+            action.accept(new Command(run, index, time));
             afterEach.run();
         }
         currentIndex = 0;

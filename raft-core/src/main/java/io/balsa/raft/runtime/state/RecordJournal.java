@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * hold changes. A record with only progress is overwritten by the next one. Not thread-safe.
  *
  * <pre>
- *   u8   version, 1
+ *   u8   version: 1, or 2 if the progress ends with the log time
  *   u8   flags: 1 = has the replica part, 2 = has session changes
  *   u32  the record's key
  *   …    progress, then the flagged parts
@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
 public final class RecordJournal {
 
     private static final int VERSION = 1;
+    private static final int TIMED_VERSION = 2;
     private static final int REPLICA = 1;
     private static final int SESSIONS = 2;
 
@@ -73,14 +74,14 @@ public final class RecordJournal {
         }
         DataInputStream in = new DataInputStream(new ByteArrayInputStream(record, 0, length));
         int version = in.readUnsignedByte();
-        if (version != VERSION) {
+        if (version != VERSION && version != TIMED_VERSION) {
             throw new IOException("a later release wrote it, in version " + version);
         }
         int flags = in.readUnsignedByte();
         if (in.readInt() != key || key != nextKey || (key == 0 && flags != (REPLICA | SESSIONS))) {
             throw new IOException("it is out of sequence");
         }
-        SavedState.Progress progress = SavedState.Progress.readFrom(in);
+        SavedState.Progress progress = SavedState.Progress.readFrom(in, version == TIMED_VERSION);
         if ((flags & REPLICA) != 0) {
             replica = SavedState.Replica.readFrom(in);
         }
@@ -117,7 +118,7 @@ public final class RecordJournal {
     private Map<Long, byte[]> append(int flags, SavedState state) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream(256);
         try (DataOutputStream out = new DataOutputStream(bytes)) {
-            out.writeByte(VERSION);
+            out.writeByte(state.progress().time() > 0 ? TIMED_VERSION : VERSION);
             out.writeByte(flags);
             out.writeInt(nextKey);
             state.progress().writeTo(out);
@@ -166,6 +167,9 @@ public final class RecordJournal {
             out.writeLong(state.replica().membershipIndex());
             out.write(state.replica().group().encode());
             state.sessions().capture().writeTo(out);
+            if (state.progress().time() > 0) {
+                out.writeLong(state.progress().time());
+            }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -25,23 +25,26 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replicated state: the application's state machine, client sessions (section 6.3), result hashes and the
- * {@link GroupState}. A snapshot contains all of it. Owned by the apply thread.
+ * The replicated state: the application's state machine, client sessions (section 6.3), result hashes, the
+ * {@link LogTime} and the {@link GroupState}. A snapshot contains all of it. Owned by the apply thread.
  */
 public final class ReplicatedState {
 
     private static final int SESSIONS = 1;
     private static final int HASHES = 2;
     private static final int GROUP = 3;
+    private static final int TIME = 4;
     private static final byte[] NO_RESULT = {};
 
     private final StateMachine stateMachine;
     private final ResultHashes hashes;
     private final SupportedLevels supported;
     private final SessionLimits sessionLimits;
+    private final LogTime time;
     private SessionTable sessions;
     private GroupState group = GroupState.BASELINE;
     private long lastTerm;
@@ -49,7 +52,7 @@ public final class ReplicatedState {
     private volatile Optional<ApplyFailedException> failure = Optional.empty();
 
     /** The library's sections of a snapshot, decoded. */
-    public record Sections(SessionTable sessions, Optional<byte[]> hashes, GroupState group) {}
+    public record Sections(SessionTable sessions, Optional<byte[]> hashes, GroupState group, long time) {}
 
     public ReplicatedState(
             StateMachine stateMachine, ResultHashes hashes, SupportedLevels supported, SessionLimits sessionLimits) {
@@ -58,6 +61,7 @@ public final class ReplicatedState {
         this.supported = supported;
         this.stateMachine = stateMachine;
         this.hashes = hashes;
+        time = new LogTime(stateMachine);
     }
 
     public static boolean hasResult(EntryKind kind) {
@@ -68,6 +72,7 @@ public final class ReplicatedState {
     public byte[] apply(EntryRun run, long index) {
         Optional<GroupState> next = groupAfter(run, index);
         lastTerm = run.term();
+        time.enter(lastTerm);
         if (next.isPresent()) {
             changeGroup(next.get(), index);
         }
@@ -126,16 +131,41 @@ public final class ReplicatedState {
 
     private byte[] execute(EntryRun run, long index) {
         if (run.kind() == EntryKind.COMMAND) {
-            return apply(new Command(run, index));
+            return apply(new Command(run, index, time.now()));
+        }
+        if (TimeEntry.isAt(run, index) && group.levels().library() >= TimeEntry.LEVEL) {
+            return advance(index, TimeEntry.elapsedMillis(run, index));
         }
         SessionAnswer answer = sessions.apply(
                 group.sessionScope(),
                 index,
                 run.term(),
                 run.payload(index),
-                bytes -> apply(new Command(index, run.term(), bytes)));
+                bytes -> apply(new Command(index, run.term(), time.now(), bytes)));
         checkSessions();
         return answer.encode();
+    }
+
+    private byte[] advance(long index, long elapsedMillis) {
+        if (time.isUsed()) {
+            requireMinimumLevel();
+        }
+        ApplyScope.enter(group.levels().library());
+        try {
+            return time.advance(index, elapsedMillis);
+        } catch (Throwable e) {
+            locate(e, index, index);
+            throw e;
+        } finally {
+            ApplyScope.leave();
+        }
+    }
+
+    /** Passes the state machine's deadline to the leader, if the state has changed. Called between transactions. */
+    public void publishDeadline() {
+        if (time.mustPublish()) {
+            time.publish(group.levels().library());
+        }
     }
 
     private void checkSessions() {
@@ -147,10 +177,14 @@ public final class ReplicatedState {
 
     /** What an operator must know about this state. Called by any thread. */
     public List<RaftHealth.Problem> problems() {
+        return Stream.concat(sessionProblem().stream(), time.problem().stream()).toList();
+    }
+
+    private Optional<RaftHealth.Problem> sessionProblem() {
         if (!sessionsFull) {
-            return List.of();
+            return Optional.empty();
         }
-        return List.of(new RaftHealth.Problem(
+        return Optional.of(new RaftHealth.Problem(
                 RaftHealth.Kind.SESSIONS_FULL,
                 "sessions have nearly used up their shared limit of " + sessionLimits.maxUnacknowledgedInAll()
                         + " unacknowledged results, beyond which all their commands are refused. Killed clients never"
@@ -179,7 +213,8 @@ public final class ReplicatedState {
     /** Applies plain commands with one call of the state machine, and returns their results. */
     public List<byte[]> applyAll(EntryRun run, long first, long last, Runnable afterEach) {
         requireMinimumLevel();
-        CommandBatch commands = new CommandBatch(run, first, last, afterEach);
+        time.enter(run.term());
+        CommandBatch commands = new CommandBatch(run, first, last, time.now(), afterEach);
         List<byte[]> results;
         ApplyScope.enter(group.levels().library());
         try {
@@ -239,6 +274,10 @@ public final class ReplicatedState {
         return group;
     }
 
+    public LogTime time() {
+        return time;
+    }
+
     public SessionTable sessions() {
         return sessions;
     }
@@ -252,6 +291,7 @@ public final class ReplicatedState {
         sessions = saved.sessions();
         group = saved.replica().group();
         lastTerm = saved.last().term();
+        time.jump(saved.progress().time(), lastTerm);
         hashes.resume(
                 saved.progress().hashes(), saved.last().index(), saved.replica().divergence());
         onSessionsLoaded();
@@ -276,6 +316,10 @@ public final class ReplicatedState {
             sections.add(SnapshotContent.Captured.of(GROUP, group.encode()));
         }
         hashes.capture().ifPresent(bytes -> sections.add(SnapshotContent.Captured.of(HASHES, bytes)));
+        long now = time.now();
+        if (now > 0) { // so at library level 3, which releases without this section do not support
+            sections.add(new SnapshotContent.Captured(TIME, Long.BYTES, out -> out.writeLong(now)));
+        }
         return List.copyOf(sections);
     }
 
@@ -289,6 +333,7 @@ public final class ReplicatedState {
         sessions = parsed.sessions;
         group = parsed.group;
         lastTerm = last.term();
+        time.jump(parsed.time, lastTerm);
         onSessionsLoaded();
     }
 
@@ -296,6 +341,7 @@ public final class ReplicatedState {
         GroupState group = GroupState.BASELINE;
         SessionTable restored = new SessionTable();
         Optional<byte[]> captured = Optional.empty();
+        long time = 0;
         for (SnapshotContent.Section section : sections) {
             switch (section.id()) {
                 case SESSIONS -> {
@@ -305,12 +351,21 @@ public final class ReplicatedState {
                 }
                 case GROUP -> group = parseGroup(section.bytes());
                 case HASHES -> captured = Optional.of(section.bytes());
+                case TIME -> time = parseTime(section.bytes());
                 default ->
                     throw new IOException("the snapshot has a section " + section.id()
                             + ", which a later version of the library must have written");
             }
         }
-        return new Sections(restored, captured, group);
+        return new Sections(restored, captured, group, time);
+    }
+
+    private static long parseTime(byte[] bytes) throws IOException {
+        long time = bytes.length == Long.BYTES ? ByteBuffer.wrap(bytes).getLong() : 0;
+        if (time <= 0) {
+            throw new IOException("the snapshot's log time is invalid, or a later version of the library wrote it");
+        }
+        return time;
     }
 
     private static GroupState parseGroup(byte[] bytes) throws IOException {

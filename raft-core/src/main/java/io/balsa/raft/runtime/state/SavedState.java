@@ -23,8 +23,10 @@ public record SavedState(Progress progress, Replica replica, SessionTable sessio
      * @param last the last applied entry
      * @param commitTerm a term in which that entry was known to be committed
      * @param meanEntryBytes lets the snapshot trigger estimate the log's growth before a restart
+     * @param time the log time; stored only if it is not 0
      */
-    public record Progress(LogPosition last, long commitTerm, int meanEntryBytes, Optional<ResultHashes.Saved> hashes) {
+    public record Progress(
+            LogPosition last, long commitTerm, int meanEntryBytes, Optional<ResultHashes.Saved> hashes, long time) {
 
         void writeTo(DataOutput out) throws IOException {
             out.writeLong(last.index());
@@ -37,16 +39,19 @@ public record SavedState(Progress progress, Replica replica, SessionTable sessio
                 out.writeLong(hashes.get().checkpoint());
                 out.writeLong(hashes.get().checkpointHash());
             }
+            if (time > 0) {
+                out.writeLong(time);
+            }
         }
 
-        static Progress readFrom(DataInput in) throws IOException {
+        static Progress readFrom(DataInput in, boolean hasTime) throws IOException {
             LogPosition last = new LogPosition(in.readLong(), in.readLong());
             long commitTerm = in.readLong();
             int meanEntryBytes = in.readInt();
             Optional<ResultHashes.Saved> hashes = in.readBoolean()
                     ? Optional.of(new ResultHashes.Saved(in.readLong(), in.readLong(), in.readLong()))
                     : Optional.empty();
-            return new Progress(last, commitTerm, meanEntryBytes, hashes);
+            return new Progress(last, commitTerm, meanEntryBytes, hashes, hasTime ? in.readLong() : 0);
         }
     }
 

@@ -37,7 +37,7 @@ final class RecordJournalTest {
 
     private SavedState state(SessionTable table) {
         Optional<ResultHashes.Saved> hashes = Optional.of(new ResultHashes.Saved(5, 1, 6));
-        return new SavedState(new SavedState.Progress(new LogPosition(index, 2), 3, 4, hashes), REPLICA, table);
+        return new SavedState(new SavedState.Progress(new LogPosition(index, 2), 3, 4, hashes, 0), REPLICA, table);
     }
 
     private long apply(SessionRequest request) {

@@ -1,0 +1,120 @@
+package io.balsa.raft.runtime.state;
+
+import io.balsa.raft.RaftHealth;
+import io.balsa.raft.StateMachine;
+import io.balsa.raft.TimedStateMachine;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/** The replicated clock (ADR 108), and the deadline that the leader must serve. Owned by the apply thread unless noted. */
+public final class LogTime {
+
+    /**
+     * The state machine's next deadline, in a form that a leader can use without knowing the log time.
+     *
+     * @param term that of the last applied entry
+     * @param millis the deadline, less the log time at the start of that term; or {@link TimedStateMachine#NO_DEADLINE}
+     * @param timeIndex the last applied time entry; 0 if none was since this node started
+     */
+    public record Deadline(long term, long millis, long timeIndex) {
+
+        static final Deadline NONE = new Deadline(0, TimedStateMachine.NO_DEADLINE, 0);
+
+        public boolean isPending() {
+            return millis != TimedStateMachine.NO_DEADLINE;
+        }
+    }
+
+    private final @Nullable TimedStateMachine machine; // null if the state machine does not use time
+    private LongConsumer listener = term -> {};
+    private long now;
+    private long term;
+    private long termStart; // inexact in the term of a snapshot or a resume, which this node cannot lead
+    private long timeIndex;
+    private boolean changed = true; // since the deadline was published
+    private volatile Deadline deadline = Deadline.NONE;
+    private volatile boolean inactive;
+
+    LogTime(StateMachine stateMachine) {
+        machine = stateMachine instanceof TimedStateMachine timed && timed.usesTime() ? timed : null;
+    }
+
+    /** Whether the state machine uses time. Called by any thread. */
+    public boolean isUsed() {
+        return machine != null;
+    }
+
+    /** Sets the listener that is told the term when its leader may have to append sooner. Called before the agents start. */
+    public void whenSooner(LongConsumer onSooner) {
+        listener = onSooner;
+    }
+
+    /** Called by any thread. */
+    public Deadline deadline() {
+        return deadline;
+    }
+
+    public long now() {
+        return now;
+    }
+
+    /** Entries of this term are about to be applied. */
+    void enter(long entryTerm) {
+        changed = true;
+        if (entryTerm != term) {
+            term = entryTerm;
+            termStart = now;
+        }
+    }
+
+    /** Adopts the time of a snapshot or a database. */
+    void jump(long time, long lastTerm) {
+        now = time;
+        termStart = time;
+        enter(lastTerm);
+    }
+
+    /** Applies a time entry. The result is the next deadline, so that the divergence check covers it. */
+    byte[] advance(long index, long elapsedMillis) {
+        now = Math.max(1, Math.addExact(now, elapsedMillis)); // 0 means that time is not active
+        timeIndex = index;
+        long next = TimedStateMachine.NO_DEADLINE;
+        if (machine != null) {
+            machine.advance(now);
+            next = machine.nextDeadline();
+        }
+        return ByteBuffer.allocate(Long.BYTES).putLong(next).array();
+    }
+
+    boolean mustPublish() {
+        return machine != null && changed;
+    }
+
+    void publish(int libraryLevel) {
+        changed = false;
+        long next = machine == null ? TimedStateMachine.NO_DEADLINE : machine.nextDeadline();
+        long millis = next == TimedStateMachine.NO_DEADLINE ? next : Math.max(0, next) - termStart;
+        inactive = next != TimedStateMachine.NO_DEADLINE && libraryLevel < TimeEntry.LEVEL;
+        Deadline before = deadline;
+        boolean sooner = term != before.term || timeIndex != before.timeIndex || millis < before.millis;
+        if (sooner || millis != before.millis) {
+            deadline = new Deadline(term, millis, timeIndex);
+        }
+        if (sooner && deadline.isPending()) {
+            listener.accept(term);
+        }
+    }
+
+    /** Called by any thread. */
+    Optional<RaftHealth.Problem> problem() {
+        if (!inactive) {
+            return Optional.empty();
+        }
+        return Optional.of(new RaftHealth.Problem(
+                RaftHealth.Kind.TIME_INACTIVE,
+                "the state machine has a deadline, but log time stands still below library level " + TimeEntry.LEVEL
+                        + ". Upgrade all members and activate that level ('features activate')"));
+    }
+}
