@@ -1,5 +1,7 @@
 package io.balsa.raft;
 
+import io.balsa.raft.async.PollingWatch;
+import io.balsa.raft.async.SharedThreads;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
@@ -14,6 +16,7 @@ import io.balsa.raft.runtime.health.TransportChecks;
 import io.balsa.raft.runtime.request.Completer;
 import io.balsa.raft.storage.Storage;
 import io.balsa.raft.transport.Transport;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -91,6 +94,25 @@ public interface RaftNode extends AutoCloseable {
     /** Like {@link #query(ReadPolicy, byte[])}, but also waits for an index, as {@link #read(ReadPolicy, long, Supplier)} does. */
     default CompletableFuture<byte[]> query(ReadPolicy policy, long minIndex, byte[] query) {
         throw new UnsupportedOperationException(getClass().getName() + " has no encoded queries");
+    }
+
+    /**
+     * Runs a linearizable query, and waits while its answer equals {@code known}. It may skip intermediate answers. To follow a query
+     * for longer, use {@code TypedClient.watch}.
+     *
+     * <p>A node from {@link #builder} or a host evaluates the query again after it has applied entries, and spends at most a tenth of
+     * its apply thread on all watches. It holds up to half of {@link RaftConfig#maxPendingReads} watches, with queries of up to 64 KiB
+     * each and 16 MiB in total, and refuses more. The default implementation repeats {@link #query} every 100 ms.
+     *
+     * @param query owned by the node after the call; do not modify it
+     * @param known an earlier answer; do not modify it before the future completes
+     * @param maxWait from zero to one hour, counted from the call. It does not limit the linearizable read at the start. A node that is
+     *     partitioned after that read notices no change, so prefer a few seconds and call again
+     * @return the first differing answer; after {@code maxWait}, the unchanged one; or a failure of {@link #query}
+     * @throws UnsupportedOperationException if the state machine is not a {@link QueryHandler}
+     */
+    default CompletableFuture<byte[]> awaitChange(byte[] query, byte[] known, Duration maxWait) {
+        return PollingWatch.start(bytes -> query(ReadPolicy.LINEARIZABLE, bytes), query, known, maxWait);
     }
 
     /**

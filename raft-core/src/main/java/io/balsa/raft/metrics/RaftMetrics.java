@@ -97,7 +97,7 @@ public record RaftMetrics(
      * Current queue depths.
      *
      * @param commandBytes bytes of pending commands
-     * @param reads pending reads
+     * @param reads pending reads, including watches
      * @param entriesToApply committed, and not applied
      * @param oldestWrite the age of the oldest pending disk write; zero if none
      */

@@ -23,6 +23,7 @@ import io.balsa.raft.SessionChannel;
 import io.balsa.raft.SnapshotAdmin;
 import io.balsa.raft.StateContents;
 import io.balsa.raft.SupportedLevels;
+import io.balsa.raft.async.PollingWatch;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.NodeIdentity;
@@ -42,6 +43,9 @@ import io.balsa.raft.runtime.health.HealthCheck;
 import io.balsa.raft.runtime.health.TransportChecks;
 import io.balsa.raft.runtime.request.CommandCheck;
 import io.balsa.raft.runtime.request.Proposal;
+import io.balsa.raft.runtime.request.Watch;
+import io.balsa.raft.runtime.request.Watchable;
+import io.balsa.raft.runtime.request.WatchedQuery;
 import io.balsa.raft.runtime.telemetry.EventProbe;
 import io.balsa.raft.runtime.telemetry.FlightRecorderProbe;
 import io.balsa.raft.runtime.telemetry.LifecycleEvents;
@@ -66,7 +70,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Implements {@link RaftNode}: validates requests, passes them to the agents and owns the lifecycle. */
-public final class NodeRuntime implements RaftNode {
+public final class NodeRuntime implements RaftNode, Watchable {
 
     private enum State {
         NEW,
@@ -357,13 +361,48 @@ public final class NodeRuntime implements RaftNode {
     @Override
     public CompletableFuture<byte[]> query(ReadPolicy policy, long minIndex, byte[] query) {
         Objects.requireNonNull(query, "query");
-        if (!(parts.stateMachine() instanceof QueryHandler handler)) {
-            throw new UnsupportedOperationException("the state machine does not implement QueryHandler");
-        }
+        QueryHandler handler = queryHandler();
         return read(
                 policy,
                 minIndex,
                 () -> Objects.requireNonNull(handler.query(query), "the query handler returned null"));
+    }
+
+    private QueryHandler queryHandler() {
+        if (!(parts.stateMachine() instanceof QueryHandler handler)) {
+            throw new UnsupportedOperationException("the state machine does not implement QueryHandler");
+        }
+        return handler;
+    }
+
+    @Override
+    public CompletableFuture<byte[]> awaitChange(byte[] query, byte[] known, Duration maxWait) {
+        WatchedQuery watched = new WatchedQuery(queryHandler(), query);
+        byte[] digest = Watch.digest(Objects.requireNonNull(known, "known"));
+        return watch(new Watch.Request<>(watched, digest, deadlineAfter(maxWait), byte[]::clone, known));
+    }
+
+    @Override
+    public CompletableFuture<Optional<byte[]>> awaitDigestChange(
+            Optional<QueryHandler> handler, byte[] query, byte[] knownDigest, Duration maxWait) {
+        WatchedQuery watched = new WatchedQuery(handler.orElseGet(this::queryHandler), query);
+        return watch(new Watch.Request<>(watched, knownDigest, deadlineAfter(maxWait), Optional::of, Optional.empty()));
+    }
+
+    private long deadlineAfter(Duration maxWait) {
+        return seams.clock().nanoTime() + PollingWatch.checkedNanos(maxWait);
+    }
+
+    private <T> CompletableFuture<T> watch(Watch.Request<T> request) {
+        meter.onRead(ReadPolicy.LINEARIZABLE);
+        return ask(node -> {
+            try {
+                return node.watch(request);
+            } catch (ProposalRefusedException e) {
+                meter.onRefused(e.reason());
+                return CompletableFuture.failedFuture(e);
+            }
+        });
     }
 
     @Override

@@ -40,6 +40,7 @@ import io.balsa.raft.runtime.apply.LocalSnapshots;
 import io.balsa.raft.runtime.apply.Restorer;
 import io.balsa.raft.runtime.apply.SnapshotTrigger;
 import io.balsa.raft.runtime.apply.StateHome;
+import io.balsa.raft.runtime.apply.WatchPace;
 import io.balsa.raft.runtime.consensus.AdminRequest;
 import io.balsa.raft.runtime.consensus.ApplyPace;
 import io.balsa.raft.runtime.consensus.ConsensusAgent;
@@ -80,6 +81,8 @@ import io.balsa.raft.runtime.request.Leadership;
 import io.balsa.raft.runtime.request.PendingRead;
 import io.balsa.raft.runtime.request.Proposal;
 import io.balsa.raft.runtime.request.ReadSlots;
+import io.balsa.raft.runtime.request.Watch;
+import io.balsa.raft.runtime.request.WatchSlots;
 import io.balsa.raft.runtime.snapshot.SnapshotAgent;
 import io.balsa.raft.runtime.snapshot.SnapshotPublisher;
 import io.balsa.raft.runtime.snapshot.SnapshotReceiver;
@@ -125,6 +128,7 @@ public final class RunningNode implements Transport.Receiver {
     private final NodeParts parts;
     private final Seams seams;
     private final ReadSlots readSlots;
+    private final WatchSlots watchSlots;
     private final ByteBudget pendingBytes;
     private final ByteBudget unsyncedBytes;
     private final Completer completer;
@@ -203,8 +207,9 @@ public final class RunningNode implements Transport.Receiver {
         snapshots = snapshotAgent(group);
         restorer = restorer(state);
         localSnapshots = localSnapshots();
-        apply = applyAgent(state, new CommittedEntries(budgets.committed()));
+        apply = applyAgent(state, budgets);
         readSlots = new ReadSlots(config.maxPendingReads(), apply::onReadCancelled);
+        watchSlots = new WatchSlots(readSlots, apply::onWatchChanged);
         publisher.whenPublished(this::wakeRestorer);
         snapshotService = snapshotService();
         peers = new Peers(parts.self(), parts.transport(), parts.founding(), state, parts::withOverride);
@@ -327,7 +332,8 @@ public final class RunningNode implements Transport.Receiver {
         return new LocalSnapshots(parts.stateMachine(), replicated, trigger, snapshots, publisher, completer);
     }
 
-    private ApplyAgent applyAgent(StoredState state, CommittedEntries committed) {
+    private ApplyAgent applyAgent(StoredState state, Hosting.Budgets budgets) {
+        CommittedEntries committed = new CommittedEntries(budgets.committed());
         AppliedPosition position = new AppliedPosition(
                 state.initialMembership(), state.initialMembership().contains(parts.self()));
         ApplyAgent.State applied = new ApplyAgent.State(replicated, position, restorer, localSnapshots, quarantine);
@@ -335,7 +341,9 @@ public final class RunningNode implements Transport.Receiver {
         StateHome home = database.<StateHome>map(
                         durable -> new DatabaseHome(durable, applied, committed, () -> status().term()))
                 .orElse(StateHome.MEMORY);
-        return new ApplyAgent(applied, committed, this::loadForApply, completer, pendingBytes, seams.probe(), home);
+        WatchPace pace = new WatchPace(seams.clock(), budgets.watches());
+        return new ApplyAgent(
+                applied, committed, this::loadForApply, completer, pendingBytes, seams.probe(), home, pace);
     }
 
     private DivergenceWatch divergenceWatch(RaftCore core, Sender sender) {
@@ -481,6 +489,13 @@ public final class RunningNode implements Transport.Receiver {
             consensus.read(read);
         }
         return Optional.of(read.future());
+    }
+
+    /** Queues a watch, which begins as a linearizable read. Throws the refusal if it would exceed a limit. */
+    <T> Watch<T> watch(Watch.Request<T> request) {
+        Watch<T> watch = watchSlots.acquire(request);
+        consensus.read(watch.asRead());
+        return watch;
     }
 
     /** Queues a local read before which no later entry is applied. The query receives the applied index, which may be higher. */

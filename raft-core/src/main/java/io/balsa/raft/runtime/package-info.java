@@ -12,6 +12,7 @@
  *   <tr><th>queue</th><th>bound</th><th>when full</th></tr>
  *   <tr><td>pending proposals</td><td>maxPendingBytes, at both nodes if forwarded</td><td>refused</td></tr>
  *   <tr><td>pending reads</td><td>maxPendingReads</td><td>refused</td></tr>
+ *   <tr><td>watches, which count as pending reads</td><td>half of maxPendingReads; 16 MiB of queries</td><td>refused</td></tr>
  *   <tr><td>cancelled reads not yet discarded</td><td>maxPendingReads, at least 1,024</td><td>reads are refused</td></tr>
  *   <tr><td>incoming messages</td><td>maxInboxBytes</td><td>dropped; Raft retransmits</td></tr>
  *   <tr><td>unsynced entries</td><td>2 x logCacheBytes</td><td>appends and proposals are refused</td></tr>

@@ -3,6 +3,7 @@ package io.balsa.raft.typed;
 import io.balsa.raft.Applied;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.ReadPolicy;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
@@ -17,6 +18,11 @@ record NodeChannel(RaftNode node, Function<byte[], CompletableFuture<Applied>> p
     @Override
     public CompletableFuture<byte[]> read(ReadPolicy policy, byte[] query) {
         return node.query(policy, query);
+    }
+
+    @Override
+    public CompletableFuture<byte[]> awaitChange(byte[] query, byte[] known, Duration maxWait) {
+        return node.awaitChange(query, known, maxWait);
     }
 
     @Override

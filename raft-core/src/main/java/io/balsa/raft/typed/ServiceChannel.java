@@ -3,6 +3,8 @@ package io.balsa.raft.typed;
 import io.balsa.raft.Applied;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.ReadPolicy;
+import io.balsa.raft.async.PollingWatch;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /** Carries encoded commands and queries to a replicated service. The implementation decides on routing and retries. */
@@ -13,6 +15,14 @@ public interface ServiceChannel {
 
     /** Runs a query, taking ownership of the array; see {@link RaftNode#query}. */
     CompletableFuture<byte[]> read(ReadPolicy policy, byte[] query);
+
+    /**
+     * Waits for a query's answer to differ from {@code known}; see {@link RaftNode#awaitChange}. The default implementation repeats a
+     * linearizable {@link #read} every 100 ms, so a channel that wraps another should forward this call.
+     */
+    default CompletableFuture<byte[]> awaitChange(byte[] query, byte[] known, Duration maxWait) {
+        return PollingWatch.start(bytes -> read(ReadPolicy.LINEARIZABLE, bytes), query, known, maxWait);
+    }
 
     /**
      * Proposes a command for one term; see {@link RaftNode#proposeInTerm}.

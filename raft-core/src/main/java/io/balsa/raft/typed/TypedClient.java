@@ -2,8 +2,13 @@ package io.balsa.raft.typed;
 
 import io.balsa.raft.Applied;
 import io.balsa.raft.ReadPolicy;
+import io.balsa.raft.async.SharedThreads;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Flow;
 import java.util.function.Function;
 
 /**
@@ -47,6 +52,44 @@ public final class TypedClient<C, R, Q, A> {
     public CompletableFuture<A> read(ReadPolicy policy, Q query) {
         byte[] bytes = protocol.queries().encode(Objects.requireNonNull(query, "query"));
         return decoded(channel.read(policy, bytes), protocol.queryResults()::decode);
+    }
+
+    /**
+     * Publishes a query's current answer, and then each change of its encoded form. Answers never go back, and the last change always
+     * arrives. Nothing is buffered, so a subscriber may miss intermediate answers. Each subscriber has its own watch, which waits in
+     * {@link ServiceChannel#awaitChange} while there is demand and renews itself every three seconds.
+     *
+     * <p>A watch never completes; cancel its subscription. It survives elections and overload, and ends with {@code onError}:
+     *
+     * <ul>
+     *   <li>after about 30 seconds without a confirmed answer, as in a partition, with a
+     *       {@link io.balsa.raft.ProposalRefusedException} whose reason is {@code TIMED_OUT};
+     *   <li>at once if a retry cannot help: the query, the codec or the subscriber threw, the query is too large, or the node or
+     *       client has stopped or diverged.
+     * </ul>
+     *
+     * <p>Subscribers run on eight threads shared by the process. One that blocks delays neither the node nor, while threads remain, other
+     * subscribers. Give subscribers that block for long their own executor.
+     */
+    public Flow.Publisher<A> watch(Q query) {
+        return watch(query, SharedThreads.WATCHES, SharedThreads::after);
+    }
+
+    /**
+     * Like {@link #watch(Object)}, with the caller's threads and time.
+     *
+     * @param executor runs the subscribers and their calls of the channel, one task per subscriber at a time. If it runs tasks
+     *     directly, subscribers run on the node's threads and must not block. If it rejects a task, the watch fails
+     * @param timer returns a stage that completes after the given delay
+     */
+    public Flow.Publisher<A> watch(Q query, Executor executor, Function<Duration, ? extends CompletionStage<?>> timer) {
+        WatchSubscription.Source<A> source = new WatchSubscription.Source<>(
+                channel,
+                protocol.queryResults()::decode,
+                Objects.requireNonNull(executor, "executor"),
+                Objects.requireNonNull(timer, "timer"));
+        byte[] bytes = protocol.queries().encode(Objects.requireNonNull(query, "query"));
+        return WatchSubscription.publisher(source, bytes.clone()); // the bytes may be the caller's query itself
     }
 
     private byte[] encode(C command) {

@@ -61,6 +61,7 @@ final class ArchitectureTest {
     private static final Map<String, Set<String>> MAY_SEE = Map.ofEntries(
             Map.entry("cluster", Set.of()),
             Map.entry("text", Set.of()),
+            Map.entry("async", Set.of()),
             Map.entry("event", Set.of("cluster", "text")),
             Map.entry("metrics", Set.of("cluster")),
             Map.entry("storage", Set.of("cluster")),
@@ -69,13 +70,14 @@ final class ArchitectureTest {
             Map.entry("divergence", Set.of("cluster")),
             Map.entry("message", Set.of("cluster", "storage")),
             Map.entry("core", Set.of("cluster", "storage", "message")),
-            Map.entry(API, Set.of("cluster", "event", "metrics", "storage", "transport", "session")),
-            Map.entry("typed", Set.of(API)),
+            Map.entry(API, Set.of("async", "cluster", "event", "metrics", "storage", "transport", "session")),
+            Map.entry("typed", Set.of("async", API)),
             Map.entry("imports", Set.of("cluster", "storage", "runtime", API)),
             Map.entry("assembly", Set.of("cluster", "event", "storage", "transport", API)),
             Map.entry(
                     "runtime",
                     Set.of(
+                            "async",
                             "cluster",
                             "event",
                             "metrics",
@@ -219,6 +221,9 @@ final class ArchitectureTest {
 
     @ArchTest
     static final ArchRule CLUSTER = importsOnlyAllowed("cluster");
+
+    @ArchTest
+    static final ArchRule ASYNC = importsOnlyAllowed("async");
 
     @ArchTest
     static final ArchRule TEXT = importsOnlyAllowed("text");

@@ -17,15 +17,17 @@ public interface Hosting {
     /** One group may use a host's byte limit divided by this. */
     int GROUP_SHARE = 4;
 
-    /** Limits on queued bytes: proposals, peers' messages, committed entries, and entries that wait for the disk. */
-    record Budgets(ByteBudget pending, ByteBudget inbox, ByteBudget committed, ByteBudget unsynced) {
+    /** Limits on queued bytes: proposals, peers' messages, committed entries, and entries that wait for the disk. Also the time for watches. */
+    record Budgets(
+            ByteBudget pending, ByteBudget inbox, ByteBudget committed, ByteBudget unsynced, TimeBudget watches) {
 
         public static Budgets of(RaftConfig config) {
             return new Budgets(
                     new ByteBudget(config.maxPendingBytes()),
                     new ByteBudget(config.maxInboxBytes()),
                     new ByteBudget(config.maxPendingBytes()),
-                    new ByteBudget(2 * Math.min(config.logCacheBytes(), Long.MAX_VALUE / 2)));
+                    new ByteBudget(2 * Math.min(config.logCacheBytes(), Long.MAX_VALUE / 2)),
+                    new TimeBudget());
         }
 
         /** One group's part of these. */
@@ -34,7 +36,8 @@ public interface Hosting {
                     pending.share(GROUP_SHARE),
                     inbox.share(GROUP_SHARE),
                     committed.share(GROUP_SHARE),
-                    unsynced.share(GROUP_SHARE));
+                    unsynced.share(GROUP_SHARE),
+                    watches);
         }
 
         /** Returns what a stopped group still holds. */

@@ -2,6 +2,7 @@ package io.balsa.raft.runtime.apply;
 
 import io.balsa.raft.Applied;
 import io.balsa.raft.Divergence;
+import io.balsa.raft.NodeStoppedException;
 import io.balsa.raft.OutcomeUnknownException;
 import io.balsa.raft.RaftException;
 import io.balsa.raft.StateDivergedException;
@@ -16,6 +17,7 @@ import io.balsa.raft.runtime.request.Leadership;
 import io.balsa.raft.runtime.request.PendingBatch;
 import io.balsa.raft.runtime.request.PendingRead;
 import io.balsa.raft.runtime.request.Proposal;
+import io.balsa.raft.runtime.request.Watch;
 import io.balsa.raft.runtime.state.ReplicatedState;
 import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.SnapshotInfo;
@@ -55,6 +57,7 @@ public final class ApplyAgent extends AbstractAgent {
     private final CommittedEntries committed;
     private final EntryLoads loads;
     private final PendingReads reads;
+    private final ParkedReads watches;
     private final Completer completer;
     private final ByteBudget pendingBytes;
     private final Probe probe;
@@ -93,7 +96,8 @@ public final class ApplyAgent extends AbstractAgent {
             Completer completer,
             ByteBudget pendingBytes,
             Probe probe,
-            StateHome home) {
+            StateHome home,
+            WatchPace pace) {
         super("apply");
         this.home = home;
         this.replicated = state.replicated;
@@ -103,8 +107,9 @@ public final class ApplyAgent extends AbstractAgent {
         this.quarantine = state.quarantine;
         this.committed = committed;
         this.loads = new EntryLoads(loader);
-        this.reads = new PendingReads(completer, probe);
+        this.reads = new PendingReads(completer, probe, this::park);
         this.callbackRequests = reads.callbacks();
+        this.watches = new ParkedReads(pace, this::readableIndex, completer, callbackRequests, this::onProgress);
         this.completer = completer;
         this.pendingBytes = pendingBytes;
         this.probe = probe;
@@ -160,6 +165,20 @@ public final class ApplyAgent extends AbstractAgent {
     public void onReadCancelled() {
         reads.onCancelled();
         requestFullCycle();
+    }
+
+    /** A caller has cancelled a watch that this agent holds, or ended its wait. */
+    public void onWatchChanged(Watch<?> watch) {
+        watches.notice(watch);
+        requestFullCycle();
+    }
+
+    private void park(Watch<?> watch) {
+        watches.add(watch);
+    }
+
+    private long readableIndex() {
+        return hasState() && !quarantine.isImposed() ? position.index() : ParkedReads.NO_STATE;
     }
 
     /** Queues an installed snapshot for restore. Called before the commit index is published. */
@@ -228,11 +247,11 @@ public final class ApplyAgent extends AbstractAgent {
             committedBatches.drainTo(batches);
             int work = applyUpTo(commitIndex);
             endCycle(commitIndex);
-            return work;
+            return work + watches.serve();
         }
         fullCycleRequested = false;
         steady = false;
-        return fullCycle();
+        return fullCycle() + watches.serve();
     }
 
     private int fullCycle() {
@@ -240,6 +259,7 @@ public final class ApplyAgent extends AbstractAgent {
         long commitIndex = committed.commitIndex();
         committedBatches.drainTo(batches);
         reads.collect(position.index());
+        watches.collect();
         if (stopped) {
             return work; // abandoned during a callback
         }
@@ -310,7 +330,8 @@ public final class ApplyAgent extends AbstractAgent {
         batches.forEach(
                 batch -> fail(batch, "committed, but not applied by this node, which is in quarantine: " + divergence));
         batches.clear();
-        return work + reads.reject(divergence);
+        watches.failAll(() -> new StateDivergedException(divergence));
+        return work + watches.clear() + reads.reject(divergence);
     }
 
     /** Entries beyond the limit are dropped, and loaded again. */
@@ -468,10 +489,11 @@ public final class ApplyAgent extends AbstractAgent {
     @Override
     public boolean hasWork() {
         if (steady && !fullCycleRequested) {
-            return canApply();
+            return canApply() || watches.isSliceDue();
         }
         return !completions.isEmpty()
                 || reads.hasWork()
+                || watches.hasWork()
                 || loads.hasArrived()
                 || restorer.hasWork(committed.commitIndex())
                 || (!restorer.isPending() && home.mustPrepare(loads))
@@ -481,7 +503,7 @@ public final class ApplyAgent extends AbstractAgent {
     @Override
     public long nanosToDeadline() {
         boolean polls = snapshots.mayBeDue(position) && !quarantine.isImposed() && hasState();
-        return polls ? snapshots.nanosToDeadline(position) : Long.MAX_VALUE;
+        return Math.min(polls ? snapshots.nanosToDeadline(position) : Long.MAX_VALUE, watches.nanosToDeadline());
     }
 
     @Override
@@ -490,7 +512,7 @@ public final class ApplyAgent extends AbstractAgent {
     }
 
     private boolean isAwaited() {
-        return !committedBatches.isEmpty() || !batches.isEmpty() || !reads.isEmpty();
+        return !committedBatches.isEmpty() || !batches.isEmpty() || !reads.isEmpty() || !watches.isEmpty();
     }
 
     private boolean isLoading() {
@@ -509,23 +531,32 @@ public final class ApplyAgent extends AbstractAgent {
     protected void end() {
         snapshots.stop();
         reads.stop();
+        watches.stop();
         stopped = true;
         batches.forEach(this::fail);
         batches.clear();
         failQueued();
         reads.failWaiting();
         reads.clear();
+        failWatches();
+        watches.clear();
     }
 
     /** Fails all pending futures from the closing thread, because this agent or another did not stop in time. */
     public void abandon() {
         snapshots.stop();
         reads.stop();
+        watches.stop();
         stopped = true;
         failQueued();
         batches.forEach(this::fail);
         reads.failWaiting();
+        failWatches(); // after the reads, which become watches
         snapshots.abandon();
+    }
+
+    private void failWatches() {
+        watches.failAll(() -> new NodeStoppedException("the node stopped during the watch"));
     }
 
     private void failQueued() {

@@ -9,12 +9,14 @@ import io.balsa.raft.runtime.request.CallbackRequests;
 import io.balsa.raft.runtime.request.Completer;
 import io.balsa.raft.runtime.request.Leadership;
 import io.balsa.raft.runtime.request.PendingRead;
+import io.balsa.raft.runtime.request.Watch;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.PriorityBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 
 /** The reads that wait for an index to be applied. Any thread may queue them; the rest is for the apply thread, unless it hangs. */
 final class PendingReads {
@@ -27,9 +29,12 @@ final class PendingReads {
     private final CallbackRequests callbacks = new CallbackRequests(arrived);
     private final Completer completer;
     private final Probe probe;
+    private final Consumer<Watch<?>> park;
     private volatile boolean stopped;
 
-    PendingReads(Completer completer, Probe probe) {
+    /** @param park takes over a watch once its read index is applied */
+    PendingReads(Completer completer, Probe probe, Consumer<Watch<?>> park) {
+        this.park = park;
         this.completer = completer;
         this.probe = probe;
     }
@@ -119,6 +124,8 @@ final class PendingReads {
     private void serve(PendingRead<?> read, DueReads due) {
         if (read.future().isDone()) {
             read.onDone().run();
+        } else if (read.future() instanceof Watch<?> watch) {
+            park.accept(watch);
         } else if (due.lease().isEmpty()) {
             read.serve(due.index(), completer);
         } else if (read.serveIf(due.lease().get()::holds, due.index(), completer)) {

@@ -29,11 +29,20 @@ public final class ReadSlots {
     /** The future of a new read; empty if no slot is free. */
     public <T> Optional<Slot<T>> tryAcquire() {
         Optional<Slot<T>> slot = Optional.of(new Slot<>());
+        return tryReserve() ? slot : Optional.empty();
+    }
+
+    /** Counts one more slot as taken, if one is free. */
+    boolean tryReserve() {
         if (waiting.incrementAndGet() > limit || cancelled.get() > Math.max(limit, MIN_CANCELLED)) {
             waiting.decrementAndGet();
-            return Optional.empty();
+            return false;
         }
-        return slot;
+        return true;
+    }
+
+    int limit() {
+        return limit;
     }
 
     public int waiting() {
@@ -41,7 +50,7 @@ public final class ReadSlots {
     }
 
     /** A future that frees its slot before its callbacks run, so that a callback can retry the read. */
-    public final class Slot<T> extends CompletableFuture<T> {
+    public sealed class Slot<T> extends CompletableFuture<T> permits Watch {
         private static final int WAITING = 0;
         private static final int CANCELLED = 1;
         private static final int RELEASED = 2;
@@ -64,6 +73,17 @@ public final class ReadSlots {
             if (before != RELEASED) {
                 (before == WAITING ? waiting : cancelled).decrementAndGet();
             }
+            if (before == WAITING) {
+                onFreed();
+            }
+        }
+
+        /** Called once, when another read may take the slot. */
+        void onFreed() {}
+
+        /** Called on the caller's thread once the future of a cancelled read is done. */
+        void onCancelled() {
+            onCancelled.run();
         }
 
         @Override
@@ -87,8 +107,9 @@ public final class ReadSlots {
             }
             cancelled.incrementAndGet();
             waiting.decrementAndGet();
+            onFreed();
             boolean completed = completion.getAsBoolean();
-            onCancelled.run();
+            onCancelled();
             return completed;
         }
     }

@@ -11,6 +11,7 @@ import io.balsa.raft.StateMachine;
 import io.balsa.raft.runtime.SteppedNode;
 import io.balsa.raft.runtime.agent.ByteBudget;
 import io.balsa.raft.runtime.agent.Probe;
+import io.balsa.raft.runtime.agent.TimeBudget;
 import io.balsa.raft.runtime.request.Completer;
 import io.balsa.raft.runtime.request.PendingBatch;
 import io.balsa.raft.runtime.request.PendingRead;
@@ -48,7 +49,8 @@ class ApplyAgentTest {
                 new Completer(executor, Probe.NONE),
                 budget,
                 Probe.NONE,
-                StateHome.MEMORY);
+                StateHome.MEMORY,
+                new WatchPace(() -> 0, new TimeBudget()));
     }
 
     private ApplyAgent agent(CommittedEntries committed) {

@@ -19,6 +19,7 @@ import io.balsa.raft.message.RequestVoteReply;
 import io.balsa.raft.runtime.SteppedNode;
 import io.balsa.raft.runtime.agent.ByteBudget;
 import io.balsa.raft.runtime.agent.Probe;
+import io.balsa.raft.runtime.agent.TimeBudget;
 import io.balsa.raft.runtime.request.Completer;
 import io.balsa.raft.runtime.request.PendingBatch;
 import io.balsa.raft.runtime.request.Proposal;
@@ -69,7 +70,8 @@ class HandOverTest {
                 new Completer(Runnable::run, Probe.NONE),
                 budget,
                 Probe.NONE,
-                StateHome.MEMORY);
+                StateHome.MEMORY,
+                new WatchPace(() -> 0, new TimeBudget()));
         EntryRun run = EntryRun.of(1, 1, EntryKind.COMMAND, List.of(bytes("a"), bytes("b"), bytes("c")));
         Proposal late = new Proposal(bytes("c"));
         committed.loadableUpTo(2);

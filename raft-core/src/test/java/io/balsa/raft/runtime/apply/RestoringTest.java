@@ -13,6 +13,7 @@ import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.runtime.SteppedNode;
 import io.balsa.raft.runtime.agent.ByteBudget;
 import io.balsa.raft.runtime.agent.Probe;
+import io.balsa.raft.runtime.agent.TimeBudget;
 import io.balsa.raft.runtime.divergence.Quarantine;
 import io.balsa.raft.runtime.divergence.ResultHashes;
 import io.balsa.raft.runtime.request.Completer;
@@ -106,7 +107,8 @@ class RestoringTest {
                 completer,
                 new ByteBudget(1 << 20),
                 Probe.NONE,
-                StateHome.MEMORY);
+                StateHome.MEMORY,
+                new WatchPace(() -> 0, new TimeBudget()));
     }
 
     @Test

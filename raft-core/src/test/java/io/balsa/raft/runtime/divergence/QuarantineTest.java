@@ -12,10 +12,12 @@ import io.balsa.raft.divergence.HashSpan;
 import io.balsa.raft.runtime.SteppedNode;
 import io.balsa.raft.runtime.agent.ByteBudget;
 import io.balsa.raft.runtime.agent.Probe;
+import io.balsa.raft.runtime.agent.TimeBudget;
 import io.balsa.raft.runtime.apply.ApplyAgent;
 import io.balsa.raft.runtime.apply.CommittedEntries;
 import io.balsa.raft.runtime.apply.StateHome;
 import io.balsa.raft.runtime.apply.StateWithoutSnapshots;
+import io.balsa.raft.runtime.apply.WatchPace;
 import io.balsa.raft.runtime.request.Completer;
 import io.balsa.raft.runtime.request.PendingBatch;
 import io.balsa.raft.runtime.request.PendingRead;
@@ -45,7 +47,8 @@ class QuarantineTest {
             new Completer(Runnable::run, Probe.NONE),
             budget,
             Probe.NONE,
-            StateHome.MEMORY);
+            StateHome.MEMORY,
+            new WatchPace(() -> 0, new TimeBudget()));
 
     private void work() {
         while (agent.hasWork()) {

@@ -1,4 +1,4 @@
-package io.balsa.raft;
+package io.balsa.raft.async;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -11,32 +11,38 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/** Daemon threads shared by all nodes and sessions. They start on demand and end after a second without work. */
-final class SharedThreads {
+/** Daemon threads shared by all nodes, sessions and watches. They start on demand and end after a second without work. */
+public final class SharedThreads {
 
-    private static final int LISTENER_THREADS = 8;
+    private static final int POOL_THREADS = 8;
 
     /** Queues at most one task per listener. */
-    static final Executor LISTENERS = endingWhenIdle(new ThreadPoolExecutor(
-            LISTENER_THREADS,
-            LISTENER_THREADS,
-            0,
-            TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(),
-            daemons("balsa-leadership")));
+    public static final Executor LISTENERS = pool("balsa-leadership");
 
-    /** Queues at most one task per session request. */
+    /** Queues at most one task per subscriber. */
+    public static final Executor WATCHES = pool("balsa-watch");
+
+    /** Queues at most one task per session request, and two per watch. */
     private static final ScheduledThreadPoolExecutor TIMER =
             endingWhenIdle(new ScheduledThreadPoolExecutor(1, daemons("balsa-retry")));
 
     private SharedThreads() {}
 
     /** Completes after the delay plus up to a quarter of it, so that clients do not retry in step. */
-    static CompletionStage<?> afterJittered(Duration delay) {
-        long nanos = delay.toNanos() + ThreadLocalRandom.current().nextLong(delay.toNanos() / 4 + 1);
+    public static CompletionStage<?> afterJittered(Duration delay) {
+        return after(delay.plusNanos(ThreadLocalRandom.current().nextLong(delay.toNanos() / 4 + 1)));
+    }
+
+    /** Completes after the delay, on the timer thread. */
+    public static CompletionStage<?> after(Duration delay) {
         CompletableFuture<Void> elapsed = new CompletableFuture<>();
-        var unused = TIMER.schedule(() -> elapsed.complete(null), nanos, TimeUnit.NANOSECONDS);
+        var unused = TIMER.schedule(() -> elapsed.complete(null), delay.toNanos(), TimeUnit.NANOSECONDS);
         return elapsed;
+    }
+
+    private static Executor pool(String name) {
+        return endingWhenIdle(new ThreadPoolExecutor(
+                POOL_THREADS, POOL_THREADS, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), daemons(name)));
     }
 
     private static <T extends ThreadPoolExecutor> T endingWhenIdle(T pool) {
