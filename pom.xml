@@ -34,6 +34,7 @@
     <module>raft-cli</module>
     <module>integrations/raft-jackson</module>
     <module>integrations/raft-micrometer</module>
+    <module>integrations/raft-coordination</module>
     <module>integrations/raft-sqlite</module>
     <module>integrations/raft-rocksdb</module>
     <module>integrations/ledger-example</module>
@@ -124,6 +125,11 @@
       <dependency>
         <groupId>io.balsa</groupId>
         <artifactId>raft-micrometer</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.balsa</groupId>
+        <artifactId>raft-coordination</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -520,6 +526,12 @@
                   </filter>
                   <filter>
                     <artifact>io.balsa:raft-micrometer</artifact>
+                    <excludes>
+                      <exclude>META-INF/LICENSE</exclude>
+                    </excludes>
+                  </filter>
+                  <filter>
+                    <artifact>io.balsa:raft-coordination</artifact>
                     <excludes>
                       <exclude>META-INF/LICENSE</exclude>
                     </excludes>

@@ -1,0 +1,37 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+
+  <parent>
+    <groupId>io.balsa</groupId>
+    <artifactId>balsa-parent</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+
+  <artifactId>raft-coordination</artifactId>
+  <name>Balsa coordination</name>
+  <description>Leases, keys, watches, locks and elections</description>
+
+  <dependencies>
+    <dependency>
+      <groupId>io.balsa</groupId>
+      <artifactId>raft-core</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.balsa</groupId>
+      <artifactId>raft-testkit</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.balsa</groupId>
+      <artifactId>raft-remote</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-simple</artifactId>
+      <scope>test</scope>
+    </dependency>
+  </dependencies>
+</project>

@@ -1,0 +1,191 @@
+package io.balsa.raft.coordination;
+
+import io.balsa.raft.OutcomeUnknownException;
+import io.balsa.raft.ReadPolicy;
+import io.balsa.raft.coordination.CoordinationException.Reason;
+import io.balsa.raft.typed.ServiceChannel;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the parts of one coordinator share: the channel, the settings, and everything that closing must end. Thread-safe.
+ *
+ * <p>Internal futures complete on the threads of the channel and the timer, so they are never returned to the application.
+ * {@link #call} and {@link #publish} return copies that complete on the callback executor.
+ */
+final class Connection {
+
+    static final int MAX_PENDING = 65_536;
+
+    /** How long one request of a watch waits for a change. A partition is noticed when the next one fails. */
+    private static final Duration WATCH_WAIT = Duration.ofSeconds(3);
+
+    private final ServiceChannel channel;
+    private final Environment environment;
+    private final Executor callbacks;
+    private final long timeoutNanos;
+
+    private final Set<Runnable> pending = new LinkedHashSet<>(); // each ends one request or watch
+    private final Set<Lease> leases = new LinkedHashSet<>();
+    private boolean closed;
+
+    Connection(ServiceChannel channel, Environment environment, Executor callbacks, long timeoutNanos) {
+        this.channel = channel;
+        this.environment = environment;
+        this.callbacks = callbacks;
+        this.timeoutNanos = timeoutNanos;
+    }
+
+    Environment environment() {
+        return environment;
+    }
+
+    long timeoutNanos() {
+        return timeoutNanos;
+    }
+
+    // --- towards the cluster ---
+
+    CompletableFuture<Reply> proposeOnce(Operation operation) {
+        return Futures.map(
+                Futures.start(() -> channel.propose(operation.encode())), applied -> Reply.decode(applied.result()));
+    }
+
+    CompletableFuture<Reply> propose(Operation operation, Exchange.Kind kind, long limitNanos) {
+        return Exchange.start(environment, kind, limitNanos, () -> proposeOnce(operation));
+    }
+
+    CompletableFuture<byte[]> read(Query query) {
+        return Exchange.start(
+                environment,
+                Exchange.Kind.READ,
+                timeoutNanos,
+                () -> channel.read(ReadPolicy.LINEARIZABLE, query.encode()));
+    }
+
+    /** Returns a different answer as soon as there is one, or the same after a few seconds. */
+    CompletableFuture<byte[]> awaitChange(Query query, byte[] known, long limitNanos) {
+        long withWaitNanos = limitNanos == Exchange.FOREVER ? limitNanos : limitNanos + WATCH_WAIT.toNanos();
+        return Exchange.start(
+                environment,
+                Exchange.Kind.READ,
+                withWaitNanos,
+                () -> channel.awaitChange(query.encode(), known.clone(), WATCH_WAIT));
+    }
+
+    // --- towards the application ---
+
+    /** Starts a request that has no effect if it is abandoned. */
+    <T> CompletableFuture<T> call(Supplier<CompletableFuture<T>> request, Consumer<T> discard) {
+        return call(request, discard, Connection::closedFailure);
+    }
+
+    /** Starts a write, whose outcome is unknown if the coordinator closes first. */
+    <T> CompletableFuture<T> callWrite(Supplier<CompletableFuture<T>> request) {
+        return call(
+                request,
+                value -> {},
+                () -> new OutcomeUnknownException("the coordinator was closed before the reply arrived"));
+    }
+
+    /** The value goes to {@code discard} if the application has cancelled its future, or the coordinator has closed. */
+    private <T> CompletableFuture<T> call(
+            Supplier<CompletableFuture<T>> request, Consumer<T> discard, Supplier<RuntimeException> failureAtClose) {
+        CompletableFuture<T> outcome = new CompletableFuture<>();
+        Runnable onClose = () -> outcome.completeExceptionally(failureAtClose.get());
+        CoordinationException refusal = admit(onClose);
+        if (refusal != null) {
+            return CompletableFuture.failedFuture(refusal);
+        }
+        CompletableFuture<T> result = new CompletableFuture<>();
+        Futures.whenDone(outcome, (value, failure) -> {
+            dismiss(onClose);
+            dispatch(() -> complete(result, value, failure, discard));
+        });
+        CompletableFuture<T> started = Futures.start(request);
+        Futures.whenDone(started, (value, failure) -> complete(outcome, value, failure, discard));
+        Futures.cancelAfter(outcome, started);
+        Futures.cancelAfter(result, outcome);
+        return result;
+    }
+
+    /** A copy of an internal future for the application. Completing the copy does not affect the original. */
+    CompletableFuture<Void> publish(CompletableFuture<Void> internal) {
+        if (internal.isDone()) {
+            return Futures.map(internal, value -> value);
+        }
+        CompletableFuture<Void> copy = new CompletableFuture<>();
+        Futures.whenDone(internal, (value, failure) -> dispatch(() -> complete(copy, value, failure, none -> {})));
+        return copy;
+    }
+
+    private static <T> void complete(
+            CompletableFuture<T> future, T value, @Nullable Throwable failure, Consumer<T> discard) {
+        if (failure != null) {
+            future.completeExceptionally(failure);
+        } else if (!future.complete(value)) {
+            discard.accept(value);
+        }
+    }
+
+    /** Runs application code. */
+    void dispatch(Runnable callback) {
+        try {
+            callbacks.execute(callback);
+        } catch (RuntimeException e) { // a lost callback could be the news of a lost lock
+            environment.callbacks().execute(callback);
+        }
+    }
+
+    // --- closing ---
+
+    /** Registers a request or watch by the task that ends it at close, or returns why it is refused. */
+    synchronized @Nullable CoordinationException admit(Runnable onClose) {
+        if (closed) {
+            return closedFailure();
+        } else if (pending.size() >= MAX_PENDING) {
+            return new CoordinationException(
+                    Reason.LIMIT_EXCEEDED,
+                    "a coordinator has at most " + MAX_PENDING + " pending requests and watches");
+        }
+        pending.add(onClose);
+        return null;
+    }
+
+    synchronized void dismiss(Runnable onClose) {
+        pending.remove(onClose);
+    }
+
+    /** Registers a lease, unless the coordinator has closed. */
+    synchronized boolean adopt(Lease lease) {
+        return !closed && leases.add(lease);
+    }
+
+    synchronized void forget(Lease lease) {
+        leases.remove(lease);
+    }
+
+    /** Ends all requests, watches and leases, and returns the revocations. */
+    List<CompletableFuture<Void>> close() {
+        List<Runnable> requests;
+        List<Lease> open;
+        synchronized (this) {
+            closed = true;
+            requests = List.copyOf(pending);
+            open = List.copyOf(leases);
+        }
+        requests.forEach(Runnable::run);
+        return open.stream().map(Lease::beginRevocation).toList();
+    }
+
+    static CoordinationException closedFailure() {
+        return new CoordinationException(Reason.CLOSED, "the coordinator is closed");
+    }
+}

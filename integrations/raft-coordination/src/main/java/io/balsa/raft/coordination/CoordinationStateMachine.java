@@ -1,0 +1,243 @@
+package io.balsa.raft.coordination;
+
+import io.balsa.raft.Command;
+import io.balsa.raft.CommandValidator;
+import io.balsa.raft.QueryHandler;
+import io.balsa.raft.SnapshotWriter;
+import io.balsa.raft.StateContents;
+import io.balsa.raft.TimedStateMachine;
+import io.balsa.raft.coordination.Tables.KeyRow;
+import io.balsa.raft.coordination.Tables.LeaseRow;
+import io.balsa.raft.coordination.Tables.RequestRow;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The server side of a {@link Coordinator}. Give a new instance to each node, or to each replica of a group, and call none of its
+ * methods yourself. It occupies the whole node or group.
+ *
+ * <p>It keeps its state on the heap, and has no threads and no settings. Taking a snapshot does not delay commands, whatever the
+ * size of the state. Leases that expire together are removed in small steps, between which other commands run.
+ */
+public final class CoordinationStateMachine implements TimedStateMachine, QueryHandler, CommandValidator {
+
+    private Tables tables = new Tables(0);
+
+    /** Creates an empty state machine. */
+    public CoordinationStateMachine() {}
+
+    @Override
+    public void validate(ByteBuffer command) {
+        Operation.decode(command.slice());
+    }
+
+    @Override
+    public byte[] apply(Command command) {
+        Operation operation;
+        try {
+            operation = Operation.decode(command.buffer());
+        } catch (IllegalArgumentException e) { // a wrapper or the builder replaced the validator
+            return Reply.of(Status.MALFORMED).encode();
+        }
+        return execute(operation, command.index(), command.time()).encode();
+    }
+
+    Reply execute(Operation operation, long index, long time) {
+        if (operation instanceof Operation.Renew renew) {
+            return renew(renew, time);
+        } else if (operation instanceof Operation.Acquire acquire) {
+            return acquire(acquire, index);
+        } else if (operation instanceof Operation.Release release) {
+            return release(release);
+        } else if (operation instanceof Operation.Put put) {
+            return put(put, index);
+        } else if (operation instanceof Operation.Delete delete) {
+            return delete(delete);
+        } else if (operation instanceof Operation.Grant grant) {
+            return grant(grant, time);
+        }
+        return revoke((Operation.Revoke) operation);
+    }
+
+    // --- leases ---
+
+    private Reply grant(Operation.Grant grant, long time) {
+        if (time == 0) {
+            return Reply.of(Status.TIME_INACTIVE);
+        } else if (tables.lease(grant.lease()) != null) {
+            return Reply.of(Status.LEASE_ID_TAKEN);
+        } else if (tables.leaseCount() >= Limits.MAX_LEASES) {
+            return Reply.of(Status.TOO_MANY_LEASES);
+        }
+        tables.putLease(new LeaseRow(grant.lease(), grant.timeToLiveMillis(), time + grant.timeToLiveMillis(), 0));
+        return Reply.of(Status.OK);
+    }
+
+    private Reply renew(Operation.Renew renew, long time) {
+        LeaseRow lease = tables.lease(renew.lease());
+        if (lease == null) {
+            return Reply.of(Status.LEASE_ENDED);
+        }
+        long deadline = time + lease.timeToLiveMillis();
+        tables.putLease(new LeaseRow(lease.id(), lease.timeToLiveMillis(), deadline, lease.highestNumber()));
+        return Reply.of(Status.OK);
+    }
+
+    private Reply revoke(Operation.Revoke revoke) {
+        LeaseRow lease = tables.lease(revoke.lease());
+        if (lease != null) {
+            tables.removeLease(lease);
+        }
+        return Reply.of(Status.OK);
+    }
+
+    @Override
+    public long nextDeadline() {
+        LeaseRow first = tables.firstToExpire();
+        return first == null ? NO_DEADLINE : first.deadline();
+    }
+
+    @Override
+    public void advance(long now) {
+        int removed = 0;
+        LeaseRow first = tables.firstToExpire();
+        while (first != null && first.deadline() <= now && removed < Limits.REMOVALS_PER_ADVANCE) {
+            removed += tables.removeLease(first);
+            first = tables.firstToExpire();
+        }
+    }
+
+    // --- keys ---
+
+    private Reply put(Operation.Put put, long index) {
+        boolean isLeased = put.lease() != Operation.NO_LEASE;
+        KeyRow old = tables.key(put.key());
+        int bytes = Text.KEY.sizeOf(put.key()) + Text.VALUE.sizeOf(put.value());
+        if (isLeased && tables.lease(put.lease()) == null) {
+            return Reply.of(Status.LEASE_ENDED);
+        } else if (!matches(old, put.expectedRevision())) {
+            return Reply.of(Status.MISMATCH);
+        } else if (old == null && tables.keyCount() >= Limits.MAX_KEYS) {
+            return Reply.of(Status.TOO_MANY_KEYS);
+        } else if (tables.storedBytes() + bytes - (old == null ? 0 : old.bytes()) > Limits.MAX_STORED_BYTES) {
+            return Reply.of(Status.TOO_MANY_BYTES);
+        }
+        boolean joinsLease = isLeased && (old == null || old.lease() != put.lease());
+        if (joinsLease && tables.keyCountOf(put.lease()) >= Limits.MAX_KEYS_PER_LEASE) {
+            return Reply.of(Status.TOO_MANY_KEYS_OF_LEASE);
+        }
+        long revision = tables.nextRevision(index);
+        tables.putKey(new KeyRow(new KeyValue(put.key(), put.value(), revision), put.lease(), bytes));
+        return new Reply(Status.OK, revision);
+    }
+
+    private Reply delete(Operation.Delete delete) {
+        KeyRow old = tables.key(delete.key());
+        if (old == null || !matches(old, delete.expectedRevision())) {
+            return Reply.of(Status.MISMATCH);
+        }
+        tables.removeKey(delete.key());
+        return Reply.of(Status.OK);
+    }
+
+    private static boolean matches(@Nullable KeyRow row, long expectedRevision) {
+        return expectedRevision == Operation.ANY_REVISION
+                || expectedRevision == (row == null ? 0 : row.entry().revision());
+    }
+
+    // --- locks ---
+
+    private Reply acquire(Operation.Acquire acquire, long index) {
+        LeaseRow lease = tables.lease(acquire.lease());
+        if (lease == null || acquire.number() <= lease.highestNumber()) {
+            // A repeated request gets its current status. One that its release or a later request overtook is not
+            // queued.
+            return statusOf(acquire.lease(), acquire.number());
+        }
+        int bytes = Text.LOCK_NAME.sizeOf(acquire.name()) + Text.VALUE.sizeOf(acquire.value());
+        if (tables.requestCountOf(lease.id()) >= Limits.MAX_REQUESTS_PER_LEASE) {
+            return Reply.of(Status.TOO_MANY_REQUESTS_OF_LEASE);
+        } else if (tables.queueLength(acquire.name()) >= Limits.MAX_REQUESTS_PER_LOCK) {
+            return Reply.of(Status.TOO_MANY_REQUESTS_OF_LOCK);
+        } else if (tables.requestCount() >= Limits.MAX_REQUESTS) {
+            return Reply.of(Status.TOO_MANY_REQUESTS);
+        } else if (tables.storedBytes() + bytes > Limits.MAX_STORED_BYTES) {
+            return Reply.of(Status.TOO_MANY_BYTES);
+        }
+        useUp(lease, acquire.number());
+        long token = tables.nextRevision(index);
+        tables.addRequest(new RequestRow(token, lease.id(), acquire.number(), acquire.name(), acquire.value()));
+        return statusOf(lease.id(), acquire.number());
+    }
+
+    private Reply release(Operation.Release release) {
+        LeaseRow lease = tables.lease(release.lease());
+        if (lease != null) {
+            useUp(lease, release.number());
+            RequestRow request = tables.request(lease.id(), release.number());
+            if (request != null) {
+                tables.removeRequest(request);
+            }
+        }
+        return Reply.of(Status.OK);
+    }
+
+    private void useUp(LeaseRow lease, long number) {
+        if (number > lease.highestNumber()) {
+            tables.putLease(new LeaseRow(lease.id(), lease.timeToLiveMillis(), lease.deadline(), number));
+        }
+    }
+
+    private Reply statusOf(long lease, long number) {
+        if (tables.lease(lease) == null) {
+            return Reply.of(Status.LEASE_ENDED);
+        }
+        RequestRow request = tables.request(lease, number);
+        if (request == null) {
+            return Reply.of(Status.NOT_QUEUED);
+        }
+        RequestRow holder = tables.holder(request.name());
+        boolean holds = holder != null && holder.token() == request.token();
+        return new Reply(holds ? Status.HELD : Status.QUEUED, request.token());
+    }
+
+    // --- queries and snapshots ---
+
+    @Override
+    public byte[] query(byte[] bytes) {
+        Query query = Query.decode(ByteBuffer.wrap(bytes));
+        if (query instanceof Query.RequestStatus status) {
+            return statusOf(status.lease(), status.number()).encode();
+        } else if (query instanceof Query.Get get) {
+            KeyRow row = tables.key(get.key());
+            return Listing.encode(row == null ? List.of() : List.of(row.entry()));
+        } else if (query instanceof Query.Scan scan) {
+            List<KeyValue> found = tables.scan(scan.prefix());
+            return found == null ? Listing.tooLarge() : Listing.encode(found);
+        }
+        RequestRow holder = tables.holder(((Query.HolderOf) query).name());
+        return Listing.encode(
+                holder == null ? List.of() : List.of(new KeyValue(holder.name(), holder.value(), holder.token())));
+    }
+
+    @Override
+    public Optional<SnapshotWriter> snapshot() {
+        Tables.Image image = tables.image();
+        return Optional.of(out -> SnapshotFormat.write(image, out));
+    }
+
+    @Override
+    public void restore(InputStream in) throws IOException {
+        tables = SnapshotFormat.read(in);
+    }
+
+    @Override
+    public Optional<StateContents> captureContents() {
+        Tables.Image image = tables.image();
+        return Optional.of(parts -> SnapshotFormat.write(image, parts.apply("coordination")));
+    }
+}

@@ -1,0 +1,127 @@
+package io.balsa.raft.coordination;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/**
+ * One call of {@link Coordinator#lock}, from joining the queue until the servers confirm that it has left. It runs on the serial
+ * executor of its lease, and has one exchange at a time.
+ *
+ * <p>However it ends, it sends a release until that is acknowledged or the lease ends. Otherwise a request whose outcome is unknown
+ * could block the lock for as long as the lease renews itself.
+ */
+final class LockRequest {
+
+    private final Lease lease;
+    private final Connection connection;
+    private final String name;
+    private final String value;
+    private final CompletableFuture<Hold> acquired = new CompletableFuture<>();
+    private final CompletableFuture<Void> ended = new CompletableFuture<>();
+    private final CompletableFuture<Void> left = new CompletableFuture<>();
+
+    private long number;
+    private CompletableFuture<?> exchange = CompletableFuture.completedFuture(null);
+
+    private LockRequest(Lease lease, String name, String value) {
+        this.lease = lease;
+        this.name = name;
+        this.value = value;
+        connection = lease.connection();
+    }
+
+    /** Joins the queue. Cancelling the future leaves it. */
+    static CompletableFuture<Hold> start(Lease lease, String name, String value) {
+        LockRequest request = new LockRequest(lease, name, value);
+        lease.serial().execute(request::begin);
+        return request.acquired;
+    }
+
+    private void begin() {
+        Status admission = lease.add(this);
+        if (admission != Status.OK) {
+            acquired.completeExceptionally(admission.failure());
+            return;
+        }
+        Futures.whenDone(acquired, (hold, failure) -> {
+            if (failure != null) {
+                release();
+            }
+        });
+        acquire();
+    }
+
+    private void acquire() {
+        number = lease.nextRequestNumber();
+        Operation.Acquire acquire = new Operation.Acquire(lease.id(), number, name, value);
+        await(connection.propose(acquire, Exchange.Kind.IDEMPOTENT, Exchange.FOREVER), this::onStatus);
+    }
+
+    private void onStatus(Reply reply) {
+        if (reply.status() == Status.LEASE_ENDED || !lease.isValid()) {
+            lease.end();
+            return;
+        }
+        switch (reply.status()) {
+            case HELD -> acquired.complete(new Hold(lease, this, reply.number()));
+            case QUEUED -> {
+                Query status = new Query.RequestStatus(lease.id(), number);
+                CompletableFuture<byte[]> change = connection.awaitChange(status, reply.encode(), Exchange.FOREVER);
+                await(Futures.map(change, Reply::decode), this::onStatus);
+            }
+            case NOT_QUEUED -> acquire(); // a later request of this lease was applied first
+            default -> acquired.completeExceptionally(reply.status().failure());
+        }
+    }
+
+    /** Makes this the current exchange. Its outcome is ignored once another has replaced it. */
+    private void await(CompletableFuture<Reply> next, Consumer<Reply> onReply) {
+        exchange = next;
+        Futures.whenDone(
+                next,
+                (reply, failure) -> lease.serial().execute(() -> {
+                    if (!next.equals(exchange) || left.isDone()) {
+                        return;
+                    }
+                    if (failure == null) {
+                        onReply.accept(reply);
+                    } else {
+                        acquired.completeExceptionally(failure);
+                    }
+                }));
+    }
+
+    /** Leaves the queue, or gives up the lock. Any thread may call it. */
+    void release() {
+        lease.serial().execute(this::leave);
+    }
+
+    private void leave() {
+        if (!ended.complete(null)) {
+            return;
+        }
+        exchange.cancel(false);
+        Operation.Release release = new Operation.Release(lease.id(), number);
+        await(connection.propose(release, Exchange.Kind.INSISTENT, Exchange.FOREVER), reply -> {
+            lease.remove(this);
+            left.complete(null);
+        });
+    }
+
+    void onLeaseEnded() {
+        ended.complete(null);
+        left.complete(null);
+        exchange.cancel(false);
+        acquired.completeExceptionally(Status.LEASE_ENDED.failure());
+    }
+
+    /** Completes when this process gives up the request. */
+    CompletableFuture<Void> ended() {
+        return ended;
+    }
+
+    /** Completes when there is nothing more to tell the servers. */
+    CompletableFuture<Void> left() {
+        return left;
+    }
+}

@@ -1,0 +1,223 @@
+package io.balsa.raft.coordination;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The replicated state: leases, keys and lock requests, with their indexes. Only the apply thread uses it. The rows are in persistent
+ * maps, so {@link #image} takes constant time. The indexes are derived from the rows, and hash maps are never iterated.
+ */
+final class Tables {
+
+    /** A lease. No lock request of it with a number up to {@code highestNumber} can still enter a queue. */
+    record LeaseRow(long id, long timeToLiveMillis, long deadline, long highestNumber) {}
+
+    /** A key, where {@code bytes} is the encoded size of the key and the value. */
+    record KeyRow(KeyValue entry, long lease, int bytes) {
+        KeyRow(KeyValue entry, long lease) {
+            this(entry, lease, Text.KEY.sizeOf(entry.key()) + Text.VALUE.sizeOf(entry.value()));
+        }
+    }
+
+    /** A lock request. Of those with one name, the one with the lowest token holds the lock. */
+    record RequestRow(long token, long lease, long number, String name, String value) {
+        int bytes() {
+            return Text.LOCK_NAME.sizeOf(name) + Text.VALUE.sizeOf(value);
+        }
+    }
+
+    /** All rows at one moment, which any thread may read. */
+    record Image(
+            long lastRevision,
+            PersistentMap<Long, LeaseRow> leases,
+            PersistentMap<String, KeyRow> keys,
+            PersistentMap<Long, RequestRow> requests) {}
+
+    private static final class Owned {
+        private final NavigableSet<String> keys = new TreeSet<>();
+        private final NavigableMap<Long, RequestRow> requestsByNumber = new TreeMap<>();
+    }
+
+    private long lastRevision;
+    private PersistentMap<Long, LeaseRow> leases = new PersistentMap<>();
+    private PersistentMap<String, KeyRow> keys = new PersistentMap<>();
+    private PersistentMap<Long, RequestRow> requests = new PersistentMap<>();
+
+    private final NavigableSet<LeaseRow> byDeadline =
+            new TreeSet<>(Comparator.comparingLong(LeaseRow::deadline).thenComparingLong(LeaseRow::id));
+    private final Map<Long, Owned> byLease = new HashMap<>();
+    private final Map<String, NavigableMap<Long, RequestRow>> queues = new HashMap<>();
+    private long storedBytes;
+
+    Tables(long lastRevision) {
+        this.lastRevision = lastRevision;
+    }
+
+    Image image() {
+        return new Image(lastRevision, leases, keys, requests);
+    }
+
+    /** The revision or token for the command at this index: the index, unless the state came from a cluster with a longer log. */
+    long nextRevision(long index) {
+        lastRevision = Math.max(index, lastRevision + 1);
+        return lastRevision;
+    }
+
+    long storedBytes() {
+        return storedBytes;
+    }
+
+    // --- leases ---
+
+    int leaseCount() {
+        return leases.size();
+    }
+
+    @Nullable
+    LeaseRow lease(long id) {
+        return leases.get(id);
+    }
+
+    @Nullable
+    LeaseRow firstToExpire() {
+        return byDeadline.isEmpty() ? null : byDeadline.first();
+    }
+
+    void putLease(LeaseRow lease) {
+        LeaseRow old = leases.get(lease.id());
+        if (old == null) {
+            byLease.put(lease.id(), new Owned());
+        } else {
+            byDeadline.remove(old);
+        }
+        byDeadline.add(lease);
+        leases = leases.with(lease.id(), lease);
+    }
+
+    /** Removes a lease with its keys and lock requests, and returns the number of rows removed. */
+    int removeLease(LeaseRow lease) {
+        Owned owned = ownedBy(lease.id());
+        int rows = 1 + owned.keys.size() + owned.requestsByNumber.size();
+        List.copyOf(owned.keys).forEach(this::removeKey);
+        List.copyOf(owned.requestsByNumber.values()).forEach(this::removeRequest);
+        byLease.remove(lease.id());
+        byDeadline.remove(lease);
+        leases = leases.without(lease.id());
+        return rows;
+    }
+
+    private Owned ownedBy(long lease) {
+        return Objects.requireNonNull(byLease.get(lease), "the lease of a row");
+    }
+
+    // --- keys ---
+
+    int keyCount() {
+        return keys.size();
+    }
+
+    int keyCountOf(long lease) {
+        return ownedBy(lease).keys.size();
+    }
+
+    @Nullable
+    KeyRow key(String key) {
+        return keys.get(key);
+    }
+
+    /** The keys with this prefix in order, or null if they exceed the limits of an answer. */
+    @Nullable
+    List<KeyValue> scan(String prefix) {
+        List<KeyValue> found = new ArrayList<>();
+        long bytes = 0;
+        for (KeyRow row : keys.from(prefix)) {
+            if (!row.entry().key().startsWith(prefix)) {
+                break;
+            }
+            bytes += row.bytes();
+            if (found.size() == Limits.MAX_ANSWER_KEYS || bytes > Limits.MAX_ANSWER_BYTES) {
+                return null;
+            }
+            found.add(row.entry());
+        }
+        return found;
+    }
+
+    void putKey(KeyRow row) {
+        String key = row.entry().key();
+        unindexKey(key);
+        keys = keys.with(key, row);
+        storedBytes += row.bytes();
+        if (row.lease() != Operation.NO_LEASE) {
+            ownedBy(row.lease()).keys.add(key);
+        }
+    }
+
+    void removeKey(String key) {
+        unindexKey(key);
+        keys = keys.without(key);
+    }
+
+    private void unindexKey(String key) {
+        KeyRow old = keys.get(key);
+        if (old != null) {
+            storedBytes -= old.bytes();
+            if (old.lease() != Operation.NO_LEASE) {
+                ownedBy(old.lease()).keys.remove(key);
+            }
+        }
+    }
+
+    // --- lock requests ---
+
+    int requestCount() {
+        return requests.size();
+    }
+
+    int requestCountOf(long lease) {
+        return ownedBy(lease).requestsByNumber.size();
+    }
+
+    int queueLength(String name) {
+        NavigableMap<Long, RequestRow> queue = queues.get(name);
+        return queue == null ? 0 : queue.size();
+    }
+
+    @Nullable
+    RequestRow request(long lease, long number) {
+        return ownedBy(lease).requestsByNumber.get(number);
+    }
+
+    @Nullable
+    RequestRow holder(String name) {
+        NavigableMap<Long, RequestRow> queue = queues.get(name);
+        return queue == null ? null : queue.firstEntry().getValue();
+    }
+
+    void addRequest(RequestRow row) {
+        requests = requests.with(row.token(), row);
+        queues.computeIfAbsent(row.name(), name -> new TreeMap<>()).put(row.token(), row);
+        ownedBy(row.lease()).requestsByNumber.put(row.number(), row);
+        storedBytes += row.bytes();
+    }
+
+    void removeRequest(RequestRow row) {
+        requests = requests.without(row.token());
+        NavigableMap<Long, RequestRow> queue = Objects.requireNonNull(queues.get(row.name()));
+        queue.remove(row.token());
+        if (queue.isEmpty()) {
+            queues.remove(row.name());
+        }
+        ownedBy(row.lease()).requestsByNumber.remove(row.number());
+        storedBytes -= row.bytes();
+    }
+}
