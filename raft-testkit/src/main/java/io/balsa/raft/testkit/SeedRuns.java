@@ -106,6 +106,7 @@ final class SeedRuns<M extends StateMachine> {
         CommandWorkload<M> workload = new CommandWorkload<>(
                 simulation.application(), plan.config().maxCommandBytes(), trace.map(text -> text::logNow));
         ClusterRun run = new ClusterRun(plan, new SeededDecisions(plan), workload, trace.map(text -> text));
+        simulation.clientSetup().ifPresent(run::addClients);
         try {
             RunResult result = run.run();
             Optional<UserFault> closeFailure = workload.closeMachines();

@@ -29,7 +29,7 @@ import java.util.stream.Stream;
  * <p><b>Checks.</b> All servers return the same result for a command, including on replay after a restart. An
  * acknowledged command is applied exactly once, a refused one never. Results are linearizable, the cluster recovers
  * when faults end, and Raft's invariants hold. {@link #state} adds state comparison, and {@link #queries} checks read
- * results.
+ * results. A {@link io.balsa.raft.TimedStateMachine} must also report the same deadlines everywhere.
  *
  * <p><b>Determinism.</b> A seed gives the same run on every machine if the state machine and the supplied functions are
  * deterministic: {@link #commands} and {@link #queries} must depend only on their argument.
@@ -51,6 +51,7 @@ public final class Simulation<M extends StateMachine> {
     private static final int MAX_COMMAND_BYTES = 16;
 
     private Application<M> application;
+    private Optional<Consumer<ClientRun>> clientSetup = Optional.empty();
     private OptionalInt servers = OptionalInt.empty();
     private long firstSeed = 1;
     private int seeds = DEFAULT_SEEDS;
@@ -69,6 +70,7 @@ public final class Simulation<M extends StateMachine> {
      */
     private Simulation<M> with(String option, Consumer<Simulation<M>> change) {
         Simulation<M> other = new Simulation<>(application);
+        other.clientSetup = clientSetup;
         other.servers = servers;
         other.firstSeed = firstSeed;
         other.seeds = seeds;
@@ -179,6 +181,17 @@ public final class Simulation<M extends StateMachine> {
     }
 
     /**
+     * Runs the application's own clients, with simulated clocks, beside those that send the {@link #commands}.
+     *
+     * @param setup called at the start of each run. It and the clients must take their time, scheduling and randomness
+     *     from its argument, and must share no state with other runs
+     */
+    public Simulation<M> clients(Consumer<ClientRun> setup) {
+        Objects.requireNonNull(setup, "setup");
+        return with(".clients(...)", it -> it.clientSetup = Optional.of(setup));
+    }
+
+    /**
      * Sets the number of parallel runs, which does not affect the report. The default is one, on the calling thread.
      *
      * @param count 1 to 1024; more than the CPU count does not help
@@ -268,6 +281,10 @@ public final class Simulation<M extends StateMachine> {
 
     Application<M> application() {
         return application;
+    }
+
+    Optional<Consumer<ClientRun>> clientSetup() {
+        return clientSetup;
     }
 
     /** The plan that this seed draws, overridden by the options. */

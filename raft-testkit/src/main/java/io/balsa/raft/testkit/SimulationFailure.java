@@ -30,19 +30,19 @@ public record SimulationFailure(
 
     /** The failure categories. */
     public enum Kind {
-        /** State machines with the same history returned different results for a command. */
+        /** State machines with the same history returned different results for a command, or different deadlines. */
         DIVERGENCE,
         /** State machines returned the same results but hold different states. */
         STATE,
         /**
-         * A restored state machine differs in results or state from one that applied every command; or capturing,
+         * A restored state machine differs in results, state or next deadline from one that applied every command; or capturing,
          * writing or restoring a snapshot threw.
          */
         SNAPSHOT,
         /** A query's result differs from that of a replay on a new state machine. */
         READ,
         /**
-         * On every replica, a command made the state machine throw or return null. This kind also covers a state
+         * On every replica, a command or the passing of time made the state machine throw or return null. This kind also covers a state
          * machine that modified a result after returning it, or threw on close.
          */
         EXCEPTION,
@@ -54,7 +54,9 @@ public record SimulationFailure(
          */
         OPTION,
         /** The library violated an invariant. No state machine should cause this: please report it. */
-        LIBRARY
+        LIBRARY,
+        /** Code started by {@link Simulation#clients} threw or reported a failure, or one of its checks did not succeed. */
+        CLIENT
     }
 
     /** Rejects null components. */

@@ -1,5 +1,6 @@
 package io.balsa.raft.testkit.cluster;
 
+import io.balsa.raft.testkit.ClientRun;
 import io.balsa.raft.testkit.Draws;
 import io.balsa.raft.testkit.SimulatedDisk;
 import io.balsa.raft.testkit.coverage.Counter;
@@ -27,6 +28,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /**
  * One run of a simulated cluster: a chaos phase with faults, then the {@link LivenessPhase}, in which first a quorum
@@ -52,6 +54,7 @@ public final class ClusterRun {
     private final Operator operator;
     private int fullCheckEvery = FULL_CHECK_INTERVAL; // in events; most checks run after every event
     private Optional<Violation> violationWhileBlocked = Optional.empty();
+    private Optional<UserClients> userClients = Optional.empty();
     private boolean serverIsBlocked;
 
     /** The run of the plan drawn from this seed. */
@@ -101,6 +104,16 @@ public final class ClusterRun {
     public ClusterRun checkingEveryEvent() {
         fullCheckEvery = 1;
         return this;
+    }
+
+    /** Adds a user's own clients, which {@code setup} starts. */
+    public void addClients(Consumer<ClientRun> setup) {
+        userClients = Optional.of(new UserClients(this, setup));
+    }
+
+    /** Runs the checks that need the whole cluster, once it has recovered from the faults. */
+    void checkRecovered() {
+        userClients.ifPresent(UserClients::finish);
     }
 
     /** Runs until the end or the first violation. */
@@ -178,6 +191,7 @@ public final class ClusterRun {
     private void runChaosPhase() {
         servers.forEach(server -> world.in(0, () -> nemesis.supervisor().start(server)));
         clients.forEach(SimulatedClient::start);
+        userClients.ifPresent(UserClients::start);
         nemesis.start(decisions.scheduledFaults());
         operator.start(decisions.adminActions());
         if (plan.has(Trait.VALIDATOR)) {

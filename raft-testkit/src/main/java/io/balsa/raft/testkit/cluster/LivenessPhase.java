@@ -80,6 +80,7 @@ final class LivenessPhase {
         minority.checkOnCleanHealth();
         requireConvergence(() -> membersOf(supervisor.startable()), "the cluster");
         requireAllCompleted();
+        run.checkRecovered();
         if (draws.chance(0.2)) {
             requireStableDespiteDisruption();
             run.network().endFaults();

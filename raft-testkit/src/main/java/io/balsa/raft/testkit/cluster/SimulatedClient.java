@@ -76,6 +76,11 @@ final class SimulatedClient {
         targets = servers;
     }
 
+    /** The servers that it sends to; none while it is stopped. */
+    List<SimulatedServer> activeTargets() {
+        return stopped ? List.of() : targets;
+    }
+
     /** Whether a request is pending on the current incarnation of one of these servers. */
     boolean hasPendingRequestOn(List<SimulatedServer> subset) {
         return pending.stream().anyMatch(request -> request.isNodeRunning() && subset.contains(request.server));

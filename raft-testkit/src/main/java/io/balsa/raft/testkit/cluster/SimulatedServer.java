@@ -1,5 +1,6 @@
 package io.balsa.raft.testkit.cluster;
 
+import io.balsa.raft.CommandValidator;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.SupportedLevels;
@@ -299,7 +300,9 @@ final class SimulatedServer extends SimulatedProcess {
                 new NodeParts.Options(
                         /* counts= */ true,
                         Map.of(),
-                        InvalidCommands.validators(setup.plan, number),
+                        newMachine instanceof CommandValidator own
+                                ? List.of(own)
+                                : InvalidCommands.validators(setup.plan, number),
                         database.contents.takeRebuildRequest()));
         NodeRuntime started = new NodeRuntime(
                 parts, new Seams(clock, ownDraws, scheduler, setup.observer.probeOf(this)), SupportedLevels.DEFAULT);

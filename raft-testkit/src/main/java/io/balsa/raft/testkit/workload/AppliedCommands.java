@@ -1,60 +1,86 @@
 package io.balsa.raft.testkit.workload;
 
 import io.balsa.raft.Command;
+import io.balsa.raft.StateMachine;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
 import java.util.List;
-import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** The commands of a run in apply order, each with the reply of the first state machine that applied it. */
+/**
+ * The commands and the advances of log time in a run, in apply order. Each has the reply of the first state machine
+ * that applied it.
+ */
 final class AppliedCommands {
 
     /**
-     * An applied command.
+     * An applied command, or a call of {@code advance}.
      *
-     * @param run the command, stored as a batch of log entries with only one entry
+     * @param position the state machine's position afterwards
+     * @param time the log time
+     * @param run the command, stored as a batch of log entries with only one entry; empty for {@code advance}
      * @param reply the reply of the first state machine that applied it
      * @param machineName the name of that state machine
      * @param restored whether that state machine was restored from a snapshot
      */
-    record Entry(EntryRun run, Reply reply, String machineName, boolean restored) {
+    record Entry(
+            Position position, long time, Optional<EntryRun> run, Reply reply, String machineName, boolean restored) {
 
+        /** The index of the command, or of the last one before the call of {@code advance}. */
         long index() {
-            return run.firstIndex();
+            return position.index();
         }
 
-        byte[] data() {
-            return run.copyOfPayload(index());
+        /** Repeats the call on another state machine. */
+        Reply replayOn(StateMachine machine) {
+            return run.map(command -> Reply.of(machine, new Command(command, index(), time)))
+                    .orElseGet(() -> Reply.ofAdvance(machine, time));
         }
 
-        /** The command as a state machine receives it. */
-        Command command() {
-            return new Command(run, index());
+        /** The formatted command, or the call of {@code advance}. */
+        String describe(Application<?> application) {
+            return run.map(command -> application.format(command.copyOfPayload(index())))
+                    .orElse("advance(" + time + ")");
         }
     }
 
-    private final SortedMap<Long, Entry> entries = new TreeMap<>();
+    private final NavigableMap<Position, Entry> entries = new TreeMap<>();
 
-    /** Creates an entry without recording it. */
+    /** Creates the entry of a command without recording it. */
     static Entry entry(Command command, Reply reply, CheckedMachine<?> machine) {
         EntryRun run = EntryRun.of(command.index(), command.term(), EntryKind.COMMAND, List.of(command.data()));
-        return new Entry(run, reply.copy(), machine.toString(), machine.isRestored());
+        return new Entry(
+                machine.position(),
+                command.time(),
+                Optional.of(run),
+                reply.copy(),
+                machine.toString(),
+                machine.isRestored());
+    }
+
+    /** Creates the entry of a call of {@code advance} without recording it. */
+    static Entry advance(long now, Reply reply, CheckedMachine<?> machine) {
+        return new Entry(machine.position(), now, Optional.empty(), reply, machine.toString(), machine.isRestored());
     }
 
     void add(Entry entry) {
-        entries.put(entry.index(), entry);
+        entries.put(entry.position(), entry);
     }
 
-    Optional<Entry> at(long index) {
-        return Optional.ofNullable(entries.get(index));
+    Optional<Entry> at(Position position) {
+        return Optional.ofNullable(entries.get(position));
     }
 
-    /** The entries up to an index, in order. */
-    List<Entry> upTo(long index) {
-        return List.copyOf(entries.headMap(index + 1).values());
+    /** The entries up to a position, in order. */
+    List<Entry> upTo(Position position) {
+        return List.copyOf(entries.headMap(position, true).values());
+    }
+
+    /** The entries before a position, in order. */
+    List<Entry> before(Position position) {
+        return List.copyOf(entries.headMap(position, false).values());
     }
 
     /** All entries, in order. */
@@ -62,18 +88,13 @@ final class AppliedCommands {
         return List.copyOf(entries.values());
     }
 
-    /** The index of the last entry; 0 if there is none. */
-    long lastIndex() {
-        return entries.isEmpty() ? 0 : entries.lastKey();
-    }
-
-    /** A hash of all commands and their results. */
+    /** A hash of all entries and their results. */
     long hash() {
         long hash = 17;
-        for (Map.Entry<Long, Entry> entry : entries.entrySet()) {
-            hash = 31 * hash + entry.getKey();
-            hash = 31 * hash + entry.getValue().run().checksum();
-            hash = 31 * hash + entry.getValue().reply().hashCode();
+        for (Entry entry : entries.values()) {
+            hash = 31 * hash + entry.index() + entry.time();
+            hash = 31 * hash + entry.run().map(EntryRun::checksum).orElse(0);
+            hash = 31 * hash + entry.reply().hashCode();
         }
         return hash;
     }

@@ -3,8 +3,10 @@ package io.balsa.raft.testkit.workload;
 import io.balsa.raft.BatchStateMachine;
 import io.balsa.raft.Command;
 import io.balsa.raft.CommandValidator;
+import io.balsa.raft.QueryHandler;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
+import io.balsa.raft.TimedStateMachine;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -18,7 +20,8 @@ import java.util.Optional;
  * Wraps a user's state machine for one incarnation of a server. A failure of the state machine is reported to the
  * {@link Checker}, which ends the run, instead of stopping the node.
  */
-final class CheckedMachine<M extends StateMachine> implements BatchStateMachine {
+final class CheckedMachine<M extends StateMachine>
+        implements BatchStateMachine, TimedStateMachine, QueryHandler, CommandValidator {
 
     /** Checks the behaviour of state machines. */
     interface Checker<M extends StateMachine> {
@@ -29,6 +32,12 @@ final class CheckedMachine<M extends StateMachine> implements BatchStateMachine 
          * @return the result to give to the node
          */
         byte[] onReply(CheckedMachine<M> machine, Command command, Reply reply);
+
+        /** Checks the reply to a call of {@code advance}. */
+        void onAdvanced(CheckedMachine<M> machine, long now, Reply reply);
+
+        /** Checks and returns the state machine's next deadline. */
+        long nextDeadline(CheckedMachine<M> machine);
 
         /** Called if a state machine has modified the array that it returned as its last result. */
         void onChangedResult(CheckedMachine<M> machine);
@@ -46,7 +55,7 @@ final class CheckedMachine<M extends StateMachine> implements BatchStateMachine 
     private final Checker<M> checker;
     private final Resources resources;
     private boolean restored;
-    private long lastIndex;
+    private Position position = Position.START;
     private byte[] lastResult = new byte[0];
     private byte[] copyOfLastResult = new byte[0];
 
@@ -66,9 +75,8 @@ final class CheckedMachine<M extends StateMachine> implements BatchStateMachine 
         return server;
     }
 
-    /** Index of the last command that was applied. */
-    long lastIndex() {
-        return lastIndex;
+    Position position() {
+        return position;
     }
 
     /** Whether the state machine was restored from a snapshot. */
@@ -78,7 +86,9 @@ final class CheckedMachine<M extends StateMachine> implements BatchStateMachine 
 
     @Override
     public byte[] apply(Command command) {
-        return check(command, Reply.of(machine, command));
+        byte[] result = check(command, Reply.of(machine, command));
+        checker.nextDeadline(this);
+        return result;
     }
 
     /**
@@ -94,7 +104,41 @@ final class CheckedMachine<M extends StateMachine> implements BatchStateMachine 
         for (Reply reply : Reply.ofAll(batching, commands)) {
             results.add(check(commands.get(results.size()), reply));
         }
+        checker.nextDeadline(this);
         return results;
+    }
+
+    @Override
+    public boolean usesTime() {
+        return Deadlines.usesTime(machine);
+    }
+
+    @Override
+    public long nextDeadline() {
+        return checker.nextDeadline(this);
+    }
+
+    @Override
+    public void advance(long now) {
+        Reply reply = Reply.ofAdvance(machine, now);
+        position = position.afterAdvance();
+        checker.onAdvanced(this, now, reply);
+        checker.nextDeadline(this);
+    }
+
+    @Override
+    public byte[] query(byte[] query) {
+        if (machine instanceof QueryHandler handler) {
+            return handler.query(query);
+        }
+        throw new UnsupportedOperationException("the state machine does not implement QueryHandler");
+    }
+
+    @Override
+    public void validate(ByteBuffer command) {
+        if (machine instanceof CommandValidator validator) {
+            validator.validate(command);
+        }
     }
 
     @Override
@@ -106,9 +150,7 @@ final class CheckedMachine<M extends StateMachine> implements BatchStateMachine 
     /** Whether the state machine's validator, if it has one, accepts this command. */
     boolean accepts(byte[] command) {
         try {
-            if (machine instanceof CommandValidator validator) {
-                validator.validate(ByteBuffer.wrap(command).asReadOnlyBuffer());
-            }
+            validate(ByteBuffer.wrap(command).asReadOnlyBuffer());
             return true;
         } catch (Exception | AssertionError | StackOverflowError | LinkageError e) {
             return false;
@@ -121,14 +163,14 @@ final class CheckedMachine<M extends StateMachine> implements BatchStateMachine 
         }
         lastResult = reply.result();
         copyOfLastResult = lastResult.clone();
-        lastIndex = command.index();
+        position = Position.ofCommand(command.index());
         return checker.onReply(this, command, reply);
     }
 
     @Override
     public Optional<SnapshotWriter> snapshot() {
         try {
-            Optional<SnapshotWriter> writer = IndexedSnapshot.snapshot(machine, lastIndex);
+            Optional<SnapshotWriter> writer = IndexedSnapshot.snapshot(machine, position);
             writer.ifPresent(resources::add); // a node that crashes does not close it
             return writer.map(CheckedWriter::new);
         } catch (RuntimeException | AssertionError | StackOverflowError | LinkageError e) {
@@ -168,7 +210,7 @@ final class CheckedMachine<M extends StateMachine> implements BatchStateMachine 
 
     @Override
     public void restore(InputStream in) throws IOException {
-        lastIndex = IndexedSnapshot.readIndex(in);
+        position = IndexedSnapshot.readPosition(machine, in);
         lastResult = new byte[0];
         copyOfLastResult = lastResult;
         restored = true;
@@ -179,6 +221,7 @@ final class CheckedMachine<M extends StateMachine> implements BatchStateMachine 
             checker.onFailure(this, "restore(...)", e);
             return;
         }
+        checker.nextDeadline(this);
         checker.onRestored(this);
     }
 

@@ -27,13 +27,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CommandWorkload<M extends StateMachine> implements Workload {
 
-    private record QueryResult(Object value, int hash, long index) {}
+    private record QueryResult(Object value, int hash, Position position) {}
 
     private record Read<M>(String machineName, Function<M, Object> query, QueryResult result) {}
 
-    private record MachineState(String machineName, long index, Object state, boolean restored) {}
+    private record MachineState(String machineName, Position position, Object state, boolean restored) {}
 
     private static final int MAX_DRAWS = 1_000;
+    private static final String REPLAY_NAME = "a new state machine to which the same commands were applied";
 
     private final Application<M> application;
     private final int maxCommandBytes;
@@ -43,6 +44,7 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
     private final Ledger ledger;
     private final AppliedCommands appliedCommands = new AppliedCommands();
     private final Diagnoser<M> diagnoser;
+    private final Deadlines deadlines;
     private final Checker<M> checker = new ReplyChecker();
     private final Map<Integer, Integer> incarnations = new TreeMap<>(); // by server
     private final List<Read<M>> reads = new ArrayList<>();
@@ -62,6 +64,7 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
         machines = new MachineFactory<>(application, resources);
         ledger = new Ledger(application::format);
         diagnoser = new Diagnoser<>(application, machines, appliedCommands);
+        deadlines = new Deadlines(diagnoser);
     }
 
     @Override
@@ -90,7 +93,7 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
             trace.ifPresent(sink -> sink.accept(
                     machineName,
                     "applies " + command.index() + ", " + application.format(command.data()) + ": " + reply));
-            Optional<AppliedCommands.Entry> known = appliedCommands.at(command.index());
+            Optional<AppliedCommands.Entry> known = appliedCommands.at(machine.position());
             if (known.isPresent()) {
                 if (!known.get().reply().equals(reply)) {
                     fail(() -> diagnoser.onDifferentReplies(known.get(), machineName, machine.isRestored(), reply));
@@ -111,6 +114,38 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
         }
 
         @Override
+        public void onAdvanced(CheckedMachine<M> machine, long now, Reply reply) {
+            String machineName = machine.toString();
+            trace.ifPresent(sink -> sink.accept(machineName, "advances to " + now + " ms"));
+            Optional<AppliedCommands.Entry> known = appliedCommands.at(machine.position());
+            if (known.isPresent()) {
+                if (known.get().time() != now) {
+                    fail(() -> new Violation(
+                            "T1",
+                            machineName + " advances to " + now + " ms, and "
+                                    + known.get().machineName() + " to "
+                                    + known.get().time()));
+                } else if (!known.get().reply().equals(reply)) {
+                    fail(() -> diagnoser.onDifferentReplies(known.get(), machineName, machine.isRestored(), reply));
+                }
+            } else if (reply.hasResult()) {
+                appliedCommands.add(AppliedCommands.advance(now, reply, machine));
+            } else {
+                fail(() -> diagnoser.onNoResult(AppliedCommands.advance(now, reply, machine)));
+            }
+        }
+
+        @Override
+        public long nextDeadline(CheckedMachine<M> machine) {
+            try {
+                return deadlines.check(machine.machine(), machine.position(), machine.toString(), machine.isRestored());
+            } catch (UserFault fault) {
+                fail(() -> fault);
+                return Long.MAX_VALUE;
+            }
+        }
+
+        @Override
         public void onChangedResult(CheckedMachine<M> machine) {
             fail(() -> diagnoser.onChangedResult(machine));
         }
@@ -122,7 +157,7 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
 
         @Override
         public void onRestored(CheckedMachine<M> machine) {
-            trace.ifPresent(sink -> sink.accept(machine.toString(), "is restored to index " + machine.lastIndex()));
+            trace.ifPresent(sink -> sink.accept(machine.toString(), "is restored to " + machine.position()));
             ledger.runRecordingViolation(() -> diagnoser.requireRestored(machine));
         }
 
@@ -135,16 +170,16 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
 
     /**
      * Compares this state machine's state with the one that the previous call saw, and throws if they differ at the
-     * same index. The comparison is made here in order to diagnose a difference, so the caller only gets a constant.
+     * same position. The comparison is made here in order to diagnose a difference, so the caller only gets a constant.
      */
     @Override
     public Object stateOf(StateMachine machine) {
         CheckedMachine<M> checked = checked(machine);
         machines.stateOf(checked.machine()).ifPresent(state -> {
             MachineState current =
-                    new MachineState(checked.toString(), checked.lastIndex(), state, checked.isRestored());
+                    new MachineState(checked.toString(), checked.position(), state, checked.isRestored());
             lastState
-                    .filter(other -> other.index == current.index)
+                    .filter(other -> other.position.equals(current.position))
                     .ifPresent(other -> requireSameState(other, current));
             lastState = Optional.of(current);
         });
@@ -154,7 +189,7 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
     private void requireSameState(MachineState one, MachineState other) {
         if (!Objects.deepEquals(one.state, other.state)) {
             throw diagnoser.onDifferentStates(
-                    other.index,
+                    other.position,
                     one.restored || other.restored,
                     one.machineName + " holds " + MachineFactory.format(one.state) + " and " + other.machineName + " "
                             + MachineFactory.format(other.state));
@@ -253,7 +288,7 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
                         reads.add(new Read<>(machine.toString(), query, result));
                         countRead(isLocal, isLeader);
                         if (!isLocal) {
-                            ledger.onRead(minIndex, result.index);
+                            ledger.onRead(minIndex, result.position.index());
                         }
                     } else if (failure instanceof UserFault fault) {
                         throw fault;
@@ -269,7 +304,7 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
 
     private QueryResult observe(Function<M, Object> query, CheckedMachine<M> machine) {
         Object value = runQuery(query, machine.machine());
-        return new QueryResult(value, hash(value), machine.lastIndex());
+        return new QueryResult(value, hash(value), machine.position());
     }
 
     /** A hash for detecting that a result was modified later. */
@@ -313,30 +348,28 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
     public void finish() {
         ledger.finish();
         M replayed = machines.create();
-        reads.sort(Comparator.comparingLong(read -> read.result.index));
-        int next = 0;
+        reads.sort(Comparator.comparing(read -> read.result.position));
+        int next = checkReplayed(replayed, Position.START, 0);
         for (AppliedCommands.Entry entry : appliedCommands.all()) {
-            next = checkReads(replayed, next, entry.index() - 1);
-            Reply reply = Reply.of(replayed, entry.command());
+            Reply reply = entry.replayOn(replayed);
             if (!reply.equals(entry.reply())) {
-                throw diagnoser.onDifferentReplies(
-                        entry,
-                        "a new state machine to which the same commands were applied",
-                        /* restored= */ false,
-                        reply);
+                throw diagnoser.onDifferentReplies(entry, REPLAY_NAME, /* restored= */ false, reply);
             }
+            next = checkReplayed(replayed, entry.position(), next);
         }
-        checkReads(replayed, next, Long.MAX_VALUE);
-        Optional<Object> state = machines.stateOf(replayed);
+    }
+
+    /** Compares the replay with what the run saw at this position. Returns the number of the next unchecked read. */
+    private int checkReplayed(M replayed, Position position, int firstRead) {
+        deadlines.check(replayed, position, REPLAY_NAME, /* restored= */ false);
+        int nextRead = checkReads(replayed, firstRead, position);
         lastState
-                .filter(last -> last.index == appliedCommands.lastIndex())
+                .filter(last -> last.position.equals(position))
                 .ifPresent(last -> requireSameState(
                         last,
                         new MachineState(
-                                "a new state machine to which the same commands were applied",
-                                last.index,
-                                state.orElseThrow(),
-                                /* restored= */ false)));
+                                REPLAY_NAME, position, machines.stateOf(replayed).orElseThrow(), /* restored= */ false)));
+        return nextRead;
     }
 
     /**
@@ -350,12 +383,12 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
     }
 
     /**
-     * Checks the reads that observed the state up to this index, starting at position {@code first} of the sorted
-     * reads. Returns the position of the next unchecked read.
+     * Checks the reads that observed the state up to this position, starting at number {@code first} of the sorted
+     * reads. Returns the number of the next unchecked read.
      */
-    private int checkReads(M replayed, int first, long index) {
+    private int checkReads(M replayed, int first, Position position) {
         int next = first;
-        while (next < reads.size() && reads.get(next).result.index <= index) {
+        while (next < reads.size() && reads.get(next).result.position.compareTo(position) <= 0) {
             Read<M> read = reads.get(next++);
             Object expected = runQuery(read.query, replayed);
             if (read.result.hash != hash(read.result.value)) {
@@ -365,12 +398,12 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
                                 + ": return a copy of mutable state");
             }
             if (!Objects.deepEquals(expected, read.result.value)) {
-                throw diagnoser.onDifferentRead(
-                        read.result.index,
+                throw diagnoser.at(
+                        Kind.READ,
+                        read.result.position,
                         "a query returned " + MachineFactory.format(read.result.value) + " on " + read.machineName
-                                + ", which had applied commands up to index " + read.result.index
-                                + ", and returns " + MachineFactory.format(expected)
-                                + " on a new state machine to which the same commands were applied");
+                                + ", which had applied commands up to " + read.result.position
+                                + ", and returns " + MachineFactory.format(expected) + " on " + REPLAY_NAME);
             }
         }
         return next;

@@ -24,17 +24,27 @@ final class Diagnoser<M extends StateMachine> {
     }
 
     private UserFault at(Kind kind, AppliedCommands.Entry entry, String description) {
-        return UserFault.at(kind, entry.index(), application.format(entry.data()), description);
+        return UserFault.at(kind, entry.index(), entry.describe(application), description);
+    }
+
+    /** A fault that first shows after this position. */
+    UserFault at(Kind kind, Position position, String description) {
+        return appliedCommands
+                .at(position)
+                .map(entry -> at(kind, entry, description))
+                .orElseGet(() -> UserFault.of(kind, description));
     }
 
     private String locationOf(AppliedCommands.Entry entry) {
-        return "index " + entry.index() + ", command " + application.format(entry.data());
+        return entry.run().isPresent()
+                ? "index " + entry.index() + ", command " + entry.describe(application)
+                : entry.describe(application) + " after index " + entry.index();
     }
 
     /** Diagnoses a command that returned different results on two state machines. */
     UserFault onDifferentReplies(AppliedCommands.Entry known, String machineName, boolean restored, Reply reply) {
         String difference = known.machineName() + " " + known.reply() + ", " + machineName + " " + reply;
-        Optional<Difference> earlier = replay.firstDifference(appliedCommands.upTo(known.index() - 1));
+        Optional<Difference> earlier = replay.firstDifference(appliedCommands.before(known.position()));
         Kind kind = known.restored() || restored ? Kind.SNAPSHOT : Kind.DIVERGENCE;
         return earlier.map(found -> divergence(
                         found, "; the run first revealed the difference at " + locationOf(known) + ": " + difference))
@@ -54,7 +64,7 @@ final class Diagnoser<M extends StateMachine> {
 
     /** Diagnoses a command that threw or returned null on the first state machine that applied it. */
     UserFault onNoResult(AppliedCommands.Entry entry) {
-        List<AppliedCommands.Entry> entries = new ArrayList<>(appliedCommands.upTo(entry.index()));
+        List<AppliedCommands.Entry> entries = new ArrayList<>(appliedCommands.before(entry.position()));
         entries.add(entry);
         return replay.firstDifference(entries)
                 .map(found -> divergence(found, ""))
@@ -69,8 +79,8 @@ final class Diagnoser<M extends StateMachine> {
                 .withCause(entry.reply().cause());
     }
 
-    /** Diagnoses different states in state machines that applied the same commands up to this index. */
-    UserFault onDifferentStates(long index, boolean restored, String difference) {
+    /** Diagnoses different states in state machines that applied the same commands up to this position. */
+    UserFault onDifferentStates(Position position, boolean restored, String difference) {
         Optional<Difference> initial = replay.initialDifference();
         if (initial.isPresent()) {
             return UserFault.of(
@@ -80,11 +90,11 @@ final class Diagnoser<M extends StateMachine> {
                             + ". The value that .state(...) returns needs equals, and must not contain anything"
                             + " that is specific to one instance");
         }
-        return replay.firstDifference(appliedCommands.upTo(index))
-                .map(found -> divergence(found, "; the run first revealed it after index " + index + ": " + difference))
+        return replay.firstDifference(appliedCommands.upTo(position))
+                .map(found -> divergence(found, "; the run first revealed it after " + position + ": " + difference))
                 .orElseGet(() -> UserFault.of(
                         restored ? Kind.SNAPSHOT : Kind.STATE,
-                        "the results of all commands up to index " + index + " are equal and the states are not: "
+                        "the results of all commands up to " + position + " are equal and the states are not: "
                                 + difference
                                 + ". New state machines to which the same commands were applied do not differ, so "
                                 + (restored
@@ -92,30 +102,18 @@ final class Diagnoser<M extends StateMachine> {
                                         : "the first diverging command is unknown")));
     }
 
-    /** Reports a query that returned a wrong result. */
-    UserFault onDifferentRead(long index, String difference) {
-        return appliedCommands
-                .at(index)
-                .map(entry -> at(Kind.READ, entry, difference))
-                .orElseGet(() -> UserFault.of(Kind.READ, difference));
-    }
-
     /** Reports a result array that was modified after it had been returned. */
     UserFault onChangedResult(CheckedMachine<M> machine) {
         String difference = "the state machine of " + machine
                 + " has changed an array that it had returned as a result; the proposer would get the changed one";
-        return appliedCommands
-                .at(machine.lastIndex())
-                .map(entry -> at(Kind.EXCEPTION, entry, difference))
-                .orElseGet(() -> UserFault.of(Kind.EXCEPTION, difference));
+        return at(Kind.EXCEPTION, Position.ofCommand(machine.position().index()), difference);
     }
 
     /** Reports a state that could not be captured, written or restored. */
     UserFault onFailure(CheckedMachine<M> machine, String operation, Throwable failure) {
         return UserFault.of(
                         Kind.SNAPSHOT,
-                        "the state machine of " + machine + " threw " + failure + " in " + operation + ", after index "
-                                + machine.lastIndex())
+                        "the state machine of " + machine + " threw " + failure + " in " + operation + ", after " + machine.position())
                 .withCause(failure);
     }
 
@@ -126,11 +124,11 @@ final class Diagnoser<M extends StateMachine> {
             return;
         }
         M fresh = machines.create();
-        appliedCommands.upTo(machine.lastIndex()).forEach(entry -> Reply.of(fresh, entry.command()));
+        appliedCommands.upTo(machine.position()).forEach(entry -> entry.replayOn(fresh));
         Object expected = machines.stateOf(fresh).orElseThrow();
         if (!Objects.deepEquals(expected, state.get())) {
             throw onDifferentStates(
-                    machine.lastIndex(),
+                    machine.position(),
                     /* restored= */ true,
                     machine + " holds " + MachineFactory.format(state.get())
                             + ", but a new state machine that applied the same commands holds "

@@ -56,7 +56,7 @@ final class Replay<M extends StateMachine> {
     private Optional<Difference> compareResults(AppliedCommands.Entry entry, List<M> replicas) {
         Optional<Difference> found = Optional.empty();
         for (M machine : replicas) { // every replica applies the command, even after a difference was found
-            Reply reply = Reply.of(machine, entry.command());
+            Reply reply = entry.replayOn(machine);
             if (found.isEmpty() && !reply.equals(entry.reply())) {
                 found = Optional.of(new Difference(
                         Optional.of(entry),

@@ -3,6 +3,7 @@ package io.balsa.raft.testkit.workload;
 import io.balsa.raft.BatchStateMachine;
 import io.balsa.raft.Command;
 import io.balsa.raft.StateMachine;
+import io.balsa.raft.TimedStateMachine;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
@@ -28,6 +29,17 @@ final class Reply {
             byte[] result = machine.apply(command);
             Transactions.commit(machine);
             return returning(result);
+        } catch (Exception | AssertionError | StackOverflowError | LinkageError e) {
+            return new Reply(new byte[0], "threw " + e, e);
+        }
+    }
+
+    /** Advances the time of a {@link TimedStateMachine}, and captures any exception. */
+    static Reply ofAdvance(StateMachine machine, long now) {
+        try {
+            ((TimedStateMachine) machine).advance(now);
+            Transactions.commit(machine);
+            return returning(new byte[0]);
         } catch (Exception | AssertionError | StackOverflowError | LinkageError e) {
             return new Reply(new byte[0], "threw " + e, e);
         }

@@ -40,6 +40,11 @@ public final class UserFault extends Violation {
         return new UserFault(kind, index, command, detail);
     }
 
+    /** A fault that the user's own clients found or caused. */
+    public static UserFault ofClient(String detail, @Nullable Throwable cause) {
+        return of(Kind.CLIENT, detail).withCause(cause);
+    }
+
     /** Returns this fault with an exception as its cause. */
     UserFault withCause(@Nullable Throwable cause) {
         if (cause != null) {

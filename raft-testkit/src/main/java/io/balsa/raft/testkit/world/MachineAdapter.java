@@ -5,11 +5,13 @@ import io.balsa.raft.Command;
 import io.balsa.raft.DurableStateMachine;
 import io.balsa.raft.FileCapture;
 import io.balsa.raft.FileSnapshots;
+import io.balsa.raft.QueryHandler;
 import io.balsa.raft.RecordChanges;
 import io.balsa.raft.RecordSink;
 import io.balsa.raft.SnapshotFiles;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
+import io.balsa.raft.TimedStateMachine;
 import io.balsa.raft.testkit.coverage.Counter;
 import io.balsa.raft.testkit.coverage.Coverage;
 import java.io.IOException;
@@ -63,9 +65,29 @@ public record MachineAdapter(
         }
     }
 
-    private interface Base extends StateMachine {
+    private interface Base extends TimedStateMachine, QueryHandler {
 
         MachineAdapter adapter();
+
+        @Override
+        default boolean usesTime() {
+            return adapter().machine instanceof TimedStateMachine timed && timed.usesTime();
+        }
+
+        @Override
+        default long nextDeadline() {
+            return ((TimedStateMachine) adapter().machine).nextDeadline();
+        }
+
+        @Override
+        default void advance(long now) {
+            ((TimedStateMachine) adapter().beginWrite()).advance(now);
+        }
+
+        @Override
+        default byte[] query(byte[] query) {
+            return ((QueryHandler) adapter().machine).query(query);
+        }
 
         @Override
         default byte[] apply(Command command) {
