@@ -1,5 +1,7 @@
 package io.balsa.raft.testkit.cli;
 
+import io.balsa.raft.testkit.cluster.ClusterRun;
+import io.balsa.raft.testkit.plan.Plan;
 import io.balsa.raft.testkit.sweep.Failure;
 import io.balsa.raft.testkit.sweep.Sweep;
 import io.balsa.raft.testkit.sweep.SweepResult;
@@ -51,6 +53,9 @@ final class SweepCommand implements Callable<Integer> {
     @Option(names = "--hosts", description = "Simulate multi-group hosts instead of standalone nodes.")
     private boolean hosts;
 
+    @Option(names = "--timed", description = "Run only the seeds with timed state machines, which is every seventh.")
+    private boolean timed;
+
     @ParentCommand
     @SuppressWarnings("NullAway.Init") // set by picocli
     private TestkitMain program;
@@ -73,17 +78,20 @@ final class SweepCommand implements Callable<Integer> {
                 minutes.map(TimeUnit.MINUTES::toNanos).orElse(Long.MAX_VALUE));
         out.printf(
                 "%d seeds from %d on, on %d threads (sweep --from %d --count %d%s)%n",
-                count, first, threads, first, count, hosts ? " --hosts" : "");
+                count, first, threads, first, count, (hosts ? " --hosts" : "") + (timed ? " --timed" : ""));
         out.println(VersionInfo.line());
         out.flush();
         Progress progress = new Progress(spec.commandLine().getErr(), count);
         Sweep.Listener listener = listener(out, progress);
-        Sweep.Engine hostEngine = seed ->
-                program.hostRunFactory.newRun().apply(seed, Optional.empty()).run();
-        SweepResult result = (hosts ? new Sweep(request, hostEngine, listener) : new Sweep(request, listener)).run();
+        Sweep.Engine engine = seed -> run(timed ? Plan.timedSeed(first, seed - first) : seed);
+        SweepResult result = new Sweep(request, engine, listener).run();
         progress.clear();
         report(out, result);
         return result.verdict().exitCode();
+    }
+
+    private RunResult run(long seed) {
+        return hosts ? program.hostRunFactory.newRun().apply(seed, Optional.empty()).run() : new ClusterRun(seed).run();
     }
 
     private Sweep.Listener listener(PrintWriter out, Progress progress) {

@@ -52,6 +52,8 @@ public final class ClusterRun {
     private final MembershipTracker tracker;
     private final Nemesis nemesis;
     private final Operator operator;
+    private final TimerClient timerClient;
+    private final TimeRollout rollout;
     private int fullCheckEvery = FULL_CHECK_INTERVAL; // in events; most checks run after every event
     private Optional<Violation> violationWhileBlocked = Optional.empty();
     private Optional<UserClients> userClients = Optional.empty();
@@ -96,6 +98,8 @@ public final class ClusterRun {
         for (int i = 1; i <= plan.timing().clients(); i++) {
             clients.add(new SimulatedClient(world, decisions, workload, servers, i));
         }
+        timerClient = new TimerClient(this);
+        rollout = new TimeRollout(this);
         nemesis.floodWith(
                 (server, draws) -> clients.get(draws.nextInt(clients.size())).flood(server, draws));
     }
@@ -114,6 +118,9 @@ public final class ClusterRun {
     /** Runs the checks that need the whole cluster, once it has recovered from the faults. */
     void checkRecovered() {
         userClients.ifPresent(UserClients::finish);
+        if (plan.has(Trait.TIMED)) {
+            new DeadlineChecks(this, timerClient).run(rollout);
+        }
     }
 
     /** Runs until the end or the first violation. */
@@ -196,6 +203,10 @@ public final class ClusterRun {
         operator.start(decisions.adminActions());
         if (plan.has(Trait.VALIDATOR)) {
             new InvalidCommands(this).start();
+        }
+        if (plan.has(Trait.TIMED)) {
+            timerClient.start();
+            rollout.start();
         }
         long end = plan.timing().chaosNanos();
         if (plan.timing().quietTail()) { // the clients pause for the last third of the chaos phase

@@ -1,6 +1,6 @@
 package io.balsa.raft.testkit.cluster;
 
-/** Unwinds a thread whose process crashed while it was blocked on its disk. */
+/** Unwinds a thread whose process crashed while it was blocked on its disk or paused. */
 final class ProcessCrashed extends RuntimeException {
 
     private static final long serialVersionUID = 1;

@@ -1,5 +1,6 @@
 package io.balsa.raft.testkit.cluster;
 
+import io.balsa.raft.StateMachine;
 import io.balsa.raft.cluster.RaftRole;
 import io.balsa.raft.core.Input;
 import io.balsa.raft.core.Notice;
@@ -22,10 +23,12 @@ import io.balsa.raft.testkit.coverage.Coverage;
 import io.balsa.raft.testkit.coverage.CoverageWatch;
 import io.balsa.raft.testkit.oracle.FullReplay;
 import io.balsa.raft.testkit.oracle.SafetyOracle;
+import io.balsa.raft.testkit.oracle.TimePace;
 import io.balsa.raft.testkit.oracle.Violation;
 import io.balsa.raft.testkit.plan.Fault;
 import io.balsa.raft.testkit.plan.Plan;
 import io.balsa.raft.testkit.plan.Trait;
+import io.balsa.raft.testkit.workload.Timers;
 import io.balsa.raft.testkit.world.Cut;
 import io.balsa.raft.testkit.world.SimulatedNetwork;
 import io.balsa.raft.testkit.world.Trace;
@@ -164,6 +167,11 @@ final class RunObserver implements SimulatedNetwork.Watcher {
         }
     }
 
+    /** Wraps a state machine in timers that report to the oracle. */
+    Timers withTimers(StateMachine machine) {
+        return new Timers(machine, oracle.time(), world::nowNanos, plan.driftPpm(), coverage);
+    }
+
     Probe probeOf(SimulatedServer server) {
         return new ServerProbe(server);
     }
@@ -219,6 +227,7 @@ final class RunObserver implements SimulatedNetwork.Watcher {
     private final class ServerProbe implements Probe {
 
         private final SimulatedServer server;
+        private final TimePace pace = new TimePace();
 
         ServerProbe(SimulatedServer server) {
             this.server = server;
@@ -226,6 +235,10 @@ final class RunObserver implements SimulatedNetwork.Watcher {
 
         @Override
         public void onStep(RaftCore core, Input input) {
+            if (input instanceof Input.TimePassed) {
+                server.onClockRead();
+            }
+            pace.onStep(core, input, server.nanoTime());
             oracle.onStep(server.id(), core, input);
             counters.onStep(server.id(), core, input);
         }

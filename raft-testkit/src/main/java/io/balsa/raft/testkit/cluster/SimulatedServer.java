@@ -26,6 +26,7 @@ import io.balsa.raft.testkit.oracle.Violation;
 import io.balsa.raft.testkit.plan.Fault;
 import io.balsa.raft.testkit.plan.Plan;
 import io.balsa.raft.testkit.plan.Trait;
+import io.balsa.raft.testkit.workload.Timers;
 import io.balsa.raft.testkit.workload.Workload;
 import io.balsa.raft.testkit.world.MachineAdapter;
 import io.balsa.raft.testkit.world.ServerClock;
@@ -89,6 +90,10 @@ final class SimulatedServer extends SimulatedProcess {
     private @Nullable NodeRuntime node;
     private @Nullable StateMachine machine;
     private @Nullable FileStorage fileStorage;
+    private @Nullable Timers timers;
+    private @Nullable Runnable cyclePause;
+    private SupportedLevels installedLevels = SupportedLevels.DEFAULT;
+    private SupportedLevels runningLevels = installedLevels;
     private LogPosition newestSnapshot = LogPosition.ZERO;
     private long stallNanos;
     private long syncStallNanos;
@@ -243,6 +248,21 @@ final class SimulatedServer extends SimulatedProcess {
         return Optional.ofNullable(machine);
     }
 
+    /** The timers of the current incarnation, if the run is timed. */
+    Optional<Timers> timers() {
+        return Optional.ofNullable(timers);
+    }
+
+    /** Sets the levels that it supports from its next start on. */
+    void install(SupportedLevels levels) {
+        installedLevels = levels;
+    }
+
+    /** The levels that its latest incarnation supports. */
+    SupportedLevels runningLevels() {
+        return runningLevels;
+    }
+
     /** Whether {@link #start} is running. */
     boolean isStarting() {
         return starting;
@@ -287,11 +307,13 @@ final class SimulatedServer extends SimulatedProcess {
                 .scrubBytesPerSecond(setup.plan.faults().contains(Fault.BIT_ROT) ? SCRUB_BYTES_PER_SECOND : 0)
                 .build();
         StateMachine newMachine = setup.workload.machine(number);
+        timers = setup.plan.has(Trait.TIMED) ? setup.observer.withTimers(newMachine) : null;
+        runningLevels = installedLevels;
         NodeParts parts = new NodeParts(
                 "simulated",
                 id,
                 initialMembership,
-                adapt(newMachine),
+                adapt(timers == null ? newMachine : timers),
                 new ObservedStorage(storage, this, setup.observer, setup.coverage),
                 setup.network.transport(),
                 setup.plan.config(),
@@ -305,7 +327,7 @@ final class SimulatedServer extends SimulatedProcess {
                                 : InvalidCommands.validators(setup.plan, number),
                         database.contents.takeRebuildRequest()));
         NodeRuntime started = new NodeRuntime(
-                parts, new Seams(clock, ownDraws, scheduler, setup.observer.probeOf(this)), SupportedLevels.DEFAULT);
+                parts, new Seams(clock, ownDraws, scheduler, setup.observer.probeOf(this)), runningLevels);
         fileStorage = storage;
         node = started;
         machine = newMachine;
@@ -388,6 +410,34 @@ final class SimulatedServer extends SimulatedProcess {
         long nanos = stalled ? syncStallNanos : draws.logUniform(100_000, 30_000_000);
         syncStallNanos = 0;
         stalledUntilNanos = Math.max(stalledUntilNanos, setup.world.nowNanos() + nanos);
+        block(current, nanos);
+    }
+
+    /** Pauses the process in its next consensus cycle, after it has read the clock. The pause begins with {@code onPause}. */
+    void pauseInNextCycle(long nanos, Runnable onPause) {
+        NodeRuntime current = node;
+        if (current != null) {
+            cyclePause = () -> {
+                setup.world.log(this, () -> "pauses for " + nanos / 1e9 + " s inside a duty cycle");
+                onPause.run();
+                pause(nanos);
+                setup.world.in(nanos, () -> {});
+                block(current, nanos);
+            };
+        }
+    }
+
+    /** Called by the consensus agent when it has read the clock. */
+    void onClockRead() {
+        Runnable pause = cyclePause;
+        if (pause != null && !closing && !syncing && !starting && !failed) {
+            cyclePause = null;
+            pause.run();
+        }
+    }
+
+    /** Blocks the calling agent while other events run. */
+    private void block(NodeRuntime current, long nanos) {
         syncing = true;
         try {
             setup.runWhileBlocked.accept(nanos);
@@ -404,7 +454,7 @@ final class SimulatedServer extends SimulatedProcess {
         return setup.world.nowNanos() < stalledUntilNanos;
     }
 
-    /** Whether one of its threads is blocked on the disk. */
+    /** Whether one of its threads is blocked on the disk, or paused inside a duty cycle. */
     boolean isSyncing() {
         return syncing;
     }
@@ -418,6 +468,8 @@ final class SimulatedServer extends SimulatedProcess {
         }
         node = null;
         machine = null;
+        timers = null;
+        cyclePause = null;
         stallNanos = 0;
         syncStallNanos = 0;
         stalledUntilNanos = 0;
@@ -435,6 +487,7 @@ final class SimulatedServer extends SimulatedProcess {
 
     /** Resumes a paused process. */
     void resume() {
+        cyclePause = null;
         stallNanos = 0;
         syncStallNanos = 0;
         endPause();

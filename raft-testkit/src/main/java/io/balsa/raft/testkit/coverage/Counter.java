@@ -235,6 +235,18 @@ public enum Counter {
     INVALID_REFUSED("invalid commands refused locally", 1_000),
     /** The leader refused a command that a follower had accepted. */
     INVALID_FORWARDED("invalid commands refused after forwarding", 100),
+    /** A state machine expired a timer. */
+    TIMERS_EXPIRED("timers expired", 10_000),
+    /** A server paused between reading its clock and taking its batch, and a command arrived meanwhile. */
+    PAUSES_IN_CYCLES("pauses inside duty cycles", 500),
+    /** A node refused a client's time entry. */
+    FORGED_TIME_REFUSED("time entries of clients refused", 200),
+    /** A cluster whose servers had lacked the level of log time activated it. */
+    TIME_ACTIVATED("log time activated after an upgrade", 30),
+    /** A deadline passed on time without client traffic. */
+    IDLE_DEADLINES("deadlines passed in an idle cluster", 60),
+    /** A deadline passed without client traffic, although the leader changed every few seconds. */
+    DEADLINES_ACROSS_ELECTIONS("deadlines passed across elections", 40),
     /** After the faults had ended, a minority of the voters was stopped and the others served (L8). */
     MINORITIES_STOPPED("minorities stopped after recovery", 500),
     /** A minority of the voters was stopped as soon as all nodes reported clean health, and the others served (L9). */

@@ -10,6 +10,7 @@ import io.balsa.raft.testkit.Draws;
 import io.balsa.raft.testkit.coverage.HostCounter;
 import io.balsa.raft.testkit.oracle.FullReplay;
 import io.balsa.raft.testkit.oracle.SafetyOracle;
+import io.balsa.raft.testkit.plan.Plan;
 import io.balsa.raft.testkit.plan.Trait;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -44,6 +45,10 @@ final class GroupApplication {
             if (draws.chance(trait == Trait.DURABLE ? 0.4 : 0.2)) {
                 traits.add(trait);
             }
+        }
+        long seed = cluster.plan.seed();
+        if (Plan.isTimed(seed) && (group.id == 1 || Draws.stream(seed, "timed group " + group.id).nextBoolean())) {
+            traits.add(Trait.TIMED);
         }
         // Snapshots stay small if the transfer rate is limited, because a large one would exceed every deadline.
         boolean large = cluster.plan.config().snapshots().bytesPerSecond() == 0 && draws.chance(0.2);
@@ -93,7 +98,10 @@ final class GroupApplication {
         listeners.add(listener);
     }
 
-    /** Once faults have ended, every repair must end (G6), and every listener must learn its replica's role (E2). */
+    /**
+     * Once faults have ended, every repair must end (G6), every listener must learn its replica's role (E2), and every
+     * deadline must pass (T3).
+     */
     void awaitSettled() {
         cluster.await(
                 "G6",
@@ -105,6 +113,7 @@ final class GroupApplication {
                 "the leadership listeners of " + group + " to match the roles",
                 MAX_WAIT,
                 () -> listeners.stream().allMatch(CheckedListener::matchesRole));
+        group.timers.awaitExpiry();
         listeners.removeIf(CheckedListener::isFinished);
     }
 }

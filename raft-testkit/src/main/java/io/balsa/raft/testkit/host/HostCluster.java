@@ -160,6 +160,6 @@ final class HostCluster {
     }
 
     boolean isSettled() {
-        return groups.stream().allMatch(group -> group.hasAllVoters() && group.isQuiescentOn(hosts));
+        return groups.stream().allMatch(group -> group.hasAllVoters() && group.isQuiescentOn(hosts) && group.timers.haveExpired());
     }
 }

@@ -68,6 +68,7 @@ public final class HostRun {
     private void runEpisodes() {
         List<Episode> choices = new ArrayList<>(ServerEpisodes.all(cluster));
         choices.addAll(ClientEpisodes.all(cluster));
+        choices.addAll(GroupTimers.episodes(cluster));
         for (; episodes < EPISODES; episodes++) {
             Episode episode = cluster.pick(choices);
             begin(episode.name());

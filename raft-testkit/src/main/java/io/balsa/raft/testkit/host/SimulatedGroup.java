@@ -36,6 +36,7 @@ final class SimulatedGroup {
 
     final int id;
     final GroupApplication application;
+    final GroupTimers timers;
     final CounterHistory clientHistory = new CounterHistory();
 
     /** Replaced when a restore or a new bootstrap starts another history. */
@@ -52,6 +53,7 @@ final class SimulatedGroup {
         this.hosts = hosts;
         oracle = newOracle();
         application = new GroupApplication(cluster, this);
+        timers = new GroupTimers(cluster, this);
     }
 
     private SafetyOracle newOracle() {
@@ -198,9 +200,16 @@ final class SimulatedGroup {
     }
 
     CompletableFuture<?> write(SimulatedReplica replica, int bytes) {
+        byte[] payload = new byte[bytes];
+        timers.sometimesAddTo(payload);
+        return write(replica, payload);
+    }
+
+    /** Proposes this payload, after overwriting its first bytes with the id of a new command. */
+    CompletableFuture<?> write(SimulatedReplica replica, byte[] payload) {
         long command = clientHistory.newCommand();
         CompletableFuture<Applied> result =
-                replica.node.propose(ByteBuffer.allocate(bytes).putLong(command).array());
+                replica.node.propose(ByteBuffer.wrap(payload).putLong(command).array());
         checkWrite(command, result);
         cluster.clients.onTraffic(this);
         return result;

@@ -22,7 +22,6 @@ import io.balsa.raft.runtime.agent.AgentScheduler;
 import io.balsa.raft.runtime.agent.NodeParts;
 import io.balsa.raft.runtime.agent.Probe;
 import io.balsa.raft.runtime.agent.Seams;
-import io.balsa.raft.session.SessionRequest;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.LogPosition;
@@ -33,7 +32,10 @@ import io.balsa.raft.testkit.Draws;
 import io.balsa.raft.testkit.coverage.Counter;
 import io.balsa.raft.testkit.coverage.HostCounter;
 import io.balsa.raft.testkit.oracle.SafetyOracle;
+import io.balsa.raft.testkit.oracle.TimeEntries;
+import io.balsa.raft.testkit.oracle.TimePace;
 import io.balsa.raft.testkit.plan.Trait;
+import io.balsa.raft.testkit.workload.Timers;
 import io.balsa.raft.testkit.world.ForwardingStorage;
 import io.balsa.raft.testkit.world.MachineAdapter;
 import io.balsa.raft.testkit.world.SimulatedCheckpoints;
@@ -58,12 +60,15 @@ final class SimulatedReplica implements Probe {
     final NodeRuntime node;
     final BlockingPoint syncBlockingPoint = new BlockingPoint();
     final BlockingPoint applyBlockingPoint = new BlockingPoint();
+    final BlockingPoint cycleBlockingPoint = new BlockingPoint(); // after the consensus agent has read the clock
     private final HostCluster cluster;
     private final SimulatedGroup group;
     private final SafetyOracle oracle;
     private final NodeId id;
     private final Seams seams;
     private final CounterMachine machine;
+    private final Optional<Timers> timers;
+    private final TimePace pace = new TimePace();
     private final Optional<SimulatedDatabase.Connection> database;
     private boolean running;
     private boolean quiescent;
@@ -91,13 +96,17 @@ final class SimulatedReplica implements Probe {
         oracle = group.oracle;
         id = host.member.id();
         machine = new CounterMachine(group, applyBlockingPoint);
+        timers = group.application.has(Trait.TIMED)
+                ? Optional.of(new Timers(machine, oracle.time(), cluster.world::nowNanos, cluster.plan.driftPpm(), cluster.coverage))
+                : Optional.empty();
+        StateMachine outermost = timers.isPresent() ? timers.get() : machine;
         boolean durable = group.application.has(Trait.DURABLE);
-        database = durable ? Optional.of(host.database(group).connect(machine)) : Optional.empty();
+        database = durable ? Optional.of(host.database(group).connect(outermost)) : Optional.empty();
         NodeParts parts = new NodeParts(
                 NodeIdentity.groupName(SimulatedHost.CLUSTER, group.id),
                 id,
                 initial,
-                adaptedStateMachine(),
+                adapt(outermost),
                 new ObservedStorage(storage),
                 transport,
                 cluster.plan.config(),
@@ -123,11 +132,11 @@ final class SimulatedReplica implements Probe {
         registration = register(listener);
     }
 
-    private StateMachine adaptedStateMachine() {
+    private StateMachine adapt(StateMachine outermost) {
         Optional<SimulatedCheckpoints> checkpoints =
                 group.application.has(Trait.FILE_SNAPSHOTS) ? Optional.of(host.checkpoints(group)) : Optional.empty();
         MachineAdapter adapter =
-                new MachineAdapter(machine, () -> oracle.onCaptured(id), database, checkpoints, cluster.coverage);
+                new MachineAdapter(outermost, () -> oracle.onCaptured(id), database, checkpoints, cluster.coverage);
         return group.application.has(Trait.BATCH_APPLY) ? adapter.batched() : adapter.unbatched();
     }
 
@@ -207,6 +216,10 @@ final class SimulatedReplica implements Probe {
         return machine.count();
     }
 
+    boolean hasDeadline() {
+        return timers.filter(own -> own.nextDeadline() != Timers.NO_DEADLINE).isPresent();
+    }
+
     int level() {
         return machine.level();
     }
@@ -242,6 +255,10 @@ final class SimulatedReplica implements Probe {
         if (failing) {
             throw new InjectedFailure();
         }
+        if (input instanceof Input.TimePassed) {
+            cycleBlockingPoint.reach();
+        }
+        pace.onStep(core, input, seams.clock().nanoTime());
         oracle.onStep(id, core, input);
         if (input instanceof Input.FromHost fromHost) {
             cluster.world.log(this, input::toString);
@@ -277,15 +294,10 @@ final class SimulatedReplica implements Probe {
         }
         oracle.onReady(id, core, ready);
         Runnable action = onActivation;
-        if (action != null && ready.entries().stream().anyMatch(SimulatedReplica::isActivation)) {
+        if (action != null && ready.entries().stream().anyMatch(run -> TimeEntries.isActivation(run, run.lastIndex()))) {
             onActivation = null;
             action.run();
         }
-    }
-
-    /** An activation of a feature level is a session entry with a later format version than client requests have. */
-    private static boolean isActivation(EntryRun run) {
-        return run.kind() == EntryKind.SESSION && SessionRequest.hasLaterVersion(run.payload(run.firstIndex()));
     }
 
     @Override

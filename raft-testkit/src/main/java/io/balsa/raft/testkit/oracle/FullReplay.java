@@ -6,7 +6,6 @@ import io.balsa.raft.divergence.RollingHash;
 import io.balsa.raft.runtime.state.RecordJournal;
 import io.balsa.raft.session.SessionAnswer;
 import io.balsa.raft.session.SessionLimits;
-import io.balsa.raft.session.SessionRequest;
 import io.balsa.raft.session.SessionScope;
 import io.balsa.raft.session.SessionTable;
 import io.balsa.raft.storage.EntryKind;
@@ -28,7 +27,7 @@ import java.util.Map;
 public final class FullReplay {
 
     private record State(
-            long term, long hash, long membershipIndex, ByteBuffer groupState, ByteBuffer sessions, long lastCommand) {}
+            long term, long hash, long membershipIndex, ByteBuffer groupState, ByteBuffer sessions, long lastCommand, long time) {}
 
     private final boolean isHashed;
     private final SessionTable table = new SessionTable();
@@ -36,6 +35,7 @@ public final class FullReplay {
     private long hash = RollingHash.START;
     private long membershipIndex;
     private long lastCommand;
+    private long time;
     private ByteBuffer groupState = ByteBuffer.allocate(0);
     private ByteBuffer sessions = encodeSessions();
 
@@ -54,10 +54,11 @@ public final class FullReplay {
         if (index != states.size() + 1L) {
             return;
         }
-        boolean isSessionEntry = run.kind() == EntryKind.SESSION;
-        if (index == 1 || (isSessionEntry && SessionRequest.hasLaterVersion(run.payload(index)))) {
+        if (index == 1 || TimeEntries.isActivation(run, index)) {
             groupState = run.payload(index); // see GroupStates
-        } else if (isSessionEntry) {
+        } else if (TimeEntries.isAt(run, index)) {
+            time = TimeEntries.timeAfter(time, TimeEntries.elapsedMillis(run.payload(index)));
+        } else if (run.kind() == EntryKind.SESSION) {
             SessionScope scope =
                     new SessionScope(GroupStates.libraryLevel(groupState), GroupStates.historyId(groupState));
             table.apply(scope, index, run.term(), run.payload(index), command -> {
@@ -72,7 +73,7 @@ public final class FullReplay {
         }
         hash = RollingHash.next(
                 hash, index, run.kind().code(), run.payload(index).order(RollingHash.ORDER), result);
-        states.add(new State(run.term(), isHashed ? hash : 0, membershipIndex, groupState, sessions, lastCommand));
+        states.add(new State(run.term(), isHashed ? hash : 0, membershipIndex, groupState, sessions, lastCommand, time));
     }
 
     private ByteBuffer encodeSessions() {
@@ -107,7 +108,13 @@ public final class FullReplay {
         require(saved.getLong() == expected.membershipIndex, database, "membership");
         int groupBytes = Math.min(expected.groupState.remaining(), saved.remaining());
         require(saved.slice(saved.position(), groupBytes).equals(expected.groupState), database, "feature levels");
-        require(saved.position(saved.position() + groupBytes).equals(expected.sessions), database, "sessions");
+        saved.position(saved.position() + groupBytes);
+        if (expected.time > 0) { // it follows the sessions
+            int timeAt = saved.limit() - Long.BYTES;
+            require(timeAt >= saved.position() && saved.getLong(timeAt) == expected.time, database, "log time");
+            saved.limit(timeAt);
+        }
+        require(saved.equals(expected.sessions), database, "sessions");
     }
 
     private static void require(boolean equal, String database, String part) {

@@ -50,6 +50,7 @@ public final class SafetyOracle {
     private final CommitRules commits;
     private final ReadIndexRules reads;
     private final SessionRules sessions = new SessionRules();
+    private final TimeRules time;
     private final Set<Transfer> transfers = new HashSet<>(); // never iterated
 
     /** A leadership transfer to this server. */
@@ -72,6 +73,7 @@ public final class SafetyOracle {
         fullCheck = new FullCheck(servers, committedLog);
         commits = new CommitRules(committedLog, termLeaders, fullCheck);
         reads = new ReadIndexRules(committedLog);
+        time = new TimeRules(committedLog);
     }
 
     /**
@@ -85,6 +87,7 @@ public final class SafetyOracle {
             fork.knownEntries.recordOrMatch(at, committedLog.termAt(at), committedLog.hashAt(at));
         }
         fork.sessions.copyPrefixOf(sessions, committedLog.termAt(1), index);
+        fork.time.copyPrefixOf(time, index);
         return fork;
     }
 
@@ -116,6 +119,11 @@ public final class SafetyOracle {
     /** Index of the last entry that is known to be committed. */
     public long committed() {
         return committedLog.size();
+    }
+
+    /** The checks of log time, which the state machines call. */
+    public TimeRules time() {
+        return time;
     }
 
     /** The number of leaders elected so far. */
@@ -281,6 +289,7 @@ public final class SafetyOracle {
         } else if (ready.commitIndex() < view.commitIndex) {
             throw new Violation("D1", id + " lowers its commit index from " + view.commitIndex);
         }
+        ready.entries().forEach(time::onAppended);
         MembershipRules.checkRole(view, ready, wasVoter, isNewRole);
         view.windows.onReady(id, ready, view.electorate().membership());
         view.transfers.onReady(ready, staysLeader, lastBefore);

@@ -122,7 +122,7 @@ final class SessionRules implements SessionRequest.Handler<SessionAnswer> {
 
     /** Checks the result that a server returned for this entry. */
     void onApplied(EntryRun run, long at, byte[] answer) {
-        if (run.kind() != EntryKind.SESSION || at <= index) {
+        if (run.kind() != EntryKind.SESSION || at <= index || TimeEntries.isAt(run, at)) {
             return;
         }
         entries.put(at, new Entry(run, answer));

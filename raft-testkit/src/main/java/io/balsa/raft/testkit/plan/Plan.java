@@ -58,6 +58,8 @@ public record Plan(
     private static final long SECOND = 1_000_000_000L;
     private static final Set<Fault> MILD_FAULTS =
             EnumSet.of(Fault.CRASH, Fault.RESTART, Fault.FALSE_ALARM, Fault.FALSE_DEATH);
+    private static final int TIMED_ONE_IN = 7;
+    private static final int TIMED_REMAINDER = 3;
     private static final int MAX_DRIFT_PPM_WITH_LEASES = 40_000;
 
     /** Puts the faults in enum order, because the schedule is drawn from this set. */
@@ -68,7 +70,22 @@ public record Plan(
 
     /** The options that this seed draws. */
     public static Plan of(long seed) {
-        return draw(seed, traits(seed));
+        Plan plan = draw(seed, traits(seed));
+        Set<Trait> traits = new TreeSet<>(plan.traits);
+        if (isTimed(seed)) {
+            traits.add(Trait.TIMED);
+        }
+        return plan.withTraits(traits);
+    }
+
+    /** Whether this seed runs timed state machines. That is not drawn, so that a sweep can step through such seeds. */
+    public static boolean isTimed(long seed) {
+        return timedSeed(seed, 0) == seed;
+    }
+
+    /** The timed seed with this number, counted from 0, among the seeds that start at {@code from}. */
+    public static long timedSeed(long from, long number) {
+        return from + Math.floorMod(TIMED_REMAINDER - from, TIMED_ONE_IN) + number * TIMED_ONE_IN;
     }
 
     /** The options that this seed draws, without any optional feature ({@link Trait}). */
@@ -105,7 +122,7 @@ public record Plan(
         Set<Trait> traits = EnumSet.noneOf(Trait.class);
         if (draws.chance(0.2)) {
             for (Trait trait : Trait.values()) {
-                if (draws.chance(trait == Trait.DURABLE ? 0.75 : 0.5)) {
+                if (trait != Trait.TIMED && draws.chance(trait == Trait.DURABLE ? 0.75 : 0.5)) {
                     traits.add(trait);
                 }
             }
