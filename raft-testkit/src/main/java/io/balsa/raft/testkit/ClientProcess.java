@@ -9,7 +9,7 @@ import java.time.Duration;
  *
  * <p>The channel behaves like that of a remote client. It looks for a server, and repeats a command only if it was
  * certainly not applied. Requests and replies are delayed, reordered and lost. A request fails with a
- * {@link io.balsa.raft.RaftException} after five seconds, and a command may still be applied after that.
+ * {@link io.balsa.raft.RaftException} after five seconds, plus the wait of a watch, and a command may still be applied after that.
  */
 public interface ClientProcess extends ServiceChannel {
 

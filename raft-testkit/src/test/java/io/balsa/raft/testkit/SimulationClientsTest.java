@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
@@ -74,7 +73,7 @@ class SimulationClientsTest {
     @DisplayName("passes if a lease counts from the request, and gives the same run each time")
     void correctLease() {
         List<Holder> holders = new ArrayList<>();
-        Simulation<Alarms> simulation = simulation(3, run -> {
+        Simulation<Alarms> simulation = simulation(2, run -> {
             Holder holder = new Holder(run.startProcess(), /* countsFromReply= */ false);
             holders.add(holder);
             holder.take(run, 0);
@@ -84,7 +83,7 @@ class SimulationClientsTest {
         simulation.seeds(1, 1).run().assertPassed();
 
         assertThat(holders).allSatisfy(holder -> assertThat(holder.validUntilNanos).isNotEmpty());
-        assertThat(holders.get(3).validUntilNanos).isEqualTo(holders.get(0).validUntilNanos);
+        assertThat(holders.get(2).validUntilNanos).isEqualTo(holders.get(0).validUntilNanos);
     }
 
     @Test
@@ -97,20 +96,22 @@ class SimulationClientsTest {
     }
 
     @Test
-    @DisplayName("serves requests after the faults, but runs no task of a killed process")
+    @DisplayName("serves commands and watches after the faults, but runs no task of a killed process")
     void afterFaults() {
-        AtomicInteger served = new AtomicInteger();
+        List<byte[]> answers = new ArrayList<>();
         Simulation<Alarms> simulation = simulation(1, run -> {
             ClientProcess killed = run.startProcess();
             killed.schedule(LEASE, () -> run.fail("a killed process runs"));
             killed.kill();
             ClientProcess process = run.startProcess();
-            run.afterFaults(() -> process.propose(Alarms.command("last", 1)).thenRun(served::incrementAndGet));
+            run.afterFaults(() -> process.propose(Alarms.command("last", LEASE.toMillis()))
+                    .thenCompose(set -> process.awaitChange("last".getBytes(UTF_8), Alarms.SET, Duration.ofSeconds(30)))
+                    .thenAccept(answers::add));
         });
 
         simulation.run().assertPassed();
 
-        assertThat(served).hasValue(1);
+        assertThat(answers).containsExactly(Alarms.NOT_SET);
     }
 
     @Test

@@ -235,8 +235,11 @@ final class RunObserver implements SimulatedNetwork.Watcher {
 
         @Override
         public void onStep(RaftCore core, Input input) {
-            if (input instanceof Input.TimePassed) {
+            if (input instanceof Input.TimePassed time) {
                 server.onClockRead();
+                if (server.nanoTime() != time.nowNanos()) {
+                    oracle.onPausedInCycle(server.id(), server.nanoTime());
+                }
             }
             pace.onStep(core, input, server.nanoTime());
             oracle.onStep(server.id(), core, input);

@@ -137,6 +137,17 @@ final class UserProcess implements ClientProcess {
         return new Request<>(node -> node.query(policy, query.clone()), /* changesState= */ false).start(TIMEOUT_NANOS);
     }
 
+    @Override
+    public CompletableFuture<byte[]> awaitChange(byte[] query, byte[] known, Duration maxWait) {
+        Objects.requireNonNull(query, "query");
+        Objects.requireNonNull(known, "known");
+        long waitNanos = UserClients.nanosOf(maxWait);
+        long endNanos = world.nowNanos() + waitNanos;
+        Function<RaftNode, CompletableFuture<byte[]>> call = node -> node.awaitChange(
+                query.clone(), known.clone(), Duration.ofNanos(Math.max(0, endNanos - world.nowNanos())));
+        return new Request<>(call, /* changesState= */ false).start(waitNanos + TIMEOUT_NANOS);
+    }
+
     /** Carries a request or a reply, unless it is lost. */
     private void transmit(Runnable onArrival) {
         long nanos = draws.logUniform(50_000, 5 * MILLISECOND);
@@ -197,11 +208,19 @@ final class UserProcess implements ClientProcess {
         }
 
         private void arrive() {
-            CompletableFuture<T> attempt = pickNode()
-                    .map(call)
-                    .orElseGet(() -> CompletableFuture.failedFuture(new NotLeaderException(Optional.empty())));
-            var unused = attempt.whenComplete((T value, @Nullable Throwable failure) ->
-                    transmit(() -> runWhenAwake(() -> onReply(value, failure))));
+            var unused = attempt()
+                    .whenComplete((T value, @Nullable Throwable failure) ->
+                            transmit(() -> runWhenAwake(() -> onReply(value, failure))));
+        }
+
+        private CompletableFuture<T> attempt() {
+            try {
+                return pickNode()
+                        .map(call)
+                        .orElseGet(() -> CompletableFuture.failedFuture(new NotLeaderException(Optional.empty())));
+            } catch (IllegalArgumentException | UnsupportedOperationException refusal) {
+                return CompletableFuture.failedFuture(refusal);
+            }
         }
 
         private void onReply(T value, @Nullable Throwable failure) {

@@ -255,8 +255,11 @@ final class SimulatedReplica implements Probe {
         if (failing) {
             throw new InjectedFailure();
         }
-        if (input instanceof Input.TimePassed) {
+        if (input instanceof Input.TimePassed time) {
             cycleBlockingPoint.reach();
+            if (seams.clock().nanoTime() != time.nowNanos()) {
+                oracle.onPausedInCycle(id, seams.clock().nanoTime());
+            }
         }
         pace.onStep(core, input, seams.clock().nanoTime());
         oracle.onStep(id, core, input);

@@ -53,7 +53,10 @@ final class ReadIndexRules {
     }
 
     private void onLeaseReady(ServerView view, Ready ready, Notice.LeaseReady read) {
-        if (clocksAreWithinBounds) {
+        // After a pause inside its cycle, the core may offer a lease that has expired. The node must not use it, which
+        // SafetyOracle.onLeaseUsed checks.
+        boolean expiredInPause = view.cyclePauseEndNanos.stream().anyMatch(end -> read.untilNanos() - end <= 0);
+        if (clocksAreWithinBounds && !expiredInPause) {
             requireFreshIndex("R3", view, read.read(), read.index());
         } else {
             view.commitIndexAtRequest.remove(read.read());
@@ -64,7 +67,9 @@ final class ReadIndexRules {
         view.leaseTerm = view.ledTerm;
         if (ready.role() == RaftRole.LEADER) {
             requireOwnCommit(view, ready.term());
-            requireNoLaterLeader(view);
+            if (!expiredInPause) {
+                requireNoLaterLeader(view);
+            }
         }
     }
 

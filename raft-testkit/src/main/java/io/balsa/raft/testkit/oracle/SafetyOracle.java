@@ -24,6 +24,7 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 
 /**
@@ -410,6 +411,11 @@ public final class SafetyOracle {
     /** Checks a lease read at this index, after the node has read the state machine and found its lease still valid. */
     public void onLeaseRead(NodeId id, long index) {
         reads.onLeaseRead(runningView(id, "serves a read"), index);
+    }
+
+    /** The server's clock has this value, but its core is about to step an earlier time: the thread has paused. */
+    public void onPausedInCycle(NodeId id, long nowNanos) {
+        view(id).cyclePauseEndNanos = OptionalLong.of(nowNanos);
     }
 
     /** A lease read returned or threw at this time of the server's own clock: the lease must not have expired (R3). */

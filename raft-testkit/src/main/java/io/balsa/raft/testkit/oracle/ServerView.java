@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -89,6 +90,7 @@ final class ServerView {
     long applied;
     long leaseTerm; // the last term that it had a lease in
     long leaseUntilNanos; // the latest end of a lease of that term, on its own clock
+    OptionalLong cyclePauseEndNanos = OptionalLong.empty(); // on its own clock
 
     ServerView(NodeId id, Optional<RaftConfig> config, CommittedLog committedLog, Membership initialMembership) {
         this.id = id;

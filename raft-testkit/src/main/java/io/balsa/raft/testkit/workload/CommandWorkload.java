@@ -141,7 +141,7 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
                 return deadlines.check(machine.machine(), machine.position(), machine.toString(), machine.isRestored());
             } catch (UserFault fault) {
                 fail(() -> fault);
-                return Long.MAX_VALUE;
+                return deadlines.firstAt(machine.position()); // so that the mismatch causes no further failures
             }
         }
 

@@ -28,6 +28,12 @@ final class Deadlines {
         return machine instanceof TimedStateMachine timed && timed.usesTime();
     }
 
+    /** The deadline that the first state machine reported at this position. */
+    long firstAt(Position position) {
+        Seen known = first.get(position);
+        return known == null ? Long.MAX_VALUE : known.deadline;
+    }
+
     /**
      * Returns the state machine's next deadline.
      *
