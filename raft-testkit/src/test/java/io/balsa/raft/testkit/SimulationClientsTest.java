@@ -39,12 +39,11 @@ class SimulationClientsTest {
         void take(ClientRun run, int number) {
             long sentNanos = process.nanoTime();
             String name = "lease" + number;
-            var unused = process.propose(Alarms.command(name, LEASE.toMillis()))
-                    .thenRun(() -> {
-                        long endNanos = (countsFromReply ? process.nanoTime() : sentNanos) + VALIDITY.toNanos();
-                        validUntilNanos.add(endNanos);
-                        process.schedule(Duration.ofMillis(600), () -> check(run, name, endNanos));
-                    });
+            var unused = process.propose(Alarms.command(name, LEASE.toMillis())).thenRun(() -> {
+                long endNanos = (countsFromReply ? process.nanoTime() : sentNanos) + VALIDITY.toNanos();
+                validUntilNanos.add(endNanos);
+                process.schedule(Duration.ofMillis(600), () -> check(run, name, endNanos));
+            });
             process.schedule(Duration.ofMillis(200), () -> take(run, number + 1));
         }
 
@@ -82,7 +81,8 @@ class SimulationClientsTest {
         simulation.run().assertPassed();
         simulation.seeds(1, 1).run().assertPassed();
 
-        assertThat(holders).allSatisfy(holder -> assertThat(holder.validUntilNanos).isNotEmpty());
+        assertThat(holders)
+                .allSatisfy(holder -> assertThat(holder.validUntilNanos).isNotEmpty());
         assertThat(holders.get(2).validUntilNanos).isEqualTo(holders.get(0).validUntilNanos);
     }
 

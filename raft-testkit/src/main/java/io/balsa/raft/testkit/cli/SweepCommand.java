@@ -91,7 +91,9 @@ final class SweepCommand implements Callable<Integer> {
     }
 
     private RunResult run(long seed) {
-        return hosts ? program.hostRunFactory.newRun().apply(seed, Optional.empty()).run() : new ClusterRun(seed).run();
+        return hosts
+                ? program.hostRunFactory.newRun().apply(seed, Optional.empty()).run()
+                : new ClusterRun(seed).run();
     }
 
     private Sweep.Listener listener(PrintWriter out, Progress progress) {

@@ -91,7 +91,8 @@ final class DeadlineChecks {
         for (long round = 0; round < delayMillis / 1000 + 4; round++) {
             awaitLeader();
             if (run.advanceUntil(passed, draws.between(MIN_TENURE_NANOS, 4 * SECOND))) {
-                run.coverage().count(Counter.DEADLINES_ACROSS_ELECTIONS, run.oracle().leaders() > leaders ? 1 : 0);
+                run.coverage()
+                        .count(Counter.DEADLINES_ACROSS_ELECTIONS, run.oracle().leaders() > leaders ? 1 : 0);
                 return;
             }
             transferLeadership(awaitLeader());
@@ -101,8 +102,8 @@ final class DeadlineChecks {
 
     private void transferLeadership(RaftNode leader) {
         List<NodeId> voters = List.copyOf(leader.status().membership().voters());
-        CompletableFuture<?> transfer =
-                leader.transferLeadership(voters.get(draws.nextInt(voters.size())).value());
+        CompletableFuture<?> transfer = leader.transferLeadership(
+                voters.get(draws.nextInt(voters.size())).value());
         run.advanceUntil(transfer::isDone, boundNanos);
     }
 }

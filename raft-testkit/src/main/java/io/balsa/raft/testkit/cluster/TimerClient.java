@@ -78,7 +78,8 @@ final class TimerClient {
     }
 
     CompletableFuture<Applied> setTimers(RaftNode node, long delayMillis, int count) {
-        byte[] command = ("put " + RegisterWorkload.UNUSED_KEY + " " + Timers.suffix(world.nowNanos(), delayMillis, count))
+        byte[] command = ("put " + RegisterWorkload.UNUSED_KEY + " "
+                        + Timers.suffix(world.nowNanos(), delayMillis, count))
                 .getBytes(StandardCharsets.UTF_8);
         Ledger ledger = run.workload().ledger();
         long minIndex = ledger.propose(command);

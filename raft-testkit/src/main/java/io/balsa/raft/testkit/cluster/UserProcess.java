@@ -248,7 +248,8 @@ final class UserProcess implements ClientProcess {
                 result.completeExceptionally(
                         changesState && outstanding
                                 ? new OutcomeUnknownException("no reply arrived in time")
-                                : new ProposalRefusedException(Reason.TIMED_OUT, "no server served the request in time"));
+                                : new ProposalRefusedException(
+                                        Reason.TIMED_OUT, "no server served the request in time"));
             }
         }
     }

@@ -47,7 +47,9 @@ final class GroupApplication {
             }
         }
         long seed = cluster.plan.seed();
-        if (Plan.isTimed(seed) && (group.id == 1 || Draws.stream(seed, "timed group " + group.id).nextBoolean())) {
+        if (Plan.isTimed(seed)
+                && (group.id == 1
+                        || Draws.stream(seed, "timed group " + group.id).nextBoolean())) {
             traits.add(Trait.TIMED);
         }
         // Snapshots stay small if the transfer rate is limited, because a large one would exceed every deadline.

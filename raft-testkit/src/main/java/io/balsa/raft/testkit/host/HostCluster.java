@@ -160,6 +160,7 @@ final class HostCluster {
     }
 
     boolean isSettled() {
-        return groups.stream().allMatch(group -> group.hasAllVoters() && group.isQuiescentOn(hosts) && group.timers.haveExpired());
+        return groups.stream()
+                .allMatch(group -> group.hasAllVoters() && group.isQuiescentOn(hosts) && group.timers.haveExpired());
     }
 }

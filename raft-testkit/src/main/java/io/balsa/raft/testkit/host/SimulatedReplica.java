@@ -97,7 +97,8 @@ final class SimulatedReplica implements Probe {
         id = host.member.id();
         machine = new CounterMachine(group, applyBlockingPoint);
         timers = group.application.has(Trait.TIMED)
-                ? Optional.of(new Timers(machine, oracle.time(), cluster.world::nowNanos, cluster.plan.driftPpm(), cluster.coverage))
+                ? Optional.of(new Timers(
+                        machine, oracle.time(), cluster.world::nowNanos, cluster.plan.driftPpm(), cluster.coverage))
                 : Optional.empty();
         StateMachine outermost = timers.isPresent() ? timers.get() : machine;
         boolean durable = group.application.has(Trait.DURABLE);
@@ -297,7 +298,8 @@ final class SimulatedReplica implements Probe {
         }
         oracle.onReady(id, core, ready);
         Runnable action = onActivation;
-        if (action != null && ready.entries().stream().anyMatch(run -> TimeEntries.isActivation(run, run.lastIndex()))) {
+        if (action != null
+                && ready.entries().stream().anyMatch(run -> TimeEntries.isActivation(run, run.lastIndex()))) {
             onActivation = null;
             action.run();
         }

@@ -27,7 +27,13 @@ import java.util.Map;
 public final class FullReplay {
 
     private record State(
-            long term, long hash, long membershipIndex, ByteBuffer groupState, ByteBuffer sessions, long lastCommand, long time) {}
+            long term,
+            long hash,
+            long membershipIndex,
+            ByteBuffer groupState,
+            ByteBuffer sessions,
+            long lastCommand,
+            long time) {}
 
     private final boolean isHashed;
     private final SessionTable table = new SessionTable();
@@ -73,7 +79,8 @@ public final class FullReplay {
         }
         hash = RollingHash.next(
                 hash, index, run.kind().code(), run.payload(index).order(RollingHash.ORDER), result);
-        states.add(new State(run.term(), isHashed ? hash : 0, membershipIndex, groupState, sessions, lastCommand, time));
+        states.add(
+                new State(run.term(), isHashed ? hash : 0, membershipIndex, groupState, sessions, lastCommand, time));
     }
 
     private ByteBuffer encodeSessions() {

@@ -29,7 +29,9 @@ public final class TimeEntries {
 
     /** Whether this entry activates a feature level. Like a time entry, it is a session entry of a later version. */
     public static boolean isActivation(EntryRun run, long index) {
-        return run.kind() == EntryKind.SESSION && SessionRequest.hasLaterVersion(run.payload(index)) && !isAt(run, index);
+        return run.kind() == EntryKind.SESSION
+                && SessionRequest.hasLaterVersion(run.payload(index))
+                && !isAt(run, index);
     }
 
     static long elapsedMillis(ByteBuffer payload) {

@@ -62,7 +62,8 @@ public final class TimeRules {
                 intervals.put(new LogPosition(index, run.term()), TimeEntries.elapsedMillis(run.payload(index)));
                 scan();
                 if (index <= activeFrom) {
-                    throw new Violation("T4", "entry " + index + " holds time, but level " + LEVEL + " is not committed");
+                    throw new Violation(
+                            "T4", "entry " + index + " holds time, but level " + LEVEL + " is not committed");
                 }
             } else if (TimeEntries.isActivation(run, index)) {
                 ByteBuffer state = run.payload(index);

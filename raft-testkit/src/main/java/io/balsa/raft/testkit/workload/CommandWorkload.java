@@ -368,7 +368,10 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
                 .ifPresent(last -> requireSameState(
                         last,
                         new MachineState(
-                                REPLAY_NAME, position, machines.stateOf(replayed).orElseThrow(), /* restored= */ false)));
+                                REPLAY_NAME,
+                                position,
+                                machines.stateOf(replayed).orElseThrow(),
+                                /* restored= */ false)));
         return nextRead;
     }
 

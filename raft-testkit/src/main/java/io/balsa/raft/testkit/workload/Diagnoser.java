@@ -113,7 +113,8 @@ final class Diagnoser<M extends StateMachine> {
     UserFault onFailure(CheckedMachine<M> machine, String operation, Throwable failure) {
         return UserFault.of(
                         Kind.SNAPSHOT,
-                        "the state machine of " + machine + " threw " + failure + " in " + operation + ", after " + machine.position())
+                        "the state machine of " + machine + " threw " + failure + " in " + operation + ", after "
+                                + machine.position())
                 .withCause(failure);
     }
 

@@ -68,7 +68,8 @@ public final class Timers implements TimedStateMachine, QueryHandler {
         if (at < 0) {
             return;
         }
-        String[] fields = text.substring(at + MARKER.length(), text.length() - 1).split(",", -1);
+        String[] fields =
+                text.substring(at + MARKER.length(), text.length() - 1).split(",", -1);
         rules.onSent(command.index(), Long.parseLong(fields[0]), drift);
         for (int left = Integer.parseInt(fields[2]); left > 0; left--) {
             deadlines.add(command.time() + Long.parseLong(fields[1]));
