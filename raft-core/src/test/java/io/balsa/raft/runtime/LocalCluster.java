@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 import io.balsa.raft.Applied;
 import io.balsa.raft.Command;
 import io.balsa.raft.NotLeaderException;
+import io.balsa.raft.QueryHandler;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.ReadPolicy;
@@ -32,13 +33,18 @@ public final class LocalCluster implements AutoCloseable {
     public static final Duration PATIENCE = Duration.ofSeconds(30);
 
     /** Keeps every command it was given, and answers with how many those are. */
-    static final class Journal implements StateMachine {
+    static final class Journal implements StateMachine, QueryHandler {
 
         private final List<String> commands = new ArrayList<>();
 
         @Override
         public byte[] apply(Command command) {
             commands.add(new String(command.data(), StandardCharsets.UTF_8));
+            return bytes(Integer.toString(commands.size()));
+        }
+
+        @Override
+        public byte[] query(byte[] query) {
             return bytes(Integer.toString(commands.size()));
         }
 

@@ -22,6 +22,10 @@ import io.balsa.raft.runtime.request.Completer;
 import io.balsa.raft.runtime.request.PendingBatch;
 import io.balsa.raft.runtime.request.PendingRead;
 import io.balsa.raft.runtime.request.Proposal;
+import io.balsa.raft.runtime.request.ReadSlots;
+import io.balsa.raft.runtime.request.Watch;
+import io.balsa.raft.runtime.request.WatchSlots;
+import io.balsa.raft.runtime.request.WatchedQuery;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
 import java.util.List;
@@ -86,6 +90,26 @@ class QuarantineTest {
         work();
 
         assertThat(failureOf(future)).isInstanceOf(StateDivergedException.class);
+    }
+
+    @Test
+    @DisplayName("fails its watches, and frees their slots")
+    void failsWatches() {
+        ReadSlots slots = new ReadSlots(2, agent::onReadCancelled);
+        byte[] known = {1};
+        WatchedQuery query = new WatchedQuery(bytes -> known, new byte[0]);
+        Watch<byte[]> watch = new WatchSlots(slots, agent::onWatchChanged)
+                .acquire(new Watch.Request<>(query, Watch.digest(known), 1, answer -> answer, known));
+        agent.readAt(0, watch.asRead());
+        work();
+        assertThat(watch.isParked()).isTrue();
+
+        quarantine.impose(quarantine.incarnation(), DIVERGENCE);
+        agent.requestFullCycle();
+        work();
+
+        assertThat(failureOf(watch)).isInstanceOf(StateDivergedException.class);
+        assertThat(slots.waiting()).isZero();
     }
 
     @Test

@@ -1,0 +1,63 @@
+package io.balsa.raft.runtime.agent;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+
+@DisplayName("A time budget")
+class TimeBudgetTest {
+
+    private static final long MILLISECOND = 1_000_000;
+    private static final long SECOND = 1000 * MILLISECOND;
+
+    private final TimeBudget budget = new TimeBudget();
+
+    @Test
+    @DisplayName("never delays light work")
+    void light() {
+        for (long start = -SECOND; start < SECOND; start += MILLISECOND) {
+            assertThat(budget.charge(start, start + MILLISECOND / 20)).isZero();
+        }
+    }
+
+    @Test
+    @DisplayName("gives busy groups equal parts of one tenth")
+    void shared() {
+        long[] restEnds = new long[20];
+        int[] slices = new int[restEnds.length];
+
+        for (long now = 0; now < 10 * SECOND; now += MILLISECOND / 10) {
+            for (int group = 0; group < restEnds.length; group++) {
+                if (now >= restEnds[group]) {
+                    long start = now;
+                    now += MILLISECOND;
+                    restEnds[group] = now + budget.charge(start, now);
+                    slices[group]++;
+                }
+            }
+        }
+
+        for (int count : slices) {
+            assertThat(count).isBetween(49, 51);
+        }
+    }
+
+    @Test
+    @DisplayName("forgives one long slice, which may be a pause, but not a second")
+    void pause() {
+        long first = budget.charge(0, SECOND);
+        long second = budget.charge(2 * SECOND, 3 * SECOND);
+
+        assertThat(first).isEqualTo(90 * MILLISECOND);
+        assertThat(second).isEqualTo(9 * SECOND);
+    }
+
+    @Test
+    @DisplayName("demands at most ten seconds of rest")
+    void longest() {
+        budget.charge(0, SECOND);
+
+        assertThat(budget.charge(2 * SECOND, 60 * SECOND)).isEqualTo(10 * SECOND);
+    }
+}

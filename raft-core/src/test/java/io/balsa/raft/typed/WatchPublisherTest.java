@@ -1,0 +1,301 @@
+package io.balsa.raft.typed;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNullPointerException;
+
+import io.balsa.raft.Applied;
+import io.balsa.raft.NodeStoppedException;
+import io.balsa.raft.NotLeaderException;
+import io.balsa.raft.ProposalRefusedException;
+import io.balsa.raft.ReadPolicy;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.PriorityQueue;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Flow;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+
+@DisplayName("The publisher of a watch")
+class WatchPublisherTest {
+
+    private static final Protocol<String, String, String, String> TEXT =
+            new Protocol<>(Codec.utf8(), Codec.utf8(), Codec.utf8(), Codec.utf8());
+    private static final NotLeaderException NO_LEADER = new NotLeaderException(Optional.empty());
+
+    private record Alarm(Duration time, CompletableFuture<Void> elapsed) {}
+
+    private final Queue<Alarm> alarms = new PriorityQueue<>(Comparator.comparing(Alarm::time));
+    private final List<String> calls = new ArrayList<>();
+    private final List<String> values = new ArrayList<>();
+    private final List<Throwable> errors = new ArrayList<>();
+    private Duration now = Duration.ZERO;
+    private CompletableFuture<byte[]> call;
+    private Consumer<CompletableFuture<byte[]>> server = future -> {};
+    private Runnable afterValue = () -> {};
+    private Flow.Subscription subscription;
+
+    private final ServiceChannel channel = new ServiceChannel() {
+        @Override
+        public CompletableFuture<Applied> propose(byte[] command) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public CompletableFuture<byte[]> read(ReadPolicy policy, byte[] query) {
+            return called(policy.name());
+        }
+
+        @Override
+        public CompletableFuture<byte[]> awaitChange(byte[] query, byte[] known, Duration maxWait) {
+            return called(new String(known, UTF_8) + " " + maxWait);
+        }
+    };
+
+    private final Flow.Subscriber<Object> subscriber = new Flow.Subscriber<>() {
+        @Override
+        public void onSubscribe(Flow.Subscription started) {
+            subscription = started;
+        }
+
+        @Override
+        public void onNext(Object value) {
+            values.add(value.toString());
+            afterValue.run();
+        }
+
+        @Override
+        public void onError(Throwable failure) {
+            errors.add(failure);
+        }
+
+        @Override
+        public void onComplete() {
+            errors.add(new AssertionError("completed"));
+        }
+    };
+
+    private CompletableFuture<byte[]> called(String description) {
+        calls.add(description);
+        call = new CompletableFuture<>();
+        server.accept(call);
+        return call;
+    }
+
+    private CompletableFuture<Void> after(Duration delay) {
+        Alarm alarm = new Alarm(now.plus(delay), new CompletableFuture<>());
+        alarms.add(alarm);
+        return alarm.elapsed;
+    }
+
+    private void advance(long seconds) {
+        Duration end = now.plusSeconds(seconds);
+        while (!alarms.isEmpty() && alarms.peek().time.compareTo(end) <= 0) {
+            now = alarms.peek().time;
+            alarms.remove().elapsed.complete(null);
+        }
+        now = end;
+    }
+
+    private void subscribe(Executor executor) {
+        TEXT.client(channel).watch("q", executor, this::after).subscribe(subscriber);
+    }
+
+    private void subscribeAndRequest(long count) {
+        subscribe(Runnable::run);
+        subscription.request(count);
+    }
+
+    private void answer(String... answers) {
+        for (String answer : answers) {
+            assertThat(call.complete(answer.getBytes(UTF_8))).isTrue();
+        }
+    }
+
+    @Test
+    @DisplayName("emits the current answer and each change, and renews silently")
+    void changes() {
+        subscribeAndRequest(Long.MAX_VALUE);
+        subscription.request(Long.MAX_VALUE);
+
+        answer("a", "a", "b", "a");
+
+        assertThat(values).containsExactly("a", "b", "a");
+        assertThat(calls).containsExactly("LINEARIZABLE", "a PT3S", "a PT3S", "b PT3S", "a PT3S");
+    }
+
+    @Test
+    @DisplayName("does nothing without demand, and resumes from its last answer")
+    void demand() {
+        subscribeAndRequest(1);
+        answer("a");
+        advance(100);
+        assertThat(calls).hasSize(1);
+        assertThat(alarms).isEmpty();
+
+        subscription.request(1);
+        answer("c");
+
+        assertThat(values).containsExactly("a", "c");
+        assertThat(errors).isEmpty();
+    }
+
+    @Test
+    @DisplayName("does not recurse when a subscriber requests from onNext")
+    void recursion() {
+        server = future -> future.complete(Integer.toString(calls.size()).getBytes(UTF_8));
+        afterValue = () -> {
+            if (values.size() < 50_000) {
+                subscription.request(1);
+            }
+        };
+
+        subscribeAndRequest(1);
+
+        assertThat(values).hasSize(50_000);
+    }
+
+    @Test
+    @DisplayName("fails a request that is not positive")
+    void invalidRequest() {
+        subscribeAndRequest(1);
+
+        subscription.request(0);
+        subscription.request(-1);
+
+        assertThat(errors).singleElement().isInstanceOf(IllegalArgumentException.class);
+        assertThat(call).isCancelled();
+    }
+
+    @Test
+    @DisplayName("rejects a null subscriber")
+    void nullSubscriber() {
+        Flow.Publisher<String> publisher = TEXT.client(channel).watch("q");
+
+        assertThatNullPointerException().isThrownBy(() -> publisher.subscribe(null));
+    }
+
+    @Test
+    @DisplayName("withdraws its call when cancelled, and signals nothing more")
+    void cancel() {
+        subscribeAndRequest(5);
+        answer("a");
+
+        subscription.cancel();
+        subscription.request(0);
+        advance(100);
+
+        assertThat(call).isCancelled();
+        assertThat(calls).hasSize(2);
+        assertThat(errors).isEmpty();
+    }
+
+    @Test
+    @DisplayName("ends when the subscriber throws")
+    void subscriberThrows() {
+        RuntimeException thrown = new IllegalStateException();
+        afterValue = () -> {
+            throw thrown;
+        };
+        subscribeAndRequest(5);
+
+        answer("a");
+
+        assertThat(errors).containsExactly(thrown);
+        assertThat(calls).hasSize(1);
+    }
+
+    @Test
+    @DisplayName("survives failures that last less than 30 seconds, any number of times")
+    void recovers() {
+        subscribeAndRequest(5);
+
+        for (String answer : List.of("a", "a", "b")) {
+            server = future -> future.completeExceptionally(NO_LEADER);
+            call.completeExceptionally(NO_LEADER);
+            advance(28);
+            server = future -> {};
+            advance(1);
+            answer(answer);
+        }
+
+        assertThat(values).containsExactly("a", "b");
+        assertThat(errors).isEmpty();
+    }
+
+    @Test
+    @DisplayName("gives up after 30 seconds of failures, and names the last")
+    void givesUp() {
+        server = future -> future.completeExceptionally(NO_LEADER);
+        subscribeAndRequest(1);
+
+        advance(33);
+
+        assertThat(errors).singleElement().isInstanceOfSatisfying(ProposalRefusedException.class, error -> {
+            assertThat(error.reason()).isEqualTo(ProposalRefusedException.Reason.TIMED_OUT);
+            assertThat(error).hasCause(NO_LEADER);
+        });
+        assertThat(calls).hasSizeLessThan(120);
+    }
+
+    @Test
+    @DisplayName("gives up on a call that never returns")
+    void hangs() {
+        subscribeAndRequest(5);
+        answer("a");
+
+        advance(33);
+
+        assertThat(errors).singleElement().isInstanceOf(ProposalRefusedException.class);
+        assertThat(call).isCancelled();
+    }
+
+    @Test
+    @DisplayName("fails at once if a retry cannot help")
+    void permanent() {
+        List<Throwable> failures = List.of(
+                new IllegalArgumentException("from the query"),
+                new NodeStoppedException("closed"),
+                new ProposalRefusedException(ProposalRefusedException.Reason.TOO_LARGE, "too large"));
+
+        for (Throwable failure : failures) {
+            subscribeAndRequest(1);
+            call.completeExceptionally(failure);
+        }
+
+        assertThat(errors).isEqualTo(failures);
+    }
+
+    @Test
+    @DisplayName("fails if an answer cannot be decoded")
+    void undecodable() {
+        new Protocol<>(Codec.utf8(), Codec.utf8(), Codec.utf8(), Codec.int64())
+                .client(channel)
+                .watch("q", Runnable::run, this::after)
+                .subscribe(subscriber);
+        subscription.request(1);
+
+        answer("abc");
+
+        assertThat(errors).singleElement().isInstanceOf(IllegalStateException.class);
+    }
+
+    @Test
+    @DisplayName("fails after onSubscribe if the executor rejects it")
+    void rejected() {
+        subscribe(task -> {
+            throw new RejectedExecutionException();
+        });
+
+        assertThat(subscription).isNotNull();
+        assertThat(errors).singleElement().isInstanceOf(RejectedExecutionException.class);
+    }
+}
