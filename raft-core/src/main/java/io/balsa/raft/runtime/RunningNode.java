@@ -218,8 +218,7 @@ public final class RunningNode implements Transport.Receiver {
         leaders = new LeaderWatch(status::read, apply);
         divergence = divergenceWatch(core, sender);
         watchdog = new Watchdog(parts, seams.clock(), apply, load, snapshots, log, restorer::isPending);
-        ApplyPace pace = new ApplyPace(config.electionTimeout().toNanos());
-        gate.announce(new ReadinessCheck(core, apply::appliedIndex, watchdog, quarantine, seams, pace)::sample);
+        gate.announce(readinessCheck(core)::sample);
         features = new FeatureCoordinator(core, group, gate, peers, apply, config, seams.clock());
         Leadership leadership = new Leadership(seams.clock(), this::retryRead);
         loader = new FollowerLoader(load, leadership, quarantine, this::step, seams.hosting());
@@ -227,6 +226,11 @@ public final class RunningNode implements Transport.Receiver {
         Requests requests = new Requests(peers, apply, completer, pendingBytes, leadership);
         consensus = consensusAgent(core, group, sender, dispatcher(core, sender, leadership, requests), requests);
         agents = new AgentGroup(seams.clock(), List.of(consensus, log, load, snapshots, apply));
+    }
+
+    private ReadinessCheck readinessCheck(RaftCore core) {
+        ApplyPace pace = new ApplyPace(parts.config().electionTimeout().toNanos());
+        return new ReadinessCheck(core, apply::appliedIndex, watchdog, quarantine, seams, pace);
     }
 
     private ReplicatedState replicatedState(SupportedLevels levels) {
