@@ -4,11 +4,14 @@ import io.balsa.raft.runtime.agent.AbstractAgent;
 import io.balsa.raft.runtime.agent.Agent;
 import io.balsa.raft.runtime.agent.Clock;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.NavigableSet;
-import java.util.Queue;
+import java.util.Objects;
+import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.WeakHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -17,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs many agents round-robin on a few workers. The workers are agents themselves, so the simulator runs this code too. The
- * queue and the timers hold each agent at most once.
+ * queue and the timers hold each agent at most once, except that stopping an agent queues it again.
  */
 final class AgentPool {
 
@@ -32,12 +35,13 @@ final class AgentPool {
     private final Clock clock;
     private final long originNanos;
     private final List<Worker> workers = new CopyOnWriteArrayList<>();
-    private final Queue<PooledAgent> ready = new ConcurrentLinkedQueue<>();
+    private final ReadyQueue ready = new ReadyQueue();
     private final NavigableSet<PooledAgent> timers = new TreeSet<>((one, other) -> one.timerNanos == other.timerNanos
             ? Long.compare(one.number, other.number)
             : Long.compare(one.timerNanos, other.timerNanos));
     private final AtomicLong numbers = new AtomicLong();
-    private final ThreadLocal<Batch> batches = ThreadLocal.withInitial(Batch::new);
+    private final Set<Batch> allBatches = Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
+    private final ThreadLocal<@Nullable Batch> batches = new ThreadLocal<>();
     private volatile long firstTimerNanos = Long.MAX_VALUE;
     private volatile long lastSampleNanos; // a coarse clock
     private Consumer<Runnable> aroundPass = Runnable::run;
@@ -47,9 +51,11 @@ final class AgentPool {
     private long longCycleBytes;
     private volatile boolean closed;
 
+    /** The wake-ups that one thread has collected. Their agents are still idle, so any other thread can wake them first. */
     private static final class Batch {
+        private final PooledAgent[] agents = new PooledAgent[MAX_PASS];
+        private int size;
         private boolean open;
-        private int queued;
     }
 
     AgentPool(String name, int size, Clock clock) {
@@ -104,53 +110,82 @@ final class AgentPool {
         return new PooledAgent(agent, owner, this, numbers.incrementAndGet());
     }
 
-    void enqueue(PooledAgent agent) {
-        agent.queuedNanos = lastSampleNanos;
-        if (!equals(agent.queuedIn)) { // storing a reference in a long-lived object makes work for the collector
-            agent.queuedIn = this;
-        }
-        ready.add(agent);
+    /** Adds a wake-up to the calling thread's batch, and returns false if none is open. */
+    boolean collect(PooledAgent agent) {
         Batch batch = batches.get();
-        if (batch.open) {
-            batch.queued++;
-        } else {
+        if (batch == null || !batch.open) {
+            return false;
+        }
+        if (batch.size == MAX_PASS && handOver(batch) > 0) {
             wakeWorker();
         }
-        if (agent.isStopping()) {
-            agent.expediteStop();
+        batch.agents[batch.size++] = agent;
+        return true;
+    }
+
+    /** Queues the collected agents that are still idle, and returns their number. */
+    private int handOver(Batch batch) {
+        int count = 0;
+        for (int i = 0; i < batch.size; i++) {
+            if (batch.agents[i].markWoken()) {
+                batch.agents[count++] = batch.agents[i];
+            }
+        }
+        if (count > 0) {
+            add(Arrays.copyOf(batch.agents, count));
+        }
+        Arrays.fill(batch.agents, 0, batch.size, null);
+        batch.size = 0;
+        return count;
+    }
+
+    /** In case a collecting thread is blocked. Racing with it can only cause a needless wake-up, or leave one for later. */
+    private void wakeCollected() {
+        for (Batch batch : List.copyOf(allBatches)) {
+            Arrays.stream(batch.agents, 0, batch.size).filter(Objects::nonNull).forEach(PooledAgent::wake);
         }
     }
 
-    /** Takes an agent out of the queue, unless a worker has taken it. */
-    boolean remove(PooledAgent agent) {
-        return ready.remove(agent);
+    void enqueue(PooledAgent agent) {
+        add(agent);
+        wakeWorker();
+    }
+
+    /** A stopping agent must not wait for workers that have already stopped. */
+    private void add(PooledAgent... agents) {
+        ready.add(agents, lastSampleNanos);
+        for (int i = 0; closed && i < agents.length; i++) {
+            if (agents[i].isStopping() && agents[i].prepare()) {
+                agents[i].run();
+            }
+        }
     }
 
     boolean hasQueued() {
         return !ready.isEmpty();
     }
 
-    /** Whether a queued agent may never find a worker. */
-    boolean isClosed() {
-        return closed;
-    }
-
-    /** Runs an action and wakes a worker once for all agents that it queues. If they are few, this thread may run them. */
+    /** Runs an action, then queues all agents that it woke as one batch. If they are few, this thread may run them. */
     void batch(Runnable action, boolean mayLend) {
         Batch batch = batches.get();
-        if (batch.open) {
+        if (batch == null) {
+            batch = new Batch();
+            batches.set(batch);
+            allBatches.add(batch);
+        } else if (batch.open) {
             action.run();
             return;
         }
         batch.open = true;
-        batch.queued = 0;
+
         try {
             action.run();
         } finally {
             batch.open = false;
-            if (borrows && mayLend && batch.queued > 0 && batch.queued <= MAX_LENT_PASS && !workers.get(0).busy) {
+            int count = handOver(batch);
+            if (borrows && mayLend && count > 0 && count <= MAX_LENT_PASS && !workers.get(0).busy) {
                 workers.get(0).runNow();
-            } else if (batch.queued > 0) {
+            } else if (count > 0) {
                 wakeWorker();
             }
         }
@@ -217,10 +252,9 @@ final class AgentPool {
 
     /** Whether more than so many agents are queued, the first since before the previous call. For one sampling thread. */
     boolean sampleBacklog(long nowNanos, int agents) {
-        PooledAgent first = ready.peek();
-        boolean late = first != null && first.queuedNanos != lastSampleNanos;
+        boolean late = ready.waitsSinceBefore(lastSampleNanos);
         lastSampleNanos = nowNanos;
-        return late && ready.size() > agents;
+        return late && ready.stream().count() > agents;
     }
 
     /** Reports slow agents to their owners, and returns for how long all workers have been stuck. For one sampling thread. */
@@ -228,6 +262,7 @@ final class AgentPool {
         if (firstTimerNanos <= nowNanos - originNanos) {
             wakeWorker(); // the workers that knew of this timer may be blocked
         }
+        wakeCollected();
         long stuckNanos = Long.MAX_VALUE;
         for (Worker worker : workers) {
             stuckNanos = Math.min(stuckNanos, worker.sample(nowNanos));
@@ -237,7 +272,7 @@ final class AgentPool {
 
     /** Reports the queued agents to their owners as slow. */
     void reportQueued() {
-        ready.forEach(agent -> agent.owner.onSlow());
+        ready.stream().forEach(agent -> agent.owner.onSlow());
     }
 
     private final class Worker extends AbstractAgent {
@@ -281,8 +316,7 @@ final class AgentPool {
                 }
                 if (longCycles != null && !next.isStopping() && next.agent.nextSnapshotBytes() > longCycleBytes) {
                     longCycles.enqueue(next);
-                } else {
-                    enter(next).prepare();
+                } else if (enter(next).prepare()) {
                     next.run();
                 }
             }
@@ -290,10 +324,11 @@ final class AgentPool {
 
         private void jointPass() {
             prepared.clear();
-            while (prepared.size() < MAX_JOINT_PASS && !ready.isEmpty()) {
-                PooledAgent next = ready.remove();
-                enter(next).prepare();
-                prepared.add(next);
+            PooledAgent next;
+            while (prepared.size() < MAX_JOINT_PASS && (next = ready.poll()) != null) {
+                if (enter(next).prepare()) {
+                    prepared.add(next);
+                }
             }
             prepared.forEach(agent -> enter(agent).run());
             prepared.clear();

@@ -37,8 +37,6 @@ final class PooledAgent implements AgentScheduler.Handle {
     final Owner owner;
     final long number;
     volatile long timerNanos = Long.MAX_VALUE; // written under the pool's timer lock
-    long queuedNanos; // published by the pool's queue
-    volatile AgentPool queuedIn; // its own pool, or one for long cycles
     private final AgentPool pool;
     private volatile int state;
     private volatile boolean stopping;
@@ -50,29 +48,33 @@ final class PooledAgent implements AgentScheduler.Handle {
         this.agent = agent;
         this.owner = owner;
         this.pool = pool;
-        this.queuedIn = pool;
         this.number = number;
     }
 
     @Override
     public void wake() {
+        if (!(state == IDLE && pool.collect(this)) && markWoken()) {
+            pool.enqueue(this);
+        }
+    }
+
+    /** Returns whether the agent was idle, so that the caller must queue it. */
+    boolean markWoken() {
         while (true) {
             int before = state;
-            if (before == QUEUED || before == WOKEN) {
-                return;
-            }
-            if (STATE.compareAndSet(this, before, before == IDLE ? QUEUED : WOKEN)) {
-                if (before == IDLE) {
-                    pool.enqueue(this);
-                }
-                return;
+            if (before == QUEUED
+                    || before == WOKEN
+                    || STATE.compareAndSet(this, before, before == IDLE ? QUEUED : WOKEN)) {
+                return before == IDLE;
             }
         }
     }
 
-    /** The first half of a cycle. */
-    void prepare() {
-        state = RUNNING;
+    /** The first half of a cycle. Returns false if another thread has taken the agent, which was queued twice. */
+    boolean prepare() {
+        if (!STATE.compareAndSet(this, QUEUED, RUNNING)) {
+            return false;
+        }
         runningThreadId = Thread.currentThread().getId();
         lastCycle = stopping;
         try {
@@ -80,6 +82,7 @@ final class PooledAgent implements AgentScheduler.Handle {
         } catch (Throwable e) {
             end(e);
         }
+        return true;
     }
 
     /** The second half. An agent with more to do goes to the back of the queue. */
@@ -127,28 +130,18 @@ final class PooledAgent implements AgentScheduler.Handle {
         owner.onEnded(agent);
     }
 
+    /** Queues the agent even if it is queued, because its short last cycle must not wait in a pool for long cycles. */
     @Override
     public void stop() {
         if (!stopping) {
             stopping = true;
-            wake();
-            expediteStop();
+            markWoken();
+            pool.enqueue(this);
         }
     }
 
     boolean isStopping() {
         return stopping;
-    }
-
-    /** The last cycle is short, so it must not wait behind long ones, nor for workers that have already stopped. */
-    void expediteStop() {
-        AgentPool queue = queuedIn;
-        if (!queue.equals(pool) && queue.remove(this)) {
-            pool.enqueue(this);
-        } else if (pool.isClosed() && pool.remove(this)) {
-            prepare();
-            run();
-        }
     }
 
     @Override
