@@ -113,28 +113,13 @@ record NodeProbe(
     }
 
     @Override
-    public void onSnapshotTaken(SnapshotInfo snapshot) {
-        forSnapshots().forEach(probe -> probe.onSnapshotTaken(snapshot));
-    }
-
-    @Override
-    public void onSnapshotReceived(SnapshotInfo snapshot) {
-        forSnapshots().forEach(probe -> probe.onSnapshotReceived(snapshot));
+    public void onSnapshot(SnapshotStage stage, SnapshotInfo snapshot) {
+        forSnapshots().forEach(probe -> probe.onSnapshot(stage, snapshot));
     }
 
     @Override
     public void onSnapshotInstalled(long number, SnapshotInfo snapshot) {
         outer.onSnapshotInstalled(number, snapshot);
-    }
-
-    @Override
-    public void onRestoring(SnapshotInfo snapshot) {
-        forSnapshots().forEach(probe -> probe.onRestoring(snapshot));
-    }
-
-    @Override
-    public void onRestored(SnapshotInfo snapshot) {
-        forSnapshots().forEach(probe -> probe.onRestored(snapshot));
     }
 
     @Override

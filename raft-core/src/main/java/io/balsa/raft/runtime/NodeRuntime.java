@@ -30,6 +30,9 @@ import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.cluster.RaftRole;
 import io.balsa.raft.core.Input;
 import io.balsa.raft.event.EventEmitter;
+import io.balsa.raft.event.EventLevel;
+import io.balsa.raft.event.NodeEvent;
+import io.balsa.raft.event.ProblemEvent;
 import io.balsa.raft.metrics.RaftMetrics;
 import io.balsa.raft.runtime.agent.AbstractAgent;
 import io.balsa.raft.runtime.agent.Agent;
@@ -48,7 +51,6 @@ import io.balsa.raft.runtime.request.Watchable;
 import io.balsa.raft.runtime.request.WatchedQuery;
 import io.balsa.raft.runtime.telemetry.EventProbe;
 import io.balsa.raft.runtime.telemetry.FlightRecorderProbe;
-import io.balsa.raft.runtime.telemetry.LifecycleEvents;
 import io.balsa.raft.runtime.telemetry.Meter;
 import io.balsa.raft.runtime.telemetry.StoppedView;
 import io.balsa.raft.storage.EntryKind;
@@ -56,6 +58,7 @@ import io.balsa.raft.storage.SnapshotInfo;
 import io.balsa.raft.storage.StoredState;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -84,7 +87,7 @@ public final class NodeRuntime implements RaftNode, Watchable {
     private final NodeParts parts;
     private final Seams seams;
     private final SupportedLevels levels;
-    private final LifecycleEvents events;
+    private final EventEmitter events;
     private final Meter meter;
     private final EventProbe eventProbe;
     private final CommandCheck commandCheck;
@@ -93,6 +96,7 @@ public final class NodeRuntime implements RaftNode, Watchable {
     private final AtomicReference<@Nullable Failure> failure = new AtomicReference<>();
     private final Termination terminated = new Termination();
     private final Object lifecycle = new Object(); // held by start and close only, never by an agent
+    private long phaseSinceNanos; // of starting or stopping; guarded by lifecycle
     private volatile State state = State.NEW;
     private volatile boolean halted;
     private volatile @Nullable RunningNode running;
@@ -101,7 +105,8 @@ public final class NodeRuntime implements RaftNode, Watchable {
     public NodeRuntime(NodeParts parts, Seams seams, SupportedLevels levels) {
         this.levels = levels;
         this.parts = parts;
-        this.events = new LifecycleEvents(parts.events(), seams.clock());
+        this.events = parts.events();
+        this.phaseSinceNanos = seams.clock().nanoTime();
         this.meter = new Meter(seams.clock());
         this.eventProbe = new EventProbe(parts.events(), seams.clock());
         this.commandCheck = new CommandCheck(parts);
@@ -135,7 +140,11 @@ public final class NodeRuntime implements RaftNode, Watchable {
             if (state != State.NEW) {
                 throw new IllegalStateException("a node is started once; build another one");
             }
-            events.starting(parts.config());
+            phaseSinceNanos = seams.clock().nanoTime();
+            if (events.emits(EventLevel.INFO)) {
+                events.emit(
+                        new NodeEvent.Starting(events.origin(), parts.config().toMap()));
+            }
             RunningNode node = null;
             try {
                 requireSupported(lowest);
@@ -158,7 +167,7 @@ public final class NodeRuntime implements RaftNode, Watchable {
                 running = node;
                 node.run(this::onFailure, this::onEnd);
                 state = State.RUNNING; // before, there might be no agent yet to answer requests
-                events.started(Optional.empty());
+                events.emit(new NodeEvent.Started(events.origin(), phaseDuration(), Optional.empty()));
                 if (failure.get() != null) {
                     node.stop(); // an agent failed before all had begun
                 }
@@ -166,9 +175,9 @@ public final class NodeRuntime implements RaftNode, Watchable {
                 state = State.ENDED;
                 leadership.stop();
                 eventProbe.onStopped();
-                events.started(Optional.of(e));
+                events.emit(new NodeEvent.Started(events.origin(), phaseDuration(), Optional.of(e.toString())));
                 closeParts(node == null ? List.of() : node.stopInOrder(), e);
-                events.stopped();
+                closeEvents();
                 terminated.complete(Optional.of(e));
                 throw e;
             }
@@ -190,7 +199,11 @@ public final class NodeRuntime implements RaftNode, Watchable {
             if (agent.equals(Objects.requireNonNull(failure.get()).agent)) {
                 eventProbe.onStopped();
                 parts.log().error("has stopped because its {} agent failed{}", agent.name(), failureLocation(), cause);
-                events.failed(agent.name(), cause);
+                events.emit(new ProblemEvent.Failure(
+                        events.origin(),
+                        agent.name(),
+                        "the node has stopped: " + cause,
+                        Map.of("agent", agent.name())));
             }
         } finally {
             RunningNode node = running;
@@ -235,7 +248,8 @@ public final class NodeRuntime implements RaftNode, Watchable {
             State before = state;
             RunningNode node = running;
             if (before == State.RUNNING) {
-                events.stopping();
+                phaseSinceNanos = seams.clock().nanoTime();
+                events.emit(new NodeEvent.Stopping(events.origin()));
                 if (node != null && failure.get() == null && !halted) {
                     transferOnClose(node);
                 }
@@ -245,8 +259,17 @@ public final class NodeRuntime implements RaftNode, Watchable {
                 eventProbe.onStopped();
                 closeParts(before == State.NEW || node == null ? List.of() : node.stopInOrder(), null);
             }
-            events.stopped();
+            closeEvents();
         }
+    }
+
+    private void closeEvents() {
+        events.emit(new NodeEvent.Stopped(events.origin(), phaseDuration()));
+        events.close();
+    }
+
+    private Duration phaseDuration() {
+        return Duration.ofNanos(seams.clock().nanoTime() - phaseSinceNanos);
     }
 
     /** May use half of the close timeout. */

@@ -17,6 +17,18 @@ public interface Probe {
 
     Probe NONE = new Probe() {};
 
+    /** What has happened to a snapshot. The snapshot agent reports the first two, and the apply agent the others. */
+    enum SnapshotStage {
+        /** A local snapshot is durable and visible; the core does not know yet. */
+        TAKEN,
+        /** The same for a leader's snapshot. */
+        RECEIVED,
+        /** The state machine is about to be restored from it. */
+        RESTORING,
+        /** The state machine was restored, at startup or after an installation. */
+        RESTORED
+    }
+
     /** The core is about to step this input. Called by the consensus agent. */
     default void onStep(RaftCore core, Input input) {}
 
@@ -50,23 +62,14 @@ public interface Probe {
     /** A snapshot up to this position is about to be written. Called by the snapshot agent. */
     default void onSnapshotBegun(LogPosition last) {}
 
-    /** A local snapshot is durable and visible; the core does not know yet. Called by the snapshot agent. */
-    default void onSnapshotTaken(SnapshotInfo snapshot) {}
+    /** A snapshot has reached this stage. */
+    default void onSnapshot(SnapshotStage stage, SnapshotInfo snapshot) {}
 
     /** Writing a snapshot failed. Called by the snapshot agent. */
     default void onSnapshotFailed(Exception cause) {}
 
-    /** A received snapshot is durable and visible; the core does not know yet. Called by the snapshot agent. */
-    default void onSnapshotReceived(SnapshotInfo snapshot) {}
-
     /** The installation in this Ready is durable. Called by the log agent, just before {@link #onDurable}. */
     default void onSnapshotInstalled(long number, SnapshotInfo snapshot) {}
-
-    /** The state machine is about to be restored from this snapshot. Called by the apply agent. */
-    default void onRestoring(SnapshotInfo snapshot) {}
-
-    /** The state machine was restored, at startup or after an installation. Called by the apply agent. */
-    default void onRestored(SnapshotInfo snapshot) {}
 
     /** A durable state machine continues after this position. Called before any entry is applied. */
     default void onResumed(LogPosition last) {}

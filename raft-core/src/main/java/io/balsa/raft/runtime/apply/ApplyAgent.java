@@ -300,7 +300,8 @@ public final class ApplyAgent extends AbstractAgent {
     }
 
     private int restore(long commitIndex) {
-        Optional<SnapshotInfo> restored = restorer.restore(commitIndex, probe::onRestoring, this::onProgress);
+        Optional<SnapshotInfo> restored = restorer.restore(
+                commitIndex, next -> probe.onSnapshot(Probe.SnapshotStage.RESTORING, next), this::onProgress);
         restored.ifPresent(this::jump);
         return restored.isPresent() ? 1 : 0;
     }
@@ -310,7 +311,7 @@ public final class ApplyAgent extends AbstractAgent {
         position.jump(snapshot);
         home.onRestored();
         publishedIndex = position.index();
-        probe.onRestored(snapshot);
+        probe.onSnapshot(Probe.SnapshotStage.RESTORED, snapshot);
         for (PendingBatch batch = batches.peek();
                 batch != null && batch.firstIndex() <= snapshot.index();
                 batch = batches.peek()) {

@@ -149,7 +149,7 @@ public final class SnapshotAgent extends AbstractAgent {
                 info = publisher.publish(sink);
             }
             publisher.log().info("taken: {}", info);
-            probe.onSnapshotTaken(info);
+            probe.onSnapshot(Probe.SnapshotStage.TAKEN, info);
             consensus.accept(new Input.SnapshotTaken(info, capture.trailingEntries, publisher.corruptIndex()));
             return new Result(Optional.of(info), Optional.empty());
         } catch (IOException | StorageException e) {

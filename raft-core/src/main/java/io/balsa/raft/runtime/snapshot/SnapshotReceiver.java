@@ -116,7 +116,7 @@ public final class SnapshotReceiver {
         SnapshotInfo snapshot = publisher.publish(sink);
         pause();
         publisher.log().info("received: {}", snapshot);
-        probe.onSnapshotReceived(snapshot);
+        probe.onSnapshot(Probe.SnapshotStage.RECEIVED, snapshot);
         return new Input.SnapshotReceived(snapshot);
     }
 

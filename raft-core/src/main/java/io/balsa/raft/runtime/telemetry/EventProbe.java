@@ -7,6 +7,7 @@ import io.balsa.raft.event.EntryEvent;
 import io.balsa.raft.event.EventEmitter;
 import io.balsa.raft.event.EventLevel;
 import io.balsa.raft.event.LogEvent;
+import io.balsa.raft.event.Origin;
 import io.balsa.raft.event.ProblemEvent;
 import io.balsa.raft.event.SnapshotEvent;
 import io.balsa.raft.message.InstallSnapshot;
@@ -73,7 +74,7 @@ public final class EventProbe implements Probe {
             if (isDetailed()) {
                 messages.onUnreachable(unreachable.peer());
             }
-        } else if (input instanceof Input.DiskSpaceChanged disk && !disk.hasSpace() && emitter.emits(EventLevel.WARN)) {
+        } else if (input instanceof Input.DiskSpaceChanged disk && !disk.hasSpace()) {
             emitter.emit(new ProblemEvent.Warning(
                     emitter.origin(), "disk", "the disk is full; the node rejects commands", Map.of()));
         }
@@ -91,11 +92,9 @@ public final class EventProbe implements Probe {
     private void onChunk(InstallSnapshot chunk) {
         if (chunk.offset() == 0 && chunk.data().size() > 0) {
             receivingSinceNanos = clock.nanoTime();
-            if (emitter.emits(EventLevel.INFO)) {
-                SnapshotInfo snapshot = chunk.snapshot();
-                emitter.emit(new SnapshotEvent.Started(
-                        emitter.origin(), snapshot.index(), snapshot.last().term(), snapshot.sizeBytes()));
-            }
+            SnapshotInfo snapshot = chunk.snapshot();
+            emitter.emit(new SnapshotEvent.Started(
+                    emitter.origin(), snapshot.index(), snapshot.last().term(), snapshot.sizeBytes()));
         }
     }
 
@@ -148,66 +147,35 @@ public final class EventProbe implements Probe {
         }
     }
 
-    @Override
-    public void onRestoring(SnapshotInfo snapshot) {
-        restoringSinceNanos = clock.nanoTime();
-        if (emitter.emits(EventLevel.INFO)) {
-            emitter.emit(new SnapshotEvent.Applying(
-                    emitter.origin(), snapshot.index(), snapshot.last().term(), snapshot.sizeBytes()));
-        }
-    }
-
-    @Override
-    public void onRestored(SnapshotInfo snapshot) {
-        if (emitter.emits(EventLevel.INFO)) {
-            emitter.emit(new SnapshotEvent.Applied(
-                    emitter.origin(),
-                    snapshot.index(),
-                    snapshot.last().term(),
-                    snapshot.sizeBytes(),
-                    since(restoringSinceNanos)));
-        }
-    }
-
-    // --- the snapshot agent ---
+    // --- snapshots ---
 
     @Override
     public void onSnapshotBegun(LogPosition last) {
         takingSinceNanos = clock.nanoTime();
-        if (emitter.emits(EventLevel.INFO)) {
-            emitter.emit(new SnapshotEvent.Creating(emitter.origin(), last.index(), last.term()));
-        }
+        emitter.emit(new SnapshotEvent.Creating(emitter.origin(), last.index(), last.term()));
     }
 
     @Override
-    public void onSnapshotTaken(SnapshotInfo snapshot) {
-        if (emitter.emits(EventLevel.INFO)) {
-            emitter.emit(new SnapshotEvent.Created(
-                    emitter.origin(),
-                    snapshot.index(),
-                    snapshot.last().term(),
-                    snapshot.sizeBytes(),
-                    since(takingSinceNanos)));
+    public void onSnapshot(SnapshotStage stage, SnapshotInfo snapshot) {
+        if (stage == SnapshotStage.RESTORING) {
+            restoringSinceNanos = clock.nanoTime();
         }
+        Origin origin = emitter.origin();
+        long index = snapshot.index();
+        long term = snapshot.last().term();
+        long size = snapshot.sizeBytes();
+        emitter.emit(
+                switch (stage) {
+                    case TAKEN -> new SnapshotEvent.Created(origin, index, term, size, since(takingSinceNanos));
+                    case RECEIVED -> new SnapshotEvent.Completed(origin, index, term, size, since(receivingSinceNanos));
+                    case RESTORING -> new SnapshotEvent.Applying(origin, index, term, size);
+                    case RESTORED -> new SnapshotEvent.Applied(origin, index, term, size, since(restoringSinceNanos));
+                });
     }
 
     @Override
     public void onSnapshotFailed(Exception cause) {
-        if (emitter.emits(EventLevel.WARN)) {
-            emitter.emit(new ProblemEvent.Warning(
-                    emitter.origin(), "snapshot", "the snapshot failed: " + cause.getMessage(), Map.of()));
-        }
-    }
-
-    @Override
-    public void onSnapshotReceived(SnapshotInfo snapshot) {
-        if (emitter.emits(EventLevel.INFO)) {
-            emitter.emit(new SnapshotEvent.Completed(
-                    emitter.origin(),
-                    snapshot.index(),
-                    snapshot.last().term(),
-                    snapshot.sizeBytes(),
-                    since(receivingSinceNanos)));
-        }
+        emitter.emit(new ProblemEvent.Warning(
+                emitter.origin(), "snapshot", "the snapshot failed: " + cause.getMessage(), Map.of()));
     }
 }

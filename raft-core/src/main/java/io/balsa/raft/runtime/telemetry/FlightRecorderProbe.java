@@ -10,7 +10,6 @@ import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.SnapshotInfo;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import jdk.jfr.Event;
 import org.jspecify.annotations.Nullable;
 
 /** Emits Flight Recorder events for elections, terms, membership, snapshots and slow writes and commits. */
@@ -38,11 +37,6 @@ public final class FlightRecorderProbe implements Probe {
         return event;
     }
 
-    private static void commit(Event event) {
-        event.end();
-        event.commit(); // if it has taken long enough
-    }
-
     @Override
     public void onReady(RaftCore core, Ready ready) {
         if (!Recordings.Use.hasBegun()) {
@@ -62,7 +56,7 @@ public final class FlightRecorderProbe implements Probe {
             writes.add(new Write(ready.number(), write));
         }
         if (commit != null && ready.commitIndex() >= commit.lastIndex) {
-            commit(commit);
+            commit.commit();
             commit = null;
         }
         if (commit == null && !ready.entries().isEmpty() && Recordings.COMMIT.isEnabled()) {
@@ -77,11 +71,11 @@ public final class FlightRecorderProbe implements Probe {
             term = now.term();
             Recordings.TermChange change = begun(new Recordings.TermChange());
             change.role = now.role().name();
-            commit(change);
+            change.commit();
         }
         if (election != null && !sameElection) {
             election.won = now.role() == RaftRole.LEADER;
-            commit(election);
+            election.commit();
             election = null;
         }
         if (now.role() == RaftRole.CANDIDATE && election == null && Recordings.ELECTION.isEnabled()) {
@@ -95,7 +89,7 @@ public final class FlightRecorderProbe implements Probe {
             change.voters = now.membership().voters().toString();
             change.learners = now.membership().learners().toString();
         }
-        commit(change);
+        change.commit();
     }
 
     @Override
@@ -105,7 +99,7 @@ public final class FlightRecorderProbe implements Probe {
         }
         for (Write write = writes.peek(); write != null && write.number <= number; write = writes.peek()) {
             writes.remove();
-            commit(write.event);
+            write.event.commit();
         }
     }
 
@@ -115,20 +109,16 @@ public final class FlightRecorderProbe implements Probe {
     }
 
     @Override
-    public void onSnapshotTaken(SnapshotInfo snapshot) {
-        end(taking, snapshot, false);
-        taking = null;
-    }
-
-    @Override
-    public void onRestoring(SnapshotInfo snapshot) {
-        restoring = beginSnapshot();
-    }
-
-    @Override
-    public void onRestored(SnapshotInfo snapshot) {
-        end(restoring, snapshot, true);
-        restoring = null;
+    public void onSnapshot(SnapshotStage stage, SnapshotInfo snapshot) {
+        if (stage == SnapshotStage.TAKEN) {
+            end(taking, snapshot, false);
+            taking = null;
+        } else if (stage == SnapshotStage.RESTORING) {
+            restoring = beginSnapshot();
+        } else if (stage == SnapshotStage.RESTORED) {
+            end(restoring, snapshot, true);
+            restoring = null;
+        }
     }
 
     private Recordings.@Nullable Snapshot beginSnapshot() {
@@ -141,7 +131,7 @@ public final class FlightRecorderProbe implements Probe {
             event.index = snapshot.index();
             event.sizeBytes = snapshot.sizeBytes();
             event.restored = restored;
-            commit(event);
+            event.commit();
         }
     }
 }

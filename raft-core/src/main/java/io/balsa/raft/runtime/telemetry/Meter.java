@@ -211,24 +211,17 @@ public final class Meter implements Probe {
     }
 
     @Override
-    public void onSnapshotTaken(SnapshotInfo snapshot) {
-        takeTime.record(clock.nanoTime() - takingSinceNanos, 1);
-    }
-
-    @Override
-    public void onSnapshotReceived(SnapshotInfo snapshot) {
-        add(Count.SNAPSHOTS_RECEIVED, 1);
-    }
-
-    @Override
-    public void onRestoring(SnapshotInfo snapshot) {
-        restoringSinceNanos = clock.nanoTime();
-    }
-
-    @Override
-    public void onRestored(SnapshotInfo snapshot) {
-        restoreTime.record(clock.nanoTime() - restoringSinceNanos, 1);
-        toApply.end(snapshot.index(), clock.nanoTime());
+    public void onSnapshot(SnapshotStage stage, SnapshotInfo snapshot) {
+        long nowNanos = clock.nanoTime();
+        switch (stage) {
+            case TAKEN -> takeTime.record(nowNanos - takingSinceNanos, 1);
+            case RECEIVED -> add(Count.SNAPSHOTS_RECEIVED, 1);
+            case RESTORING -> restoringSinceNanos = nowNanos;
+            case RESTORED -> {
+                restoreTime.record(nowNanos - restoringSinceNanos, 1);
+                toApply.end(snapshot.index(), nowNanos);
+            }
+        }
     }
 
     // --- reading; called by any thread ---

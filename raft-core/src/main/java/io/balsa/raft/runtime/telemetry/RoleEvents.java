@@ -12,7 +12,6 @@ import io.balsa.raft.event.EventEmitter;
 import io.balsa.raft.event.EventLevel;
 import io.balsa.raft.event.MemberEvent;
 import io.balsa.raft.event.ProblemEvent;
-import io.balsa.raft.event.RaftEvent;
 import io.balsa.raft.event.RoleEvent;
 import io.balsa.raft.message.Message;
 import io.balsa.raft.message.RequestVoteReply;
@@ -24,7 +23,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -93,10 +91,9 @@ final class RoleEvents {
     /** The node has failed or is closing: it neither leads nor knows a leader. Idempotent; called by any thread. */
     synchronized void onStopped() {
         stopped = true;
-        RaftRole before = role;
-        RaftRole after = StoppedView.role(before);
-        if (after != before) {
-            emit(() -> new RoleEvent.StateChanged(emitter.origin(), before, after));
+        RaftRole after = StoppedView.role(role);
+        if (after != role) {
+            emitter.emit(new RoleEvent.StateChanged(emitter.origin(), role, after));
             role = after;
         }
         follow(Optional.empty(), clock.nanoTime());
@@ -110,23 +107,20 @@ final class RoleEvents {
         boolean wasCandidate = role == RaftRole.CANDIDATE;
         boolean campaigns = now.role() == RaftRole.CANDIDATE && (!wasCandidate || now.term() > term);
         if (wasCandidate && now.role() != RaftRole.LEADER && (campaigns || now.role() != RaftRole.CANDIDATE)) {
-            long lostTerm = term;
-            emit(() -> new ElectionEvent.Lost(emitter.origin(), lostTerm, reasonOfDefeat(now, lostTerm)));
+            emitter.emit(new ElectionEvent.Lost(emitter.origin(), term, reasonOfDefeat(now, term)));
         }
         if (now.role() != role) {
-            RaftRole before = role;
-            emit(() -> new RoleEvent.StateChanged(emitter.origin(), before, now.role()));
+            emitter.emit(new RoleEvent.StateChanged(emitter.origin(), role, now.role()));
         }
         if (campaigns) {
             electionSinceNanos = nowNanos;
             voters.clear();
             String reason = isToTakeOver ? TAKES_OVER : NO_LEADER;
-            emit(() -> new ElectionEvent.Started(emitter.origin(), now.term(), reason));
+            emitter.emit(new ElectionEvent.Started(emitter.origin(), now.term(), reason));
         }
         if (now.role() == RaftRole.LEADER && role != RaftRole.LEADER) {
             Duration duration = Duration.ofNanos(nowNanos - electionSinceNanos);
-            int votes = voters.size() + 1;
-            emit(() -> new ElectionEvent.Won(emitter.origin(), now.term(), votes, duration));
+            emitter.emit(new ElectionEvent.Won(emitter.origin(), now.term(), voters.size() + 1, duration));
         }
         role = now.role();
         term = now.term();
@@ -147,10 +141,10 @@ final class RoleEvents {
         }
         Optional<NodeId> before = leader;
         leader = now;
-        emit(() -> new RoleEvent.LeaderChanged(emitter.origin(), before, now));
+        emitter.emit(new RoleEvent.LeaderChanged(emitter.origin(), before, now));
         if (now.isPresent()) {
             Duration without = Duration.ofNanos(before.isPresent() ? 0 : nowNanos - leaderlessSinceNanos);
-            emit(() -> new RoleEvent.LeaderElected(emitter.origin(), now.get(), term, without));
+            emitter.emit(new RoleEvent.LeaderElected(emitter.origin(), now.get(), term, without));
         } else {
             leaderlessSinceNanos = nowNanos;
         }
@@ -187,14 +181,6 @@ final class RoleEvents {
     }
 
     private void warn(String context, String message) {
-        if (emitter.emits(EventLevel.WARN)) {
-            emitter.emit(new ProblemEvent.Warning(emitter.origin(), context, message, Map.of()));
-        }
-    }
-
-    private void emit(Supplier<RaftEvent> event) {
-        if (emitter.emits(EventLevel.INFO)) {
-            emitter.emit(event.get());
-        }
+        emitter.emit(new ProblemEvent.Warning(emitter.origin(), context, message, Map.of()));
     }
 }

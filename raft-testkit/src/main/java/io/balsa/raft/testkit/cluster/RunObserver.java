@@ -324,7 +324,16 @@ final class RunObserver implements SimulatedNetwork.Watcher {
         }
 
         @Override
-        public void onSnapshotTaken(SnapshotInfo snapshot) {
+        public void onSnapshot(SnapshotStage stage, SnapshotInfo snapshot) {
+            switch (stage) {
+                case TAKEN -> onSnapshotTaken(snapshot);
+                case RECEIVED -> onSnapshotReceived(snapshot);
+                case RESTORING -> {}
+                case RESTORED -> onRestored(snapshot);
+            }
+        }
+
+        private void onSnapshotTaken(SnapshotInfo snapshot) {
             server.onSnapshotPublished(snapshot);
             world.addToHash(snapshot.index());
             world.log(server, () -> "has taken a " + snapshot);
@@ -332,8 +341,7 @@ final class RunObserver implements SimulatedNetwork.Watcher {
             counters.onSnapshotPublished(server.id(), snapshot);
         }
 
-        @Override
-        public void onSnapshotReceived(SnapshotInfo snapshot) {
+        private void onSnapshotReceived(SnapshotInfo snapshot) {
             server.onSnapshotPublished(snapshot);
             world.addToHash(snapshot.index());
             world.log(server, () -> "has received a " + snapshot);
@@ -341,8 +349,7 @@ final class RunObserver implements SimulatedNetwork.Watcher {
             counters.onSnapshotPublished(server.id(), snapshot);
         }
 
-        @Override
-        public void onRestored(SnapshotInfo snapshot) {
+        private void onRestored(SnapshotInfo snapshot) {
             world.addToHash(snapshot.index());
             world.log(server, () -> "is restored from a " + snapshot);
             oracle.onRestored(server.id(), snapshot);

@@ -347,15 +347,23 @@ final class SimulatedReplica implements Probe {
     }
 
     @Override
-    public void onSnapshotTaken(SnapshotInfo snapshot) {
+    public void onSnapshot(SnapshotStage stage, SnapshotInfo snapshot) {
+        switch (stage) {
+            case TAKEN -> onSnapshotTaken(snapshot);
+            case RECEIVED -> onSnapshotReceived(snapshot);
+            case RESTORING -> {}
+            case RESTORED -> onRestored(snapshot);
+        }
+    }
+
+    private void onSnapshotTaken(SnapshotInfo snapshot) {
         cluster.world.log(this, () -> "has taken a " + snapshot);
         cluster.coverage.count(Counter.SNAPSHOTS_TAKEN);
         onPublished(snapshot);
         oracle.onSnapshotTaken(id, snapshot);
     }
 
-    @Override
-    public void onSnapshotReceived(SnapshotInfo snapshot) {
+    private void onSnapshotReceived(SnapshotInfo snapshot) {
         if (snapshot.sizeBytes() > GroupApplication.SMALL_SNAPSHOT_BYTES) {
             cluster.coverage.count(HostCounter.LARGE_SNAPSHOTS);
         }
@@ -374,8 +382,7 @@ final class SimulatedReplica implements Probe {
         return membership.voters().stream().allMatch(id::equals);
     }
 
-    @Override
-    public void onRestored(SnapshotInfo snapshot) {
+    private void onRestored(SnapshotInfo snapshot) {
         oracle.onRestored(id, snapshot);
     }
 
