@@ -8,7 +8,6 @@ import io.balsa.raft.cluster.ChangeRefusal;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.core.Input;
 import io.balsa.raft.core.Notice;
-import io.balsa.raft.runtime.agent.NoticeAdapter;
 import io.balsa.raft.runtime.apply.ApplyAgent;
 import java.util.List;
 import java.util.SortedMap;
@@ -18,7 +17,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
  * Tracks admin requests submitted to the core. Runs on the consensus thread; futures complete on the apply thread. The
  * core limits the changes that may wait, so few are pending.
  */
-final class AdminRequests extends NoticeAdapter {
+final class AdminRequests {
 
     private final Peers peers;
     private final ApplyAgent apply;
@@ -40,34 +39,22 @@ final class AdminRequests extends NoticeAdapter {
         apply.failLater(request.future(), new ChangeRefusedException(reason));
     }
 
-    @Override
-    public void onChangeDone(Notice.ChangeDone notice) {
-        if (waiting.remove(notice.request()) instanceof AdminRequest.Change change) {
-            apply.completeLater(change.future(), notice.membership());
+    void onNotice(Notice notice) {
+        if (notice instanceof Notice.ChangeDone done
+                && waiting.remove(done.request()) instanceof AdminRequest.Change change) {
+            apply.completeLater(change.future(), done.membership());
+        } else if (notice instanceof Notice.TransferDone done
+                && waiting.remove(done.request()) instanceof AdminRequest.Transfer transfer) {
+            apply.completeLater(transfer.future(), done.leader());
+        } else if (notice instanceof Notice.ChangeRefused refused) {
+            boolean notLeader = refused.reason() == ChangeRefusal.NOT_LEADER;
+            fail(refused.request(), notLeader ? peers.notLeader() : new ChangeRefusedException(refused.reason()));
+        } else if (notice instanceof Notice.ChangeUnknown unknown) {
+            fail(
+                    unknown.request(),
+                    new OutcomeUnknownException(
+                            "the node lost its leadership, or later requests took this one's place; the membership change may still commit"));
         }
-    }
-
-    @Override
-    public void onTransferDone(Notice.TransferDone notice) {
-        if (waiting.remove(notice.request()) instanceof AdminRequest.Transfer transfer) {
-            apply.completeLater(transfer.future(), notice.leader());
-        }
-    }
-
-    @Override
-    public void onChangeRefused(Notice.ChangeRefused notice) {
-        RaftException failure = notice.reason() == ChangeRefusal.NOT_LEADER
-                ? peers.notLeader()
-                : new ChangeRefusedException(notice.reason());
-        fail(notice.request(), failure);
-    }
-
-    @Override
-    public void onChangeUnknown(Notice.ChangeUnknown notice) {
-        fail(
-                notice.request(),
-                new OutcomeUnknownException(
-                        "the node lost its leadership, or later requests took this one's place; the membership change may still commit"));
     }
 
     private void fail(long request, RaftException failure) {

@@ -33,7 +33,7 @@ public record ConsensusMonitor(
         status.publish(core);
         for (int i = 0; i < ready.notices().size(); i++) {
             Notice notice = ready.notices().get(i);
-            notice.dispatch(roleLog);
+            roleLog.onNotice(notice);
             if (notice instanceof Notice.StoreLost) {
                 members.refresh(core); // health must not stay clean until the next heartbeat
             }

@@ -3,13 +3,13 @@ package io.balsa.raft.runtime.consensus;
 import io.balsa.raft.NodeStoppedException;
 import io.balsa.raft.OutcomeUnknownException;
 import io.balsa.raft.ProposalRefusedException;
+import io.balsa.raft.ProposalRefusedException.Reason;
 import io.balsa.raft.RaftException;
 import io.balsa.raft.cluster.RaftRole;
 import io.balsa.raft.core.Notice;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.core.Ready;
 import io.balsa.raft.runtime.agent.ByteBudget;
-import io.balsa.raft.runtime.agent.NoticeAdapter;
 import io.balsa.raft.runtime.apply.ApplyAgent;
 import io.balsa.raft.runtime.request.CallbackRequests;
 import io.balsa.raft.runtime.request.Completer;
@@ -29,7 +29,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
  * Tracks the requests submitted to the core and decides their outcomes from its notices. Runs on the consensus thread;
  * futures complete on the apply thread.
  */
-public final class Requests extends NoticeAdapter {
+public final class Requests {
 
     private final Peers peers;
     private final ApplyAgent apply;
@@ -73,12 +73,24 @@ public final class Requests extends NoticeAdapter {
 
     void onNotices(List<Notice> notices) {
         for (int i = 0; i < notices.size(); i++) {
-            notices.get(i).dispatch(this);
+            onNotice(notices.get(i));
         }
         for (int i = 0; i < notices.size(); i++) {
-            if (!(notices.get(i) instanceof Notice.Appended)) {
-                notices.get(i).dispatch(admin);
-            }
+            admin.onNotice(notices.get(i));
+        }
+    }
+
+    private void onNotice(Notice notice) {
+        if (notice instanceof Notice.Appended added) {
+            onAppended(added);
+        } else if (notice instanceof Notice.ProposalsRefused refused) {
+            fail(takeProposed(refused.batch()).rest(), refusal(refused.reason()));
+        } else if (notice instanceof Notice.ReadReady ready) {
+            apply.readAt(ready.index(), take(ready.read()), Optional.empty());
+        } else if (notice instanceof Notice.LeaseReady ready) {
+            apply.readAt(ready.index(), take(ready.read()), Optional.of(leadership.leaseUntil(ready.untilNanos())));
+        } else if (notice instanceof Notice.ReadFailed failed) {
+            failReads(take(failed.read()), refusal(failed.reason()));
         }
     }
 
@@ -91,7 +103,7 @@ public final class Requests extends NoticeAdapter {
                                 .filter(each -> !each.allowsTerm(currentTerm))
                                 .toList(),
                         new ProposalRefusedException(
-                                ProposalRefusedException.Reason.WRONG_TERM,
+                                Reason.WRONG_TERM,
                                 "the command requires a term other than the current one, " + currentTerm));
                 return arrived.stream()
                         .filter(each -> each.allowsTerm(currentTerm))
@@ -118,8 +130,7 @@ public final class Requests extends NoticeAdapter {
         return reads.containsKey(number);
     }
 
-    @Override
-    public void onAppended(Notice.Appended notice) {
+    private void onAppended(Notice.Appended notice) {
         Proposed batch = takeProposed(notice.batch());
         List<Proposal> taken = notice.count() == batch.proposals.size()
                 ? batch.proposals
@@ -136,30 +147,9 @@ public final class Requests extends NoticeAdapter {
         return batch;
     }
 
-    @Override
-    public void onProposalsRefused(Notice.ProposalsRefused notice) {
-        fail(takeProposed(notice.batch()).rest(), refusal(notice.reason()));
-    }
-
-    @Override
-    public void onReadReady(Notice.ReadReady notice) {
-        apply.readAt(notice.index(), take(notice.read()), Optional.empty());
-    }
-
-    @Override
-    public void onReadFailed(Notice.ReadFailed notice) {
-        failReads(take(notice.read()), refusal(notice.reason()));
-    }
-
     private List<PendingRead<?>> take(long read) {
         List<PendingRead<?>> taken = reads.remove(read);
         return taken == null ? List.of() : taken;
-    }
-
-    @Override
-    public void onLeaseReady(Notice.LeaseReady notice) {
-        Leadership.Lease lease = leadership.leaseUntil(notice.untilNanos());
-        apply.readAt(notice.index(), take(notice.read()), Optional.of(lease));
     }
 
     private RaftException refusal(Notice.Refusal reason) {
@@ -167,16 +157,12 @@ public final class Requests extends NoticeAdapter {
             case NOT_LEADER -> peers.notLeader();
             case OVERLOADED ->
                 new ProposalRefusedException(
-                        ProposalRefusedException.Reason.OVERLOADED,
-                        "the leader has too many unsynced or uncommitted bytes");
-            case DISK_FULL ->
-                new ProposalRefusedException(ProposalRefusedException.Reason.DISK_FULL, "the leader's disk is full");
+                        Reason.OVERLOADED, "the leader has too many unsynced or uncommitted bytes");
+            case DISK_FULL -> new ProposalRefusedException(Reason.DISK_FULL, "the leader's disk is full");
             case TRANSFER_IN_PROGRESS ->
-                new ProposalRefusedException(
-                        ProposalRefusedException.Reason.TRANSFER_IN_PROGRESS, "leadership transfer in progress");
+                new ProposalRefusedException(Reason.TRANSFER_IN_PROGRESS, "leadership transfer in progress");
             case TIMED_OUT ->
-                new ProposalRefusedException(
-                        ProposalRefusedException.Reason.TIMED_OUT, "the leader did not confirm the read in time");
+                new ProposalRefusedException(Reason.TIMED_OUT, "the leader did not confirm the read in time");
         };
     }
 

@@ -6,12 +6,11 @@ import io.balsa.raft.cluster.RaftRole;
 import io.balsa.raft.core.Notice;
 import io.balsa.raft.runtime.agent.Hosting;
 import io.balsa.raft.runtime.agent.NodeLog;
-import io.balsa.raft.runtime.agent.NoticeAdapter;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /** Logs changes of role, leader and membership, silent peers and lost stores. */
-public final class RoleLog extends NoticeAdapter {
+public final class RoleLog {
 
     private final NodeLog log;
     private final boolean logsSilence;
@@ -23,8 +22,19 @@ public final class RoleLog extends NoticeAdapter {
         this.log = NodeLog.of(identity);
     }
 
-    @Override
-    public void onRoleChanged(Notice.RoleChanged notice) {
+    public void onNotice(Notice notice) {
+        if (notice instanceof Notice.RoleChanged changed) {
+            onRoleChanged(changed);
+        } else if (notice instanceof Notice.MembershipChanged changed) {
+            onMembershipChanged(changed);
+        } else if (notice instanceof Notice.PeerSilence silence && logsSilence) {
+            onPeerSilence(silence);
+        } else if (notice instanceof Notice.StoreLost lost) {
+            onStoreLost(lost);
+        }
+    }
+
+    private void onRoleChanged(Notice.RoleChanged notice) {
         // Election attempts repeat, so they are logged at debug level.
         boolean news = wasLeader || notice.leader().isPresent();
         wasLeader = notice.role() == RaftRole.LEADER;
@@ -39,8 +49,7 @@ public final class RoleLog extends NoticeAdapter {
         }
     }
 
-    @Override
-    public void onMembershipChanged(Notice.MembershipChanged notice) {
+    private void onMembershipChanged(Notice.MembershipChanged notice) {
         Membership membership = notice.membership();
         log.info(
                 "index={} members={} voters={} outgoing={} learners={}",
@@ -51,11 +60,8 @@ public final class RoleLog extends NoticeAdapter {
                 membership.learners());
     }
 
-    @Override
-    public void onPeerSilence(Notice.PeerSilence notice) {
-        if (!logsSilence) {
-            return;
-        }
+    private void onPeerSilence(Notice.PeerSilence notice) {
+
         long millis = TimeUnit.NANOSECONDS.toMillis(notice.forNanos());
         if (notice.silent()) {
             log.warn("peer={} suspected: silent for {} ms", notice.peer().value(), millis);
@@ -64,8 +70,7 @@ public final class RoleLog extends NoticeAdapter {
         }
     }
 
-    @Override
-    public void onStoreLost(Notice.StoreLost notice) {
+    private void onStoreLost(Notice.StoreLost notice) {
         log.warn(
                 "peer={} has lost its store {} and came back with {}: it has no vote until it has caught up",
                 notice.peer().value(),

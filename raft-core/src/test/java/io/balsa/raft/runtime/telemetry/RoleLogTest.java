@@ -49,7 +49,7 @@ class RoleLogTest {
     }
 
     private void roleChanges(RaftRole role, long term, Optional<NodeId> leader) {
-        new Notice.RoleChanged(role, term, leader).dispatch(log);
+        log.onNotice(new Notice.RoleChanged(role, term, leader));
     }
 
     private List<String> at(Level level) {
@@ -104,7 +104,7 @@ class RoleLogTest {
     void memberships() {
         Membership membership = Membership.ofVoters(List.of(Member.of(1, "local:1"), Member.of(2, "local:2")));
 
-        new Notice.MembershipChanged(membership, 12).dispatch(log);
+        log.onNotice(new Notice.MembershipChanged(membership, 12));
 
         assertThat(at(Level.INFO))
                 .hasSize(1)
@@ -116,8 +116,8 @@ class RoleLogTest {
     @Test
     @DisplayName("is a warning when a peer is silent, and that it is heard again")
     void silence() {
-        new Notice.PeerSilence(TWO, true, TimeUnit.MILLISECONDS.toNanos(5001)).dispatch(log);
-        new Notice.PeerSilence(TWO, false, 0).dispatch(log);
+        log.onNotice(new Notice.PeerSilence(TWO, true, TimeUnit.MILLISECONDS.toNanos(5001)));
+        log.onNotice(new Notice.PeerSilence(TWO, false, 0));
 
         assertThat(at(Level.WARN)).containsExactly("node=1 cluster=log-test peer=2 suspected: silent for 5001 ms");
         assertThat(at(Level.INFO)).containsExactly("node=1 cluster=log-test peer=2 is responding again");
@@ -126,7 +126,7 @@ class RoleLogTest {
     @Test
     @DisplayName("is a warning when a peer came back without its memory")
     void lostStore() {
-        new Notice.StoreLost(TWO, 0xabc, 0xdef).dispatch(log);
+        log.onNotice(new Notice.StoreLost(TWO, 0xabc, 0xdef));
 
         assertThat(at(Level.WARN))
                 .containsExactly(
