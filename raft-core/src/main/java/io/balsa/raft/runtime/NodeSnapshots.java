@@ -15,7 +15,7 @@ record NodeSnapshots(NodeRuntime runtime) implements SnapshotAdmin {
 
     @Override
     public CompletableFuture<SnapshotInfo> trigger() {
-        return runtime.ask(node -> node.snapshotService.take());
+        return runtime.ask(node -> node.snapshotService.take(Optional.empty()));
     }
 
     @Override

@@ -68,7 +68,6 @@ import io.balsa.raft.runtime.divergence.DivergenceWatch;
 import io.balsa.raft.runtime.divergence.Quarantine;
 import io.balsa.raft.runtime.divergence.ResultHashes;
 import io.balsa.raft.runtime.health.HealthCheck;
-import io.balsa.raft.runtime.health.StoreChecks;
 import io.balsa.raft.runtime.health.Watchdog;
 import io.balsa.raft.runtime.history.GroupLog;
 import io.balsa.raft.runtime.history.HistoryGate;
@@ -541,12 +540,8 @@ public final class RunningNode implements Transport.Receiver {
     List<RaftHealth.Problem> problems() {
         List<RaftHealth.Problem> problems = new ArrayList<>(gate.problems());
         problems.addAll(replicated.problems());
-        StoreChecks store = new StoreChecks(
-                status.isUnderRepair(),
-                members.wiped(identity.storeId()),
-                publisher.corruption(),
-                publisher.receiveFailure(status().commitIndex()));
-        problems.addAll(store.problems());
+        problems.addAll(members.problems(status.isUnderRepair(), identity.storeId()));
+        problems.addAll(publisher.problems(status().commitIndex()));
         if (removal.isObsolete()) {
             problems.add(HealthCheck.OBSOLETE);
         }

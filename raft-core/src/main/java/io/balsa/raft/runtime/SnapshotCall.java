@@ -5,6 +5,7 @@ import io.balsa.raft.cluster.ChangeRefusal;
 import io.balsa.raft.runtime.snapshot.SnapshotExport;
 import io.balsa.raft.storage.SnapshotInfo;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
@@ -34,7 +35,7 @@ final class SnapshotCall {
         };
         Consumer<Long> onApplied = applied -> {
             if (!completeWithLatest(index)) {
-                after(snapshots.take(), result::complete, onFailure);
+                after(snapshots.take(Optional.empty()), result::complete, onFailure);
             }
         };
         after(awaitApplied.apply(index), onApplied, onFailure);
@@ -62,7 +63,7 @@ final class SnapshotCall {
     }
 
     private void capture(Path file) {
-        after(snapshots.captureTo(file), result::complete, failure -> {
+        after(snapshots.take(Optional.of(file)), result::complete, failure -> {
             if (isRefusal(failure, ChangeRefusal.NOTHING_TO_SNAPSHOT)) {
                 export(file); // another snapshot was stored meanwhile
             } else {

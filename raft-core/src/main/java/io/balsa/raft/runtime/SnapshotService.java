@@ -52,16 +52,10 @@ final class SnapshotService {
         this.completer = completer;
     }
 
-    CompletableFuture<SnapshotInfo> take() {
+    /** Takes a snapshot. One for a {@code backup} file is written there, and not to the storage. */
+    CompletableFuture<SnapshotInfo> take(Optional<Path> backup) {
         CompletableFuture<SnapshotInfo> future = new CompletableFuture<>();
-        apply.snapshot(Optional.empty(), future);
-        return future;
-    }
-
-    /** Writes the current state to a new file without storing a snapshot. */
-    CompletableFuture<SnapshotInfo> captureTo(Path file) {
-        CompletableFuture<SnapshotInfo> future = new CompletableFuture<>();
-        apply.snapshot(Optional.of(file), future);
+        apply.snapshot(backup, future);
         return future;
     }
 

@@ -1,6 +1,8 @@
 package io.balsa.raft.runtime.consensus;
 
 import io.balsa.raft.MemberStatus;
+import io.balsa.raft.RaftHealth.Kind;
+import io.balsa.raft.RaftHealth.Problem;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
@@ -129,21 +131,26 @@ public final class MemberPublisher {
     }
 
     /**
-     * The voters that lost their disks: this node, and on a leader its followers. The membership lists such a voter with its
-     * old store, and then as a learner with its new one until it has caught up (ADR 25).
+     * The voters that lost their disks or entries: this node, and on a leader its followers. The membership lists a wiped voter
+     * with its old store, and then as a learner with its new one until it has caught up (ADR 25).
      */
-    public List<NodeId> wiped(long ownStoreId) {
+    public List<Problem> problems(boolean underRepair, long ownStoreId) {
         View now = view;
         SortedMap<NodeId, Long> stores = new TreeMap<>(Map.of(self, ownStoreId));
         now.followers.forEach(follower -> stores.put(follower.id(), follower.storeId()));
-        List<NodeId> wiped = new ArrayList<>();
+        List<String> sentences = new ArrayList<>();
+        if (underRepair) {
+            sentences.add("this server lost log entries and cannot vote until a leader has replaced them");
+        }
         stores.forEach((id, store) -> {
             long listed = now.membership.storeOf(id);
             if (listed != 0 && (!now.membership.isVoter(id) || (store != 0 && store != listed))) {
-                wiped.add(id);
+                sentences.add(id + " lost its disk and cannot vote until it has caught up");
             }
         });
-        return wiped;
+        return sentences.stream()
+                .map(sentence -> new Problem(Kind.CANNOT_VOTE, sentence + "; do not stop another server"))
+                .toList();
     }
 
     private MemberStatus statusOf(Member member, View now, Optional<Duration> hostContact) {

@@ -34,7 +34,6 @@ public final class RemovalWatch {
 
     /** A check before a deletion. Only replies to its own inquiries count. */
     private static final class Check {
-        private final CompletableFuture<Boolean> future = new CompletableFuture<>();
         private final SortedMap<NodeId, Long> removedAt = new TreeMap<>();
         private final long nonce;
         private final long deadlineNanos;
@@ -51,8 +50,8 @@ public final class RemovalWatch {
     private final Sender sender;
     private final long timeoutNanos;
     private final long intervalNanos;
-    private final Inbox<CompletableFuture<Boolean>> requests = new Inbox<>();
-    private volatile @Nullable Check check;
+    private final Inbox<CompletableFuture<Boolean>> requests = new Inbox<>(); // until their check ends
+    private @Nullable Check check;
     private volatile boolean obsolete;
     private volatile boolean stopped;
     private long reportedAt; // the latest removal that a peer has reported
@@ -90,9 +89,8 @@ public final class RemovalWatch {
     /** Notes what a message says about this replica, and returns whether the core should see it. */
     boolean admits(Message message) {
         if (message instanceof PreVoteReply reply) {
-            Check running = check;
-            if (running != null && reply.requestTerm() == running.nonce) {
-                running.removedAt.merge(reply.from(), reply.removedAt(), Math::max);
+            if (check != null && reply.requestTerm() == check.nonce) {
+                check.removedAt.merge(reply.from(), reply.removedAt(), Math::max);
             }
             onReport(reply.removedAt());
             return !retired && !RemovalInquiry.matches(reply);
@@ -125,28 +123,12 @@ public final class RemovalWatch {
     /** Ends a cycle on a multi-group host, where replicas send inquiries and can be deleted. */
     void pollHosted(long nowNanos) {
         inquireIfSilent(nowNanos);
-        if (!requests.isEmpty()) {
-            Check running = check;
-            Check joined = running != null
-                    ? running
-                    : new Check(RemovalInquiry.nonce(nowNanos), nowNanos, nowNanos + CHECK_TIMEOUTS * timeoutNanos);
-            check = joined;
-            requests.takeAll().forEach(request -> forward(joined.future, request));
+        if (hasWork()) {
+            check = new Check(RemovalInquiry.nonce(nowNanos), nowNanos, nowNanos + CHECK_TIMEOUTS * timeoutNanos);
         }
-        Check running = check;
-        if (running != null) {
-            advance(running, nowNanos);
+        if (check != null) {
+            advance(check, nowNanos);
         }
-    }
-
-    private static void forward(CompletableFuture<Boolean> result, CompletableFuture<Boolean> request) {
-        var unused = result.whenComplete((removed, failure) -> {
-            if (failure == null) {
-                request.complete(removed);
-            } else {
-                request.completeExceptionally(failure);
-            }
-        });
     }
 
     /** A voter finds out by campaigning. Any other replica without a leader asks, ever less often. */
@@ -168,18 +150,18 @@ public final class RemovalWatch {
         boolean late = nowNanos - running.deadlineNanos >= 0;
         if (retired || isReportedRemoved(running) || (late && isRemovedAsFarAsKnown(running))) {
             retired = true;
-            finish(running, true);
+            finish(true);
         } else if (late || isStaying(running)) {
-            finish(running, false);
+            finish(false);
         } else if (nowNanos - running.repeatNanos >= 0) {
             inquire(running.nonce);
             running.repeatNanos = nowNanos + intervalNanos;
         }
     }
 
-    private void finish(Check running, boolean removed) {
+    private void finish(boolean removed) {
         check = null;
-        running.future.complete(removed);
+        requests.takeAll().forEach(request -> request.complete(removed));
     }
 
     /** While a leader sends to this replica, it may be adding it again, and a follower may not know that yet. */
@@ -223,13 +205,11 @@ public final class RemovalWatch {
     }
 
     boolean hasWork() {
-        return !requests.isEmpty();
+        return check == null && !requests.isEmpty();
     }
 
     long earlierDeadline(long deadlineNanos) {
-        Check running = check;
-        long earliest =
-                running != null && running.repeatNanos - deadlineNanos < 0 ? running.repeatNanos : deadlineNanos;
+        long earliest = check != null && check.repeatNanos - deadlineNanos < 0 ? check.repeatNanos : deadlineNanos;
         return pauseNanos != 0 && inquiryNanos - earliest < 0 ? inquiryNanos : earliest;
     }
 
@@ -238,9 +218,5 @@ public final class RemovalWatch {
         stopped = true;
         NodeStoppedException failure = new NodeStoppedException("the node has stopped");
         requests.takeAll().forEach(request -> request.completeExceptionally(failure));
-        Check running = check;
-        if (running != null) {
-            running.future.completeExceptionally(failure);
-        }
     }
 }

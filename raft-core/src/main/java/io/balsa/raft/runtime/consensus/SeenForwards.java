@@ -2,6 +2,7 @@ package io.balsa.raft.runtime.consensus;
 
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.message.ForwardId;
+import java.util.BitSet;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -30,29 +31,21 @@ final class SeenForwards {
     /** A sliding bitmap below the highest number seen; n is at {@code n % WINDOW}. */
     private static final class Window {
 
-        private final long[] bits = new long[WINDOW / Long.SIZE];
+        private final BitSet bits = new BitSet(WINDOW);
         private long highest;
 
         boolean add(long number) {
             if (number > highest) {
                 long passed = Math.min(number - highest, WINDOW);
                 for (long n = number - passed + 1; n <= number; n++) {
-                    bits[word(n)] &= ~bit(n);
+                    bits.clear(Math.floorMod(n, WINDOW));
                 }
                 highest = number;
-            } else if (number <= highest - WINDOW || (bits[word(number)] & bit(number)) != 0) {
+            } else if (number <= highest - WINDOW || bits.get(Math.floorMod(number, WINDOW))) {
                 return false;
             }
-            bits[word(number)] |= bit(number);
+            bits.set(Math.floorMod(number, WINDOW));
             return true;
-        }
-
-        private static int word(long number) {
-            return (int) (number % WINDOW) / Long.SIZE;
-        }
-
-        private static long bit(long number) {
-            return 1L << (number % Long.SIZE);
         }
     }
 

@@ -52,7 +52,8 @@ final class BulkOperation {
         }
     }
 
-    private static CompletableFuture<?> begin(Supplier<CompletableFuture<?>> step) {
+    /** A step throws if its group was deleted, or the host has stopped. */
+    static <T> CompletableFuture<? extends T> begin(Supplier<? extends CompletableFuture<? extends T>> step) {
         try {
             return step.get();
         } catch (RuntimeException e) {

@@ -45,10 +45,6 @@ final class Bundler {
         void onRecord(byte type, int group, ByteBuffer body);
     }
 
-    private static final class Bundle {
-        private ByteBuffer bytes = ByteBuffer.allocate(256);
-    }
-
     private final Transport transport;
     private final int maxBytes;
     private final int maxLinkBytes;
@@ -107,10 +103,10 @@ final class Bundler {
         return transport.queuedBytes(peer, Lane.ENTRIES) >= maxLinkBytes;
     }
 
-    private void emit(NodeId to, Lane lane, Bundle bundle) {
-        if (bundle.bytes.position() > 0) {
-            transport.send(to, new Frame(GROUP, lane, List.of(copy(bundle.bytes.flip()))));
-            bundle.bytes.clear();
+    private void emit(NodeId to, Lane lane, ByteBuffer bundle) {
+        if (bundle.position() > 0) {
+            transport.send(to, new Frame(GROUP, lane, List.of(copy(bundle.flip()))));
+            bundle.clear();
         }
     }
 
@@ -139,8 +135,8 @@ final class Bundler {
 
     private final class Stripe {
 
-        private final Map<NodeId, Bundle> urgent = new TreeMap<>();
-        private final Map<NodeId, Bundle> entries = new TreeMap<>();
+        private final Map<NodeId, ByteBuffer> urgent = new TreeMap<>();
+        private final Map<NodeId, ByteBuffer> entries = new TreeMap<>();
         private final Map<NodeId, FairQueue> backlogs = new TreeMap<>(); // none is empty
         private boolean unflushed;
 
@@ -158,8 +154,7 @@ final class Bundler {
             Lane lane = frame.lane() == Lane.HEARTBEAT ? Lane.URGENT : frame.lane();
             int size = frame.sizeBytes();
             if (lane != Lane.BULK && size <= maxRecordBytes()) {
-                ByteBuffer out =
-                        reserve(to, lane, size).put(FRAME).putInt(group).putInt(size);
+                ByteBuffer out = beginRecord(to, lane, FRAME, group, size);
                 for (int i = 0; i < frame.parts().size(); i++) {
                     ByteBuffer part = frame.parts().get(i);
                     out.put(out.position(), part, part.position(), part.remaining())
@@ -167,7 +162,7 @@ final class Bundler {
                 }
                 return;
             }
-            Bundle earlier = lane == Lane.BULK ? null : bundlesOf(lane).get(to);
+            ByteBuffer earlier = lane == Lane.BULK ? null : bundlesOf(lane).get(to);
             if (earlier != null) {
                 emit(to, lane, earlier); // keeps the lane's order
             }
@@ -176,28 +171,26 @@ final class Bundler {
         }
 
         synchronized void sendRecord(NodeId to, byte type, int group, ByteBuffer body) {
-            reserve(to, Lane.URGENT, body.remaining())
-                    .put(type)
-                    .putInt(group)
-                    .putInt(body.remaining())
-                    .put(body);
+            beginRecord(to, Lane.URGENT, type, group, body.remaining()).put(body);
         }
 
-        private Map<NodeId, Bundle> bundlesOf(Lane lane) {
+        private Map<NodeId, ByteBuffer> bundlesOf(Lane lane) {
             return lane == Lane.URGENT ? urgent : entries;
         }
 
-        private ByteBuffer reserve(NodeId to, Lane lane, int size) {
+        /** Writes a record's header, and returns the bundle, which has room for the body. */
+        private ByteBuffer beginRecord(NodeId to, Lane lane, byte type, int group, int size) {
             unflushed = true;
-            Bundle bundle = bundlesOf(lane).computeIfAbsent(to, id -> new Bundle());
-            if (bundle.bytes.position() + HEADER_BYTES + size > maxBytes) {
+            ByteBuffer bundle = bundlesOf(lane).computeIfAbsent(to, id -> ByteBuffer.allocate(256));
+            if (bundle.position() + HEADER_BYTES + size > maxBytes) {
                 emit(to, lane, bundle);
             }
-            if (bundle.bytes.remaining() < HEADER_BYTES + size) {
-                bundle.bytes = ByteBuffer.allocate(2 * (bundle.bytes.position() + HEADER_BYTES + size))
-                        .put(bundle.bytes.flip());
+            if (bundle.remaining() < HEADER_BYTES + size) {
+                bundle = ByteBuffer.allocate(2 * (bundle.position() + HEADER_BYTES + size))
+                        .put(bundle.flip());
+                bundlesOf(lane).put(to, bundle);
             }
-            return bundle.bytes;
+            return bundle.put(type).putInt(group).putInt(size);
         }
 
         private void refill(NodeId to, FairQueue backlog) {

@@ -55,39 +55,24 @@ final class LeaderBalancer {
         if (shared.draining().get()) {
             return new Run(Map.of(), List.of()).start();
         }
-        CompletableFuture<GroupResults> results = new CompletableFuture<>();
+        CompletableFuture<Void> unlocked = new CompletableFuture<>();
+        CompletableFuture<GroupResults> results;
         synchronized (this) {
-            if (running != null) {
-                return share(running);
+            if (running == null) {
+                running = unlocked.thenCompose(ignored -> survey.begin())
+                        .thenCompose(loads -> new Run(loads, liveness.surveyablePeers()).start())
+                        .whenComplete((done, failure) -> endTurn());
             }
-            running = results;
+            results = running.copy(); // a caller that cancels its future must not end the run for the others
         }
-        var unused = survey.begin()
-                .thenCompose(loads -> new Run(loads, liveness.surveyablePeers()).start())
-                .whenComplete((done, failure) -> {
-                    synchronized (this) {
-                        survey.release();
-                        running = null;
-                    }
-                    settle(results, done, failure);
-                });
+        unlocked.complete(null);
         failIfStopped();
-        return share(results);
+        return results;
     }
 
-    /** A caller that cancels its future must not end the run for the others. */
-    private static CompletableFuture<GroupResults> share(CompletableFuture<GroupResults> results) {
-        CompletableFuture<GroupResults> own = new CompletableFuture<>();
-        var unused = results.whenComplete((done, failure) -> settle(own, done, failure));
-        return own;
-    }
-
-    private static void settle(CompletableFuture<GroupResults> future, GroupResults done, @Nullable Throwable failure) {
-        if (failure == null) {
-            future.complete(done);
-        } else {
-            future.completeExceptionally(failure);
-        }
+    private synchronized void endTurn() {
+        survey.release();
+        running = null;
     }
 
     void tick() {
@@ -170,13 +155,8 @@ final class LeaderBalancer {
         }
 
         private CompletableFuture<?> transfer(int group, NodeId target) {
-            CompletableFuture<NodeId> transfer;
-            try {
-                transfer = groups.require(group).node.transferLeadership(target.value());
-            } catch (RuntimeException e) { // the group was deleted, or the host has stopped
-                transfer = CompletableFuture.failedFuture(e);
-            }
-            return transfer.whenComplete((leader, failure) -> record(group, target, leader, failure));
+            return BulkOperation.begin(() -> groups.require(group).node.transferLeadership(target.value()))
+                    .whenComplete((leader, failure) -> record(group, target, leader, failure));
         }
 
         private synchronized void record(int group, NodeId target, NodeId leader, @Nullable Throwable failure) {

@@ -97,7 +97,7 @@ final class Liveness {
 
     /** Notices silent peers, and beats unless this host is stalled. */
     synchronized void tick(Condition own) {
-        noteOverload();
+        peerOverloaded = links.values().stream().anyMatch(link -> link.overloaded && link.live);
         long nowNanos = clock.nanoTime();
         for (NodeId peer : List.copyOf(links.keySet())) {
             Link link = link(peer);
@@ -118,14 +118,6 @@ final class Liveness {
                 bundler.sendRecord(peer, Bundler.BEAT, Bundler.GROUP, beat.flip());
             }
         }
-    }
-
-    private void noteOverload() {
-        boolean any = false;
-        for (Link link : links.values()) {
-            any |= link.overloaded && link.live;
-        }
-        peerOverloaded = any;
     }
 
     synchronized void onBeat(NodeId peer, ByteBuffer beat) {

@@ -27,16 +27,6 @@ import java.util.stream.Collectors;
  */
 public final class LoadAgent extends AbstractAgent {
 
-    private record Request(
-            long from,
-            long to,
-            int maxBytes,
-            BooleanSupplier isWanted,
-            Consumer<List<EntryRun>> reader,
-            boolean forFollower) {}
-
-    private record ChunkRequest(Load.Chunk chunk, Consumer<Optional<ByteBuffer>> reader) {}
-
     private static final long MAX_CHECK_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final Storage storage;
@@ -45,8 +35,7 @@ public final class LoadAgent extends AbstractAgent {
     private final SnapshotChunkReader chunks;
     private final Scrubber scrubber;
     private final CorruptEntries corruptEntries;
-    private final Inbox<Request> requests = new Inbox<>();
-    private final Inbox<ChunkRequest> chunkRequests = new Inbox<>();
+    private final Inbox<Runnable> reads = new Inbox<>();
     private final Inbox<Set<NodeId>> receivers = new Inbox<>();
     private long nextCheckNanos;
     private volatile boolean holdsSnapshots;
@@ -86,19 +75,21 @@ public final class LoadAgent extends AbstractAgent {
      * @param isWanted whether the storage must still have them; asked on the load agent's thread
      */
     public void load(long from, long to, int maxBytes, BooleanSupplier isWanted, Consumer<List<EntryRun>> reader) {
-        requests.put(new Request(from, to, maxBytes, isWanted, reader, false));
-        wake();
+        queue(() -> reader.accept(read(from, to, maxBytes, isWanted)));
     }
 
     /** The same for a follower, which gets a snapshot in place of unreadable entries; {@code reader} then receives none. */
     public void loadForFollower(Load.Entries load, BooleanSupplier isWanted, Consumer<List<EntryRun>> reader) {
-        requests.put(new Request(load.fromIndex(), load.toIndex(), load.maxBytes(), isWanted, reader, true));
-        wake();
+        queue(() -> reader.accept(readForFollower(load, isWanted)));
     }
 
     /** Passes a chunk to {@code reader} on this agent's thread; empty if it is unreadable. */
     public void load(Load.Chunk chunk, Consumer<Optional<ByteBuffer>> reader) {
-        chunkRequests.put(new ChunkRequest(chunk, reader));
+        queue(() -> reader.accept(chunks.read(chunk)));
+    }
+
+    private void queue(Runnable read) {
+        reads.put(read);
         wake();
     }
 
@@ -125,44 +116,44 @@ public final class LoadAgent extends AbstractAgent {
             storage.checkIntact();
             nextCheckNanos = clock.nanoTime() + checkIntervalNanos;
         }
-        List<Request> batch = requests.takeAll();
-        for (Request request : batch) {
-            request.reader.accept(read(request));
-            onProgress();
-        }
         List<Set<NodeId>> updates = receivers.takeAll();
         if (!updates.isEmpty()) {
             chunks.closeAllBut(updates.get(updates.size() - 1));
         }
-        List<ChunkRequest> wanted = chunkRequests.takeAll();
-        for (ChunkRequest request : wanted) {
-            request.reader.accept(chunks.read(request.chunk));
+        List<Runnable> batch = reads.takeAll();
+        for (Runnable read : batch) {
+            read.run();
             onProgress();
         }
         holdsSnapshots = !chunks.isEmpty();
-        return batch.size() + updates.size() + wanted.size() + scrubber.work();
+        return batch.size() + updates.size() + scrubber.work();
     }
 
-    private List<EntryRun> read(Request request) {
+    private List<EntryRun> read(long from, long to, int maxBytes, BooleanSupplier isWanted) {
         try {
-            return storage.read(request.from, request.to, request.maxBytes);
+            return storage.read(from, to, maxBytes);
         } catch (StorageException e) {
-            if (!request.isWanted.getAsBoolean()) {
-                return List.of(); // truncated by a new leader, or compacted
-            }
-            if (!request.forFollower) {
+            if (isWanted.getAsBoolean()) {
                 throw e;
             }
-            return readFirst(request);
+            return List.of(); // truncated by a new leader, or compacted
+        }
+    }
+
+    private List<EntryRun> readForFollower(Load.Entries load, BooleanSupplier isWanted) {
+        try {
+            return read(load.fromIndex(), load.toIndex(), load.maxBytes(), isWanted);
+        } catch (StorageException e) {
+            return readFirst(load, isWanted);
         }
     }
 
     /** Finds the unreadable entry by serving those before it one at a time. */
-    private List<EntryRun> readFirst(Request request) {
+    private List<EntryRun> readFirst(Load.Entries load, BooleanSupplier isWanted) {
         try {
-            return storage.read(request.from, request.to, 1);
+            return storage.read(load.fromIndex(), load.toIndex(), 1);
         } catch (StorageException e) {
-            if (request.isWanted.getAsBoolean() && !corruptEntries.replace(request.from, e)) {
+            if (isWanted.getAsBoolean() && !corruptEntries.replace(load.fromIndex(), e)) {
                 throw e;
             }
             return List.of();
@@ -176,7 +167,7 @@ public final class LoadAgent extends AbstractAgent {
 
     @Override
     public boolean hasWork() {
-        return !requests.isEmpty() || !chunkRequests.isEmpty() || !receivers.isEmpty();
+        return !reads.isEmpty() || !receivers.isEmpty();
     }
 
     @Override

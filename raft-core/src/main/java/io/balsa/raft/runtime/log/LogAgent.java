@@ -60,14 +60,7 @@ public final class LogAgent extends AbstractAgent {
 
         /** The part that was written. It has no number, because it is not reported yet. */
         Write upTo(int run) {
-            return new Write(
-                    0,
-                    hardState,
-                    endsRepair,
-                    new SnapshotWork(Optional.empty(), snapshots.install(), 0),
-                    entries.subList(0, run),
-                    List.of(),
-                    false);
+            return new Write(0, hardState, endsRepair, snapshots, entries.subList(0, run), List.of(), false);
         }
     }
 

@@ -1,10 +1,14 @@
 package io.balsa.raft.runtime.snapshot;
 
+import io.balsa.raft.RaftHealth.Kind;
+import io.balsa.raft.RaftHealth.Problem;
 import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.runtime.agent.NodeLog;
 import io.balsa.raft.storage.SnapshotInfo;
 import io.balsa.raft.storage.SnapshotSink;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Publishes this node's newest snapshot, and logs snapshot and corruption events. Thread-safe. */
 public final class SnapshotPublisher {
@@ -99,11 +103,6 @@ public final class SnapshotPublisher {
         return replacementWanted;
     }
 
-    /** The corruption that no snapshot has replaced yet. */
-    public Optional<String> corruption() {
-        return latestFinding.or(() -> readFailure);
-    }
-
     /** Logs the first failure to store each snapshot. */
     void onReceiveFailed(SnapshotInfo snapshot, Exception reason) {
         if (receiveFailure.filter(earlier -> earlier.index == snapshot.index()).isEmpty()) {
@@ -113,9 +112,16 @@ public final class SnapshotPublisher {
                 new ReceiveFailure(snapshot.index(), "the leader's snapshot cannot be stored: " + reason.getMessage()));
     }
 
-    /** Why this node lacks a snapshot that it was sent; empty once it has caught up in any way. */
-    public Optional<String> receiveFailure(long commitIndex) {
-        return receiveFailure.filter(failure -> failure.index > commitIndex).map(ReceiveFailure::sentence);
+    /** The corruption that no snapshot has replaced yet, and why this node lacks a snapshot that it was sent and still needs. */
+    public List<Problem> problems(long commitIndex) {
+        Optional<Problem> corrupt = latestFinding
+                .or(() -> readFailure)
+                .map(finding -> new Problem(
+                        Kind.STORE_CORRUPT, "the store is corrupt until a new snapshot is taken: " + finding));
+        Optional<Problem> behind = receiveFailure
+                .filter(failure -> failure.index > commitIndex)
+                .map(failure -> new Problem(Kind.BEHIND, failure.sentence));
+        return Stream.concat(corrupt.stream(), behind.stream()).toList();
     }
 
     /** The index to compact through to remove known corruption; 0 if there is none. */
