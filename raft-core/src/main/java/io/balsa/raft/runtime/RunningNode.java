@@ -35,7 +35,6 @@ import io.balsa.raft.runtime.apply.AppliedPosition;
 import io.balsa.raft.runtime.apply.ApplyAgent;
 import io.balsa.raft.runtime.apply.CommittedEntries;
 import io.balsa.raft.runtime.apply.Database;
-import io.balsa.raft.runtime.apply.DatabaseHome;
 import io.balsa.raft.runtime.apply.LocalSnapshots;
 import io.balsa.raft.runtime.apply.Restorer;
 import io.balsa.raft.runtime.apply.SnapshotTrigger;
@@ -341,8 +340,7 @@ public final class RunningNode implements Transport.Receiver {
                 state.initialMembership(), state.initialMembership().contains(parts.self()));
         ApplyAgent.State applied = new ApplyAgent.State(replicated, position, restorer, localSnapshots, quarantine);
 
-        StateHome home = database.<StateHome>map(
-                        durable -> new DatabaseHome(durable, applied, committed, () -> status().term()))
+        StateHome home = database.map(durable -> durable.homeOf(applied, committed, () -> status().term()))
                 .orElse(StateHome.MEMORY);
         WatchPace pace = new WatchPace(seams.clock(), budgets.watches());
         return new ApplyAgent(

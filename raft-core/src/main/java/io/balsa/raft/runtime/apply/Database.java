@@ -8,15 +8,18 @@ import io.balsa.raft.runtime.agent.NodeParts;
 import io.balsa.raft.runtime.state.RecordJournal;
 import io.balsa.raft.runtime.state.ReplicatedState;
 import io.balsa.raft.runtime.state.SavedState;
+import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.SnapshotInfo;
 import io.balsa.raft.storage.StorageException;
 import io.balsa.raft.storage.StoredState;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongSupplier;
 
 /**
  * A {@link DurableStateMachine} from open to close: decides at startup whether its data is usable, and commits the library's
@@ -25,7 +28,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 public final class Database {
 
     /** What must happen before entries can be applied. */
-    enum Phase {
+    private enum Phase {
         /** The data is unusable: restore the snapshot, or clear the data if there is none. */
         REBUILD,
         /** The log is under repair and cannot confirm the saved position yet. */
@@ -172,80 +175,141 @@ public final class Database {
         return snapshot.filter(stored -> phase == Phase.REBUILD);
     }
 
-    Phase phase() {
-        return phase;
-    }
-
-    /** The index whose committed term {@link #verify} needs. */
-    long unverifiedIndex() {
-        return saved.orElseThrow().last().index();
-    }
-
-    void verify(long committedTerm) {
-        LogPosition last = saved.orElseThrow().last();
-        if (committedTerm != last.term()) {
-            throw mismatch(last, new LogPosition(last.index(), committedTerm));
-        }
-        phase = Phase.RESUME;
-    }
-
-    void resume(ApplyAgent.State into) {
-        SavedState state = resumable().orElseThrow();
-        snapshot.ifPresent(into.position()::jump);
-        into.position().resume(state);
-        into.replicated().resume(state);
-        becomeReady();
-    }
-
-    void clear() {
-        machine.clear();
-    }
-
-    /** Commits fresh records after the data was restored or cleared. */
-    void commitRebuilt(ApplyAgent.State state, long term) {
-        machine.commit(journal.replace(capture(state, term)));
-        becomeReady();
-    }
-
-    private void becomeReady() {
-        saved = Optional.empty();
-        phase = Phase.READY;
-    }
-
-    void commit(ApplyAgent.State state, long term) {
-        machine.commit(journal.update(capture(state, term)));
-        if (savedAsQuarantined) {
-            machine.flush(); // no write or snapshot follows that would flush it
-        }
-    }
-
-    boolean isSavedAsQuarantined() {
-        return savedAsQuarantined;
-    }
-
-    private SavedState capture(ApplyAgent.State state, long term) {
-        AppliedPosition position = state.position();
-        ReplicatedState replicated = state.replicated();
-        SavedState.Replica replica = new SavedState.Replica(
-                owner,
-                position.membershipIndex(),
-                position.membership(),
-                replicated.group(),
-                state.quarantine().divergence());
-        savedAsQuarantined = replica.divergence().isPresent();
-        SavedState.Progress progress = new SavedState.Progress(
-                position.last(),
-                term,
-                position.meanEntryBytes(),
-                replicated.savedHashes(),
-                replicated.time().now());
-        return new SavedState(progress, replica, replicated.sessions());
+    /** @param currentTerm the node's term, published no later than the commit index */
+    public StateHome homeOf(ApplyAgent.State state, CommittedEntries committed, LongSupplier currentTerm) {
+        return new Home(state, committed, currentTerm);
     }
 
     /** Closes the state machine once. A failure is only logged: committed data is safe, and the node must finish stopping. */
     public void close() {
         if (!closed.getAndSet(true)) {
             NodeParts.closeQuietly(parts.self(), "its database", machine);
+        }
+    }
+
+    /** Takes the database through its startup phases, and commits its transactions. */
+    private final class Home implements StateHome {
+        private final ApplyAgent.State state;
+        private final CommittedEntries committed;
+        private final LongSupplier currentTerm;
+
+        Home(ApplyAgent.State state, CommittedEntries committed, LongSupplier currentTerm) {
+            this.state = state;
+            this.committed = committed;
+            this.currentTerm = currentTerm;
+        }
+
+        @Override
+        public boolean hasTransactions() {
+            return true;
+        }
+
+        @Override
+        public boolean resume() {
+            if (phase != Phase.RESUME) {
+                return false;
+            }
+            snapshot.ifPresent(state.position()::jump);
+            state.position().resume(saved.orElseThrow());
+            state.replicated().resume(saved.orElseThrow());
+            becomeReady();
+            return true;
+        }
+
+        private void becomeReady() {
+            saved = Optional.empty();
+            phase = Phase.READY;
+        }
+
+        @Override
+        public boolean isReady() {
+            return phase == Phase.READY;
+        }
+
+        @Override
+        public boolean mustPrepare(EntryLoads loads) {
+            return switch (phase) {
+                case REBUILD -> true;
+                case VERIFY ->
+                    !loads.isAwaited()
+                            && committed.loadableIndex()
+                                    >= saved.orElseThrow().last().index();
+                case RESUME, READY -> state.quarantine().isImposed() && !savedAsQuarantined;
+            };
+        }
+
+        @Override
+        public int prepare(EntryLoads loads) {
+            if (phase == Phase.VERIFY) {
+                return verify(loads);
+            }
+            if (phase == Phase.REBUILD) {
+                machine.clear();
+                onRestored();
+                return 1;
+            }
+            if (mustPrepare(loads)) {
+                commit(); // records the quarantine
+                return 1;
+            }
+            return 0;
+        }
+
+        /** Compares the database's position with the repaired log, once that index is committed and durable. */
+        private int verify(EntryLoads loads) {
+            LogPosition last = saved.orElseThrow().last();
+            List<EntryRun> runs = loads.take();
+            if (runs.isEmpty()) {
+                if (mustPrepare(loads)) {
+                    loads.request(last.index(), last.index());
+                }
+                return 0;
+            }
+            if (runs.get(0).term() != last.term()) {
+                throw mismatch(last, new LogPosition(last.index(), runs.get(0).term()));
+            }
+            phase = Phase.RESUME;
+            return 1;
+        }
+
+        /** A database must not overtake the local log: after a crash, the log could not confirm its position. */
+        @Override
+        public long applicableIndex(long commitIndex) {
+            return Math.min(commitIndex, committed.loadableIndex());
+        }
+
+        @Override
+        public void commit() {
+            machine.commit(journal.update(capture()));
+            if (savedAsQuarantined) {
+                machine.flush(); // no write or snapshot follows that would flush it
+            }
+        }
+
+        /** Commits fresh records after the data was restored or cleared. */
+        @Override
+        public void onRestored() {
+            machine.commit(journal.replace(capture()));
+            becomeReady();
+        }
+
+        private SavedState capture() {
+            AppliedPosition position = state.position();
+            ReplicatedState replicated = state.replicated();
+            SavedState.Replica replica = new SavedState.Replica(
+                    owner,
+                    position.membershipIndex(),
+                    position.membership(),
+                    replicated.group(),
+                    state.quarantine().divergence());
+            savedAsQuarantined = replica.divergence().isPresent();
+            SavedState.Progress progress = new SavedState.Progress(
+                    position.last(),
+                    currentTerm.getAsLong(),
+                    position.meanEntryBytes(),
+                    replicated.savedHashes(),
+                    replicated.time().now());
+            return new SavedState(progress, replica, replicated.sessions());
         }
     }
 }
