@@ -34,7 +34,6 @@ import io.balsa.raft.event.EventLevel;
 import io.balsa.raft.event.NodeEvent;
 import io.balsa.raft.event.ProblemEvent;
 import io.balsa.raft.metrics.RaftMetrics;
-import io.balsa.raft.runtime.agent.AbstractAgent;
 import io.balsa.raft.runtime.agent.Agent;
 import io.balsa.raft.runtime.agent.Hosting;
 import io.balsa.raft.runtime.agent.NodeParts;
@@ -176,7 +175,7 @@ public final class NodeRuntime implements RaftNode, Watchable {
                 leadership.stop();
                 eventProbe.onStopped();
                 events.emit(new NodeEvent.Started(events.origin(), phaseDuration(), Optional.of(e.toString())));
-                closeParts(node == null ? List.of() : node.stopInOrder(), e);
+                parts.close(node == null ? List.of() : node.stopInOrder(), e);
                 closeEvents();
                 terminated.complete(Optional.of(e));
                 throw e;
@@ -257,7 +256,7 @@ public final class NodeRuntime implements RaftNode, Watchable {
             state = State.ENDED;
             if (before != State.ENDED) {
                 eventProbe.onStopped();
-                closeParts(before == State.NEW || node == null ? List.of() : node.stopInOrder(), null);
+                parts.close(before == State.NEW || node == null ? List.of() : node.stopInOrder(), null);
             }
             closeEvents();
         }
@@ -286,19 +285,6 @@ public final class NodeRuntime implements RaftNode, Watchable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-    }
-
-    /** If blocked agents still use the storage, the last of them closes it. */
-    private void closeParts(List<AbstractAgent> storageUsers, @Nullable Throwable reason) {
-        parts.close(storageUsers.isEmpty(), reason);
-        if (!storageUsers.isEmpty()) {
-            AbstractAgent.afterAll(storageUsers, this::closeStorageLate);
-        }
-    }
-
-    private void closeStorageLate() {
-        Thread.interrupted(); // left by close
-        NodeParts.closeQuietly(parts.self(), parts.storage(), parts.storage());
     }
 
     @Override

@@ -73,19 +73,26 @@ public record NodeParts(
     /**
      * Closes transport and storage.
      *
-     * @param storageIsFree false leaves the storage open, because an agent still uses it
+     * @param storageUsers blocked agents that still use the storage; the last of them closes it
      * @param reason an earlier failure, to which new ones are added as suppressed
      */
-    public void close(boolean storageIsFree, @Nullable Throwable reason) {
+    public void close(List<AbstractAgent> storageUsers, @Nullable Throwable reason) {
         // An interrupt could abort the storage's final writes.
         boolean interrupted = Thread.interrupted();
         closeOrSuppress(transport, reason);
-        if (storageIsFree) {
+        if (storageUsers.isEmpty()) {
             closeOrSuppress(storage, reason);
+        } else {
+            AbstractAgent.afterAll(storageUsers, this::closeStorageLate);
         }
         if (interrupted) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    private void closeStorageLate() {
+        Thread.interrupted(); // left by the node's close
+        closeQuietly(self, storage, storage);
     }
 
     private void closeOrSuppress(AutoCloseable part, @Nullable Throwable reason) {

@@ -11,12 +11,11 @@ import java.util.concurrent.TimeUnit;
  * held briefly while futures are completing. Runs on the consensus thread; any thread may call {@link #put} and
  * {@link #takeAll}.
  */
-final class ReadBatcher {
+final class ReadBatcher extends Inbox<PendingRead<?>> {
 
     /** Enough for over a thousand completions. */
     private static final long MAX_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
-    private final Inbox<PendingRead<?>> waiting = new Inbox<>();
     private final CallbackRequests callbacks;
     private boolean held;
     private long sinceNanos; // when the first that is held was seen
@@ -25,13 +24,9 @@ final class ReadBatcher {
         this.callbacks = callbacks;
     }
 
-    void put(PendingRead<?> read) {
-        waiting.put(read);
-    }
-
     /** The batch if it is due; otherwise an empty list. */
     List<PendingRead<?>> due(long nowNanos) {
-        if (waiting.isEmpty()) {
+        if (isEmpty()) {
             return List.of();
         }
         sinceNanos = held ? sinceNanos : nowNanos;
@@ -40,20 +35,11 @@ final class ReadBatcher {
             return List.of();
         }
         callbacks.stopAwaitingEnd();
-        return waiting.takeAll();
-    }
-
-    /** Removes the held reads at shutdown. */
-    List<PendingRead<?>> takeAll() {
-        return waiting.takeAll();
-    }
-
-    boolean isEmpty() {
-        return waiting.isEmpty();
+        return takeAll();
     }
 
     boolean hasWork() {
-        return !waiting.isEmpty() && !(held && callbacks.awaitsEnd());
+        return !isEmpty() && !(held && callbacks.awaitsEnd());
     }
 
     long earlierDeadline(long deadlineNanos) {

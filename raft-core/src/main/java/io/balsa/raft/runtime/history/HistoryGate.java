@@ -65,15 +65,16 @@ public final class HistoryGate {
                     && alwaysStamp == other.alwaysStamp
                     && readiness == other.readiness;
         }
+
+        Optional<String> historyId() {
+            return established ? Optional.of(latest.history().toString()) : Optional.empty();
+        }
     }
 
     /** A peer's stamp, shared by all frames until the view changes. It links to those of the other peers. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Encoded(
             View view, long peer, byte[] stamp, @Nullable Encoded next) {}
-
-    /** A history id as text, which an endpoint asks for with every command. */
-    private record Named(long id, String text) {}
 
     private static final class Link {
         private volatile Release release = Release.UNKNOWN;
@@ -100,7 +101,7 @@ public final class HistoryGate {
     private final Map<NodeId, Link> links = new ConcurrentSkipListMap<>();
     private volatile View view;
     private volatile @Nullable Encoded encoded;
-    private volatile @Nullable Named named;
+    private volatile Optional<String> historyId; // of the view; an endpoint asks for it with every command
     private long steadyHistory; // this and the next, as of the last call of isSteady
     private long steadyLevels;
     private Supplier<Readiness> readiness = () -> Readiness.READY;
@@ -119,6 +120,7 @@ public final class HistoryGate {
         bootstrap = new BootstrapGuard(core, clock, timeoutNanos);
         nextRoundNanos = clock.nanoTime();
         view = currentView();
+        historyId = view.historyId();
     }
 
     public BootstrapGuard bootstrap() {
@@ -136,6 +138,7 @@ public final class HistoryGate {
         View next = currentView();
         if (!next.isSameAs(view)) {
             view = next;
+            historyId = next.historyId();
         }
     }
 
@@ -383,16 +386,7 @@ public final class HistoryGate {
 
     /** Empty until the id is committed. Called by any thread. */
     public Optional<String> historyId() {
-        View now = view;
-        if (!now.established) {
-            return Optional.empty();
-        }
-        Named known = named;
-        if (known == null || known.id != now.latest.history().id()) {
-            known = new Named(now.latest.history().id(), now.latest.history().toString());
-            named = known;
-        }
-        return Optional.of(known.text);
+        return historyId;
     }
 
     public List<RaftHealth.Problem> problems() {
