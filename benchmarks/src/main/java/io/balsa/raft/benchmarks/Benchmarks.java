@@ -1,6 +1,7 @@
 package io.balsa.raft.benchmarks;
 
 import io.balsa.raft.benchmarks.cluster.ClusterCommand;
+import io.balsa.raft.benchmarks.cluster.CoordinationCommand;
 import io.balsa.raft.benchmarks.cluster.DatabaseCommand;
 import io.balsa.raft.benchmarks.cluster.FailoverCommand;
 import io.balsa.raft.benchmarks.cluster.GroupsCommand;
@@ -34,6 +35,7 @@ import picocli.CommandLine.Spec;
             OpenLoopCommand.class,
             ReadsCommand.class,
             RemoteCommand.class,
+            CoordinationCommand.class,
             KvStoreCommand.class,
             StalledCommand.class,
             FailoverCommand.class,

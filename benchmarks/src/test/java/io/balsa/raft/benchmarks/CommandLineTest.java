@@ -45,6 +45,7 @@ final class CommandLineTest {
                 "cluster --load async,blocking:64,callbacks,open:10_000 --seconds 1.5 --warmup 0.25",
                 "remote --load blocking --growing --json out.json",
                 "reads --policy linearizable,lease,local",
+                "coordination --parts locks,leases --contenders 2,16 --pause 0ms,2ms --watchers remote --leases 100_000",
                 "stalled --concurrency 64",
                 "failover --trials 20 --lease-reads",
                 "groups --parts idle,failover --groups 1,10_000",
@@ -88,6 +89,8 @@ final class CommandLineTest {
                 "cluster --subjects nobody",
                 "cluster --sync-delay 1",
                 "failover --trials 0",
+                "coordination --contenders 1",
+                "coordination --watches 0",
                 "database --state-mib 0",
                 "groups --groups 0",
                 "groups --parts busy",
@@ -105,6 +108,8 @@ final class CommandLineTest {
         "cluster --subjects jgroups-raft, -Ppeers",
         "cluster --subjects ratis, -Ppeers",
         "groups --sofa-jraft, -Ppeers",
+        "coordination --zookeeper, -Ppeers",
+        "cluster --subjects zookeeper, only in coordination",
         "groups --sofa-jraft --groups 1000, at most 100",
         "cluster --subjects sofa-jraft --sync-delay 1ms, cannot delay"
     })

@@ -25,8 +25,11 @@ record ClusterUsage(Counters leader, List<Counters> followers) {
 
     /** The same for commits where the loaded processes are not just one leader. */
     static List<String> comparedWithoutRoles() {
-        Operation commit = Operation.COMMIT;
-        return List.of(throughput(commit), P50, P99, cpu(commit), allocatedByAll(commit));
+        return comparedWithoutRoles(Operation.COMMIT);
+    }
+
+    static List<String> comparedWithoutRoles(Operation operation) {
+        return List.of(throughput(operation), P50, P99, cpu(operation), allocatedByAll(operation));
     }
 
     /** Removes the values that assume one loaded leader. */

@@ -5,7 +5,9 @@ import io.balsa.raft.benchmarks.support.Labels;
 /** The kind of request measured. */
 enum Operation {
     COMMIT,
-    READ;
+    READ,
+    HANDOVER,
+    NOTIFICATION;
 
     String label() {
         return Labels.of(this);

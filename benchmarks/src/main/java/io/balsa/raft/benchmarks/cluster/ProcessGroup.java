@@ -52,7 +52,7 @@ final class ProcessGroup implements AutoCloseable {
         this.dir = dir;
         this.options = options;
         this.nodeOptions = nodeOptions;
-        ports = freePorts(subject.processes());
+        ports = freePorts(subject.ports());
     }
 
     /** Somebody else may take one before our process does; then that process says so and ends. */
@@ -75,7 +75,7 @@ final class ProcessGroup implements AutoCloseable {
 
     /** Starts all processes, which find what earlier ones left. */
     void start() throws IOException {
-        for (int id = 1; id <= ports.size(); id++) {
+        for (int id = 1; id <= subject.processes(); id++) {
             start(id, nodeOptions);
         }
     }
@@ -100,6 +100,10 @@ final class ProcessGroup implements AutoCloseable {
 
     String label() {
         return label;
+    }
+
+    Subject subject() {
+        return subject;
     }
 
     boolean isPeer() {
@@ -243,7 +247,7 @@ final class ProcessGroup implements AutoCloseable {
         Instant began = Instant.now();
         Set<NodeOption> askingAtOnce = EnumSet.of(NodeOption.AWAIT_COMMIT);
         askingAtOnce.addAll(nodeOptions);
-        for (int id = 1; id <= ports.size(); id++) {
+        for (int id = 1; id <= subject.processes(); id++) {
             start(id, askingAtOnce);
         }
         Duration passed = Duration.between(began, awaitFirstCommit());

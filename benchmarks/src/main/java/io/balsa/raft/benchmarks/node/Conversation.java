@@ -10,6 +10,7 @@ import io.balsa.raft.benchmarks.measure.SyncMeter;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -69,7 +70,7 @@ public final class Conversation {
 
     private String carryOut(String[] words) throws IOException, InterruptedException {
         switch (words[0]) {
-            case "commits", "load", "reads" -> {
+            case "commits", "load", "reads", "start" -> {
                 load = loadOf(words);
                 load.start();
             }
@@ -90,8 +91,11 @@ public final class Conversation {
         return "";
     }
 
-    /** {@code commits CONCURRENCY BYTES}, {@code load SIZE BYTES KIND} or {@code reads CONCURRENCY POLICY}. */
+    /** {@code commits CONCURRENCY BYTES}, {@code load SIZE BYTES KIND}, {@code reads CONCURRENCY POLICY} or {@code start WORDS}. */
     private Load loadOf(String[] words) {
+        if (words[0].equals("start")) {
+            return server.load(List.of(words).subList(1, words.length));
+        }
         int number = Integer.parseInt(words[1]);
         if (words[0].equals("reads")) {
             ReadPolicy policy = ReadPolicy.valueOf(words[2]);

@@ -6,6 +6,8 @@ public enum NodeOption {
     LEASE_READS,
     /** No snapshots are taken, so that the log keeps everything. */
     WHOLE_LOG,
+    /** Nodes run the coordination state machine. */
+    COORDINATION,
     /** A peer starts without groups, and with settings for many. */
     MANY_GROUPS,
     /** Proposes from the start on, so that it can tell of the first commit. */

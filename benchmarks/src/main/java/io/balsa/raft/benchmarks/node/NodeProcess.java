@@ -61,13 +61,17 @@ public final class NodeProcess {
 
     /** Runs until the parent ends it, or itself. */
     public static void main(String[] args) throws IOException, InterruptedException {
-        // A subject's threads would keep a failed process alive, and its parent waiting.
+        exitOnFailure();
+        new NodeProcess(args).run();
+        System.exit(0);
+    }
+
+    /** Ends the process if the calling thread fails. A subject's threads would keep it alive, and its parent waiting. */
+    static void exitOnFailure() {
         Thread.currentThread().setUncaughtExceptionHandler((thread, failure) -> {
             thread.getThreadGroup().uncaughtException(thread, failure);
             System.exit(1);
         });
-        new NodeProcess(args).run();
-        System.exit(0);
     }
 
     private void run() throws IOException, InterruptedException {
@@ -90,6 +94,9 @@ public final class NodeProcess {
             config.snapshots(
                     SnapshotConfig.builder().everyEntries(0).everyBytes(0).build());
         }
+        if (options.contains(NodeOption.COORDINATION)) {
+            config.forwardProposals(true); // a Coordinator on a node requires it
+        }
         if (subject == Subject.BALSA_DELAYED) {
             config.batching(new BatchConfig(10, 1024, Duration.ofMillis(10)));
         } else if (subject == Subject.BALSA_ONE_BY_ONE) {
@@ -99,6 +106,9 @@ public final class NodeProcess {
     }
 
     private Server open(ServerSetup setup) throws IOException {
+        if (options.contains(NodeOption.COORDINATION)) {
+            return new CoordinationServer(setup);
+        }
         return switch (subject) {
             case BALSA, BALSA_GROWING, BALSA_DELAYED, BALSA_ONE_BY_ONE ->
                 new RaftServer(setup, UnaryOperator.identity());
@@ -108,8 +118,10 @@ public final class NodeProcess {
                         defaults -> defaults.events(EventLoggers.json(
                                 EventLevel.INFO, dir.resolveSibling("events-" + id + ".log"), FileRotation.USUAL)));
             case BALSA_SILENT -> new RaftServer(setup, defaults -> defaults.metrics(false));
+            case BALSA_TIMED -> new RaftServer(setup, defaults -> defaults.stateMachine(new TimedMachine()));
             case HOST -> new HostServer(setup);
-            case JGROUPS_RAFT, SOFA_JRAFT, RATIS -> Peers.find().orElseThrow().open(subject, setup);
+            case JGROUPS_RAFT, SOFA_JRAFT, RATIS, ZOOKEEPER ->
+                Peers.find().orElseThrow().open(subject, setup);
             case NULL, SYNC_ONLY -> id == 1 ? new NullLeader(setup) : new NullFollower(setup);
         };
     }

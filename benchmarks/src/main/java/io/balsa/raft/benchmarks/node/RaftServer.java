@@ -39,6 +39,10 @@ final class RaftServer implements Server {
         node.start();
     }
 
+    RaftNode node() {
+        return node;
+    }
+
     /** Not before the entry that opens its term is applied: until then it may still lose its office at once. */
     @Override
     public boolean leads() {

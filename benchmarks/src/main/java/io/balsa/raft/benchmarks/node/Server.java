@@ -1,6 +1,7 @@
 package io.balsa.raft.benchmarks.node;
 
 import io.balsa.raft.ReadPolicy;
+import io.balsa.raft.benchmarks.load.Load;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.List;
@@ -14,7 +15,9 @@ public interface Server extends AutoCloseable {
     boolean leads();
 
     /** Proposes a command, whose array belongs to the server from now on; completes when a majority has it on its disk. */
-    CompletableFuture<?> propose(byte[] command);
+    default CompletableFuture<?> propose(byte[] command) {
+        return CompletableFuture.failedFuture(new IllegalStateException("this subject does not support commands"));
+    }
 
     /** Reads what has come of the commands, as fresh as is asked for. */
     default CompletableFuture<?> read(ReadPolicy policy) {
@@ -29,6 +32,11 @@ public interface Server extends AutoCloseable {
     /** This process's share of {@code concurrency} clients, each of which proposes copies of the command. */
     default List<Supplier<CompletableFuture<?>>> clients(int concurrency, byte[] command) {
         return Collections.nCopies(concurrency, () -> propose(command.clone()));
+    }
+
+    /** A load that only this subject knows, and that does not run yet. */
+    default Load load(List<String> words) {
+        throw new IllegalStateException("unknown load " + words);
     }
 
     /** Replies to a control request that only this subject knows. */

@@ -16,6 +16,8 @@ public enum Subject {
     BALSA_ONE_BY_ONE(3),
     /** With its defaults, but without snapshots: the log grows, and no segment is recycled. */
     BALSA_GROWING(3),
+    /** With its defaults, and a state machine that uses log time and always has a deadline. */
+    BALSA_TIMED(3),
     /** A multi-group host with its defaults and one group. */
     HOST(3),
     /** jgroups-raft, with a growing log. */
@@ -24,6 +26,8 @@ public enum Subject {
     SOFA_JRAFT(3),
     /** Apache Ratis, with a growing log. */
     RATIS(3),
+    /** Apache ZooKeeper, which runs only the coordination loads. */
+    ZOOKEEPER(3),
     /** Null replication, the speed of light: replication and sync without Raft. */
     NULL(3),
     /** One process that writes and syncs: tells whether null replication itself is any good. */
@@ -39,14 +43,19 @@ public enum Subject {
         return processes;
     }
 
+    /** The ports of all processes. A ZooKeeper server has one each for replication, elections and clients. */
+    public int ports() {
+        return this == ZOOKEEPER ? 3 * processes : processes;
+    }
+
     /** Whether the processes run this library. */
     public boolean isBalsa() {
         return this == HOST || name().startsWith(BALSA.name());
     }
 
-    /** Whether this is another Raft library. */
+    /** Whether this is another Raft library, or ZooKeeper. */
     public boolean isPeer() {
-        return this == JGROUPS_RAFT || this == SOFA_JRAFT || this == RATIS;
+        return this == JGROUPS_RAFT || this == SOFA_JRAFT || this == RATIS || this == ZOOKEEPER;
     }
 
     public String label() {

@@ -35,6 +35,9 @@ public final class PageCommand implements Callable<Integer> {
     @Option(names = "--partial", description = "Publish the steady results, and list the others as omitted.")
     private boolean partial;
 
+    @Option(names = "--add", description = "Keep the stored results of all commands but those of the given files.")
+    private boolean add;
+
     @Parameters(
             paramLabel = "RUN",
             showDefaultValue = Help.Visibility.NEVER,
@@ -61,7 +64,8 @@ public final class PageCommand implements Callable<Integer> {
         try {
             List<Run> runs =
                     partial ? read(docs, results, spec.commandLine().getErr()::println) : steady(docs, results);
-            for (Map.Entry<Path, String> file : render(docs, runs).entrySet()) {
+            for (Map.Entry<Path, String> file :
+                    render(docs, add ? addedToStored(runs) : runs).entrySet()) {
                 Files.writeString(file.getKey(), file.getValue());
             }
             return 0;
@@ -73,6 +77,19 @@ public final class PageCommand implements Callable<Integer> {
         } catch (IllegalArgumentException e) {
             throw new ParameterException(spec.commandLine(), e.getMessage(), e);
         }
+    }
+
+    private List<Run> addedToStored(List<Run> runs) throws IOException {
+        List<Run> all = new ArrayList<>(read(docs.resolve(DATA)));
+        for (String command : runs.stream().map(Run::command).distinct().toList()) {
+            // In the place of the replaced runs, because the first run is charted and the others keep their numbers.
+            int place = all.stream().map(Run::command).toList().indexOf(command);
+            all.removeIf(run -> run.command().equals(command));
+            all.addAll(
+                    place < 0 ? all.size() : place,
+                    runs.stream().filter(run -> run.command().equals(command)).toList());
+        }
+        return all;
     }
 
     /** The text of each generated file. */
@@ -125,9 +142,9 @@ public final class PageCommand implements Callable<Integer> {
             throw new IllegalArgumentException(page + " needs the lines " + BEGIN + " and " + END);
         }
         String chart = Chart.of(runs.get(0));
-        String generated =
-                BEGIN + "\n\n" + Ratios.of(runs) + "\n![Commit latency against throughput](performance.svg)\n\n"
-                        + Table.ofCommits(runs) + "\n" + Table.ofScenarios(runs) + Table.conditions(runs) + "\n";
+        String generated = BEGIN + "\n\n" + Ratios.of(runs)
+                + "\n![Commit latency against throughput](performance.svg)\n\n" + Table.ofCommits(runs) + "\n"
+                + Table.ofScenarios(runs) + CoordinationTables.of(runs) + Table.conditions(runs) + "\n";
         return Map.of(
                 docs.resolve(DATA),
                 Run.toJson(runs),

@@ -25,6 +25,9 @@ final class Ratios {
         table.append(" p50 / `null` |\n|---|---|---|" + "--:|".repeat(columns.size() + 1) + "\n");
         for (int number = 1; number <= runs.size(); number++) {
             Run run = runs.get(number - 1);
+            if (run.scenario().isPresent()) {
+                continue;
+            }
             for (Run.Row row : run.rows()) {
                 List<String> cells = cells(run, row, columns);
                 if (!columns.contains(row.subject()) && !String.join("", cells).isEmpty()) {

@@ -20,7 +20,7 @@ import tools.jackson.databind.node.ObjectNode;
  * The medians of one benchmark run, reduced to what the page shows. The fields have the names of {@code --json}.
  *
  * @param command what measured it, which tells a {@link Scenario} from a run of commits
- * @param baseline empty in a scenario
+ * @param baseline empty in a scenario with one subject
  * @param omitted a sentence for each result that is missing, and why
  */
 record Run(String command, String machine, String work, String baseline, List<Row> rows, List<String> omitted) {
@@ -39,12 +39,31 @@ record Run(String command, String machine, String work, String baseline, List<Ro
 
     private static final List<String> COMMIT_FIGURES =
             List.of(RATE, P50, P99, CPU, ALLOCATED, ALLOCATED_BY_ALL, Rounds.JIT_PERCENT);
-    private static final List<String> SETTINGS =
-            List.of("load", "policy", "groups", "concurrency", "rate", "commands per group", "signal", "leaseReads");
+    private static final List<String> SETTINGS = List.of(
+            "load",
+            "policy",
+            "groups",
+            "concurrency",
+            "rate",
+            "commands per group",
+            "signal",
+            "leaseReads",
+            "contenders",
+            "pause us",
+            "clients",
+            "watches",
+            "leases");
     private static final List<String> SUMMARY =
             List.of("subject", SLOWEST, FASTEST, SPREAD, CALIBRATED, Rounds.DISTURBED, Rounds.FAILED_TRIES);
-    private static final List<String> GROUPS_PARTS =
-            List.of("throughput against a one-group host", "idle", "startup", "failover");
+    private static final List<String> PARTS = List.of(
+            "throughput against a one-group host",
+            "idle",
+            "startup",
+            "failover",
+            "locks",
+            "notifications",
+            "watches",
+            "leases");
     private static final int PAYLOAD_BYTES = 256;
 
     /** One subject under one load. */
@@ -91,11 +110,11 @@ record Run(String command, String machine, String work, String baseline, List<Ro
         List<Run> runs = new ArrayList<>();
         for (JsonNode run : root.isArray() ? root.valueStream().toList() : List.of(root)) {
             String command = run.path("command").asString("");
-            List<String> parts = GROUPS_PARTS.stream().filter(run::has).toList();
+            List<String> parts = PARTS.stream().filter(run::has).toList();
             if (parts.isEmpty()) {
                 runs.add(of(command, run, run, file));
             }
-            parts.forEach(part -> runs.add(of("groups " + part, run, run.get(part), file)));
+            parts.forEach(part -> runs.add(of(command + " " + part, run, run.get(part), file)));
         }
         return runs;
     }
@@ -162,7 +181,7 @@ record Run(String command, String machine, String work, String baseline, List<Ro
             return;
         }
         double[] values = sorted(clean, figure);
-        boolean isTime = figure.endsWith(" ms");
+        boolean isTime = figure.endsWith(" ms") || figure.endsWith(" us");
         median.put(isTime ? FASTEST : SLOWEST, values[0]);
         median.put(isTime ? SLOWEST : FASTEST, values[values.length - 1]);
         // An open loop's rate is given, so only its latency can vary.
@@ -213,15 +232,20 @@ record Run(String command, String machine, String work, String baseline, List<Ro
         return Scenario.of(command);
     }
 
+    boolean isCoordination() {
+        return scenario().filter(Scenario::isCoordination).isPresent();
+    }
+
     /** A row's setting in words. */
     String setting(Row row) {
         return scenario().isPresent() ? row.parameters() : row.load();
     }
 
-    /** A row's figure divided by another subject's under the same load; NaN if there is none. */
+    /** A row's figure divided by another subject's in the same setting; NaN if there is none. */
     double ratio(Row row, String subject, String figure) {
         return rows.stream()
-                .filter(other -> other.subject().equals(subject) && other.load().equals(row.load()))
+                .filter(other ->
+                        other.subject().equals(subject) && setting(other).equals(setting(row)))
                 .mapToDouble(other -> row.value(figure) / other.value(figure))
                 .findFirst()
                 .orElse(Double.NaN);

@@ -11,7 +11,26 @@ enum Scenario {
     RESTART("restart", "Restart of all nodes", List.of("first commit ms")),
     IDLE_HOSTS("groups idle", "Idle host", List.of("heap KiB/replica", "live heap MiB", "% of a core", "Java threads")),
     HOST_STARTUP("groups startup", "Restart of all hosts", List.of("all have leaders ms")),
-    HOST_FAILOVER("groups failover", "Failure of a host", List.of("all have leaders ms", "leaders lost"));
+    HOST_FAILOVER("groups failover", "Failure of a host", List.of("all have leaders ms", "leaders lost")),
+    LOCKS("coordination locks", "Lock handovers", List.of("handovers/s", Run.P50, Run.P99, "CPU s/million handovers")),
+    NOTIFICATIONS(
+            "coordination notifications",
+            "From a write to its watcher",
+            List.of(Run.P50, Run.P99, "CPU s/million notifications")),
+    WATCHES(
+            "coordination watches",
+            "Writes beside watches",
+            List.of(Run.RATE, Run.P99, Run.CPU, "answers/s", "catch-up ms")),
+    LEASES(
+            "coordination leases",
+            "Leases that expire together",
+            List.of(
+                    "all gone ms",
+                    "slowest write ms",
+                    "slowest write of all trials ms",
+                    "slowest write before ms",
+                    "term before",
+                    "term after"));
 
     private final String command;
     private final String title;
@@ -30,6 +49,11 @@ enum Scenario {
         return Stream.of(values())
                 .filter(known -> known.command.equals(command))
                 .findFirst();
+    }
+
+    /** Whether the page shows it in the section on coordination. */
+    boolean isCoordination() {
+        return command.startsWith("coordination ");
     }
 
     String title() {

@@ -24,7 +24,7 @@ final class Steadiness {
                 boolean isBaseline = row.subject().equals(run.baseline());
                 omitted.add(row.subject() + " (" + run.setting(row) + "): " + problem
                         + (isBaseline ? ", so no result for this load counts" : ""));
-                rows.removeIf(other -> isBaseline ? other.load().equals(row.load()) : other.equals(row));
+                rows.removeIf(other -> isBaseline ? run.setting(other).equals(run.setting(row)) : other.equals(row));
             });
         }
         return new Run(run.command(), run.machine(), run.work(), run.baseline(), rows, omitted);

@@ -39,6 +39,7 @@ final class Table {
             Run run = runs.get(i);
             String number = String.valueOf(i + 1);
             run.scenario()
+                    .filter(scenario -> !scenario.isCoordination())
                     .ifPresent(scenario -> run.rows()
                             .forEach(row -> rows.append("| "
                                     + String.join(
@@ -88,7 +89,7 @@ final class Table {
                 significant(Math.rint(row.value(Rounds.JIT_PERCENT))));
     }
 
-    private static String rounds(Run.Row row) {
+    static String rounds(Run.Row row) {
         if (!row.fields().has(Run.SLOWEST)) {
             return "";
         }

@@ -1,5 +1,6 @@
 package io.balsa.raft.benchmarks.round;
 
+import io.balsa.raft.benchmarks.node.TimedMachine;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +35,10 @@ public class HostRoundBenchmark {
     @Param({"1", "1000"})
     private int groups = 1;
 
+    /** Whether the state machines use log time. */
+    @Param("false")
+    private boolean timed;
+
     private final byte[] command = new byte[256];
     private @Nullable HostTrio hosts;
 
@@ -43,7 +48,7 @@ public class HostRoundBenchmark {
         if (groups < 1 || COMMITS % groups != 0) {
             throw new IllegalArgumentException("groups is " + groups + ", but must divide " + COMMITS);
         }
-        HostTrio trio = new HostTrio(groups);
+        HostTrio trio = new HostTrio(groups, timed ? TimedMachine::new : HostTrio.EmptyMachine::new);
         if (groups > 1) {
             trio.ageLog();
             for (int done = 0; done < SETTLING_COMMITS; done += groups) {

@@ -27,6 +27,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.stream.LongStream;
 
 /** Three real hosts with default settings, on one thread. The shared log and the network are in memory. */
@@ -48,7 +49,7 @@ final class HostTrio {
     private final List<CompletableFuture<Applied>> results = new ArrayList<>();
     private long dutyCycles;
 
-    HostTrio(int groups) {
+    HostTrio(int groups, Supplier<StateMachine> machines) {
         List<Member> voters = LongStream.rangeClosed(1, 3)
                 .mapToObj(id -> Member.of(id, "host-" + id))
                 .toList();
@@ -58,7 +59,7 @@ final class HostTrio {
         for (Member voter : voters) {
             MemoryTransport transport = network.computeIfAbsent(voter.id(), id -> new MemoryTransport(id, network));
             transports.add(transport);
-            hosts.add(start(voter.id(), transport));
+            hosts.add(start(voter.id(), transport, machines));
         }
         for (int group = 0; group < groups; group++) {
             List<CompletableFuture<RaftNode>> replicas = new ArrayList<>();
@@ -77,13 +78,13 @@ final class HostTrio {
         }
     }
 
-    private RaftHost start(NodeId id, MemoryTransport transport) {
+    private RaftHost start(NodeId id, MemoryTransport transport, Supplier<StateMachine> machines) {
         RaftConfig config = RaftConfig.defaults();
         HostParts.Replicas replicas = (group, initial, storage, groupTransport, seams) -> HostedReplicas.build(
                 RaftNode.builder()
                         .cluster(NodeIdentity.groupName(CLUSTER, group))
                         .id(id.value())
-                        .stateMachine(new EmptyMachine())
+                        .stateMachine(machines.get())
                         .storage(storage)
                         .transport(groupTransport)
                         .config(config),
@@ -214,7 +215,7 @@ final class HostTrio {
     }
 
     /** Supports snapshots, so that the log is compacted as in production. */
-    private static final class EmptyMachine implements StateMachine {
+    static final class EmptyMachine implements StateMachine {
 
         private static final byte[] NO_RESULT = {};
 

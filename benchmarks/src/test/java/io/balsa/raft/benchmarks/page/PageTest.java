@@ -56,6 +56,17 @@ final class PageTest {
                 {"subject": "groups", "groups": 3000, "signal": "STOP", "all have leaders ms": 9000, "CPU calibration ms": 20}]}}
             """;
 
+    private static final String LOCKS = """
+            {"command": "coordination", "machine": "2 cores", "work": "3 rounds", "locks": {"ratiosTo": "zookeeper",
+              "medians": [
+                {"subject": "balsa", "contenders": 2, "handovers/s": 300, "p50 us": 500},
+                {"subject": "zookeeper", "contenders": 2, "handovers/s": 200, "p50 us": 2000},
+                {"subject": "balsa", "contenders": 8, "handovers/s": 900},
+                {"subject": "zookeeper", "contenders": 8, "handovers/s": 400}],
+              "rounds": [
+            """ + lockRounds("balsa", 2) + "," + lockRounds("zookeeper", 2) + ","
+            + lockRounds("balsa", 8) + "," + lockRounds("zookeeper", 8) + "]}}";
+
     @TempDir
     private Path docs;
 
@@ -64,6 +75,12 @@ final class PageTest {
                 .mapToObj(rate -> "{\"subject\": \"" + subject + "\", \"load\": \"async\", \"concurrency\": "
                         + concurrency + ", \"commits/s\": " + rate + ", \"CPU calibration ms\": 20},")
                 .collect(Collectors.joining());
+    }
+
+    private static String lockRounds(String subject, int contenders) {
+        String round = "{\"subject\": \"" + subject + "\", \"contenders\": " + contenders
+                + ", \"handovers/s\": 7, \"CPU calibration ms\": 20}";
+        return String.join(",", round, round, round);
     }
 
     @BeforeEach
@@ -192,6 +209,34 @@ final class PageTest {
         assertCurrent(docs);
     }
 
+    @Test
+    @DisplayName("with --add keeps the stored results, and replaces only those of the same command")
+    void added() throws IOException {
+        Path result = Files.writeString(docs.resolve("run.json"), RESULT);
+        Path first = Files.writeString(docs.resolve("first.json"), LOCKS.replace("900", "800"));
+        Path second = Files.writeString(docs.resolve("second.json"), LOCKS);
+        assertThat(page(result.toString())).isZero();
+
+        assertThat(page("--add", first.toString())).isZero();
+        assertThat(page("--add", second.toString())).isZero();
+
+        assertThat(Files.readString(docs.resolve("performance.md")))
+                .containsSubsequence(
+                        "| 1 | async, 1,024 | `null` | 200,000 |",
+                        "**Lock handovers** (run 2, baseline `zookeeper`)",
+                        "| contenders 2 | `balsa` | 300 (1.50) | 500 (0.25) |",
+                        "|  | `zookeeper` | 200 | 2,000 |",
+                        "| contenders 8 | `balsa` | 900 (2.25) |")
+                .containsOnlyOnce("Lock handovers");
+        assertCurrent(docs);
+    }
+
+    private int page(String... arguments) {
+        return new CommandLine(new PageCommand())
+                .execute(Stream.concat(Stream.of("--docs", docs.toString()), Stream.of(arguments))
+                        .toArray(String[]::new));
+    }
+
     private static void assertCurrent(Path docs) throws IOException {
         for (Map.Entry<Path, String> file :
                 PageCommand.generate(docs, List.of()).entrySet()) {
@@ -208,7 +253,7 @@ final class PageTest {
         assertThat(Ratios.GROWING).isEqualTo(Subject.BALSA_GROWING.label());
         assertThat(Ratios.PEERS)
                 .isEqualTo(Stream.of(Subject.values())
-                        .filter(Subject::isPeer)
+                        .filter(subject -> subject.isPeer() && subject != Subject.ZOOKEEPER)
                         .map(Subject::label)
                         .toList());
     }

@@ -32,23 +32,44 @@ final class PeersTest {
     @ValueSource(strings = {"jgroups-raft", "sofa-jraft", "ratis"})
     @DisplayName("waits for a sync before it acknowledges, syncs on every node, and binds only to loopback")
     void durability(String peer) throws IOException, InterruptedException {
-        Path trace = dir.resolve("trace");
-        List<String> strace = List.of(
-                "strace",
-                "-f",
-                "-y",
-                "--seccomp-bpf",
-                "--output=" + trace,
-                "--trace=fsync,fdatasync,bind",
-                "--inject=fsync,fdatasync:delay_enter=" + SYNC_MICROS);
-
-        JsonNode medians = run(strace, "cluster --load async:1 --subjects " + peer)
+        JsonNode medians = run(strace(), "cluster --load async:1 --subjects " + peer)
                 .path("medians")
                 .path(0);
 
         assertThat(medians.path("p50 us").asDouble()).isGreaterThanOrEqualTo(SYNC_MICROS);
-        long commits = (long) (medians.path("commits/s").asDouble() * SECONDS);
-        List<String> calls = Files.readAllLines(trace);
+        assertSyncedOnLoopback(peer, (long) (medians.path("commits/s").asDouble() * SECONDS));
+    }
+
+    @Test
+    @DisplayName("of the coordination service waits for a sync before a handover or a notification, as Balsa does")
+    void zooKeeper() throws IOException, InterruptedException {
+        JsonNode result = run(strace(), "coordination --zookeeper --parts locks,notifications --contenders 2");
+
+        for (String part : List.of("locks", "notifications")) {
+            assertThat(result.path(part).path("medians").valueStream())
+                    .hasSize(3)
+                    .allMatch(median -> median.path("p50 us").asDouble() >= SYNC_MICROS);
+        }
+        JsonNode medians = result.path("notifications").path("medians").path(2);
+        assertThat(medians.path("subject").asString()).isEqualTo("zookeeper");
+        assertSyncedOnLoopback(
+                "zookeeper", (long) (medians.path("notifications/s").asDouble() * SECONDS));
+    }
+
+    /** Delays every sync, and records syncs and listening addresses. */
+    private List<String> strace() {
+        return List.of(
+                "strace",
+                "-f",
+                "-y",
+                "--seccomp-bpf",
+                "--output=" + dir.resolve("trace"),
+                "--trace=fsync,fdatasync,bind",
+                "--inject=fsync,fdatasync:delay_enter=" + SYNC_MICROS);
+    }
+
+    private void assertSyncedOnLoopback(String peer, long commits) throws IOException {
+        List<String> calls = Files.readAllLines(dir.resolve("trace"));
         for (int id = 1; id <= 3; id++) {
             String files = "/" + peer + "-" + id + "/";
             assertThat(calls.stream().filter(call -> call.contains(files)).count())
