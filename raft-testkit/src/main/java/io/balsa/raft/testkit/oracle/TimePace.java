@@ -10,9 +10,10 @@ public final class TimePace {
 
     private static final long MILLI_NANOS = 1_000_000;
 
-    private record Proposed(long term, long lastIndex, long elapsedMillis, long clockNanos) {}
+    private record Proposed(long term, long lastIndex, long elapsedMillis, long cycleNanos, long clockNanos) {}
 
     private @Nullable Proposed proposed; // by the previous step; the core may have refused it
+    private long cycleNanos; // the clock at the start of the duty cycle, which a pause may have outdated
     private long term;
     private long firstNanos; // the clock at the term's first time entry
     private long countedMillis; // the sum of the term's later entries
@@ -28,11 +29,13 @@ public final class TimePace {
             }
             proposed = null;
         }
-        if (input instanceof Input.Proposed proposal) {
+        if (input instanceof Input.TimePassed time) {
+            cycleNanos = time.nowNanos();
+        } else if (input instanceof Input.Proposed proposal) {
             ByteBuffer payload = ByteBuffer.wrap(proposal.commands().get(0));
             if (TimeEntries.isTime(proposal.kind(), payload)) {
                 proposed = new Proposed(
-                        core.currentTerm(), core.lastIndex(), TimeEntries.elapsedMillis(payload), clockNanos);
+                        core.currentTerm(), core.lastIndex(), TimeEntries.elapsedMillis(payload), cycleNanos, clockNanos);
             }
         }
     }
@@ -46,7 +49,7 @@ public final class TimePace {
             return;
         }
         countedMillis += entry.elapsedMillis;
-        long passedMillis = (entry.clockNanos - firstNanos) / MILLI_NANOS;
+        long passedMillis = (entry.cycleNanos - firstNanos) / MILLI_NANOS;
         if (countedMillis < passedMillis) {
             throw new Violation(
                     "T3",

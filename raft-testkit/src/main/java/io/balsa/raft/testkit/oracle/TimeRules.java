@@ -140,7 +140,7 @@ public final class TimeRules {
             throw new Violation(
                     "T2",
                     "log time has advanced by " + (now - sent.time) + " ms since command " + sent.index
-                            + ", which was sent only " + (trueMillis - sent.trueMillis) + " ms ago");
+                            + ", which was sent only " + (long) (trueMillis - sent.trueMillis) + " ms ago");
         }
     }
 }
