@@ -75,6 +75,7 @@ public final class DatabaseConformance {
             new Check("batch-sees-its-own-writes", DatabaseConformance::batchSeesItsOwnWrites),
             new Check("close-discards-the-transaction", DatabaseConformance::closeDiscardsTheTransaction),
             new Check("crash-leaves-whole-transactions", DatabaseConformance::crashLeavesWholeTransactions),
+            new Check("advance-belongs-to-the-transaction", DatabaseConformance::advanceBelongsToTheTransaction),
             new Check("capture-is-point-in-time", DatabaseConformance::captureIsPointInTime),
             new Check("restore-replaces-everything", DatabaseConformance::restoreReplacesEverything),
             new Check("restore-is-crash-atomic", DatabaseConformance::restoreIsCrashAtomic),
@@ -144,6 +145,16 @@ public final class DatabaseConformance {
         replica.snapshot();
         replica.applyNext();
         replica.checkCrash();
+    }
+
+    private static void advanceBelongsToTheTransaction(DatabaseFixture<?> fixture) throws IOException {
+        var replica = fixture.replicaAt(3);
+        replica.passDeadline();
+        replica.checkCrash();
+        replica.reopenAndCheckLastCommit();
+        replica.passDeadline();
+        replica.commitWithAppliedIndex();
+        replica.reopenAndCheckLastCommit();
     }
 
     private static void captureIsPointInTime(DatabaseFixture<?> fixture) throws IOException {

@@ -5,6 +5,7 @@ import io.balsa.raft.Command;
 import io.balsa.raft.DurableStateMachine;
 import io.balsa.raft.RecordChanges;
 import io.balsa.raft.SnapshotWriter;
+import io.balsa.raft.TimedStateMachine;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -20,6 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -52,6 +54,18 @@ final class DatabaseFixture<M extends DurableStateMachine> implements AutoClosea
 
     Path newDirectory() throws IOException {
         return Files.createTempDirectory(root, "db");
+    }
+
+    private static Optional<TimedStateMachine> asTimed(DurableStateMachine machine) {
+        return machine instanceof TimedStateMachine timed && timed.usesTime() ? Optional.of(timed) : Optional.empty();
+    }
+
+    /** The application's data, and the next deadline of a timed state machine. */
+    private Object stateOf(M machine) {
+        Object data = subject.state(machine);
+        return asTimed(machine)
+                .<Object>map(timed -> List.of(data, "next deadline " + timed.nextDeadline()))
+                .orElse(data);
     }
 
     private static Map<Long, String> open(DurableStateMachine machine) {
@@ -121,10 +135,12 @@ final class DatabaseFixture<M extends DurableStateMachine> implements AutoClosea
         private @Nullable M machine;
         private long nextKey = (replicas.size() + 1L) * KEYS_PER_REPLICA;
         private int applied;
+        private long time;
 
         private Replica(Path directory) {
             this.directory = directory;
             machine = subject.create(directory);
+            time = asTimed(machine).isPresent() ? 1 : 0;
         }
 
         M machine() {
@@ -136,7 +152,7 @@ final class DatabaseFixture<M extends DurableStateMachine> implements AutoClosea
         }
 
         Object state() {
-            return subject.state(machine());
+            return stateOf(machine());
         }
 
         List<String> results() {
@@ -156,6 +172,16 @@ final class DatabaseFixture<M extends DurableStateMachine> implements AutoClosea
             results.add(HexFormat.of().formatHex(machine().apply(nextCommand())));
         }
 
+        /** Advances log time to the next deadline, if there is one. */
+        void passDeadline() {
+            asTimed(machine())
+                    .filter(timed -> timed.nextDeadline() != TimedStateMachine.NO_DEADLINE)
+                    .ifPresent(timed -> {
+                        time = Math.max(time, timed.nextDeadline());
+                        timed.advance(time);
+                    });
+        }
+
         void applyAll(int count) {
             BatchStateMachine batching = machine() instanceof BatchStateMachine own ? own : machine()::apply;
             batching.applyAll(Stream.generate(this::nextCommand).limit(count).toList())
@@ -164,7 +190,7 @@ final class DatabaseFixture<M extends DurableStateMachine> implements AutoClosea
 
         private Command nextCommand() {
             applied++;
-            return new Command(applied, 1, ByteBuffer.wrap(subject.command(applied)));
+            return new Command(applied, 1, time, ByteBuffer.wrap(subject.command(applied)));
         }
 
         /** Commits the transaction with one new record, which stands for the applied index that a node would store. */
@@ -221,7 +247,7 @@ final class DatabaseFixture<M extends DurableStateMachine> implements AutoClosea
                     recovered.clear();
                     recovered.commit(new RecordChanges(/* replacesAll= */ true, List.of(), Map.of(0L, new byte[1])));
                     Expect.equal(
-                            subject.state(recovered),
+                            stateOf(recovered),
                             statesByRecords.values().iterator().next(),
                             "the initial state");
                 } else {
@@ -229,7 +255,7 @@ final class DatabaseFixture<M extends DurableStateMachine> implements AutoClosea
                             statesByRecords.containsKey(found),
                             "A crash left records that were never committed here: " + found);
                     Expect.equal(
-                            subject.state(recovered),
+                            stateOf(recovered),
                             statesByRecords.get(found),
                             "the state that was committed with the recovered records");
                 }

@@ -16,7 +16,7 @@ public interface DatabaseUnderTest<M extends DurableStateMachine> {
     /**
      * The command for a log index, starting at 1. Must be deterministic. Each command must produce a new state,
      * and should read what the
-     * previous one wrote and add a new key or row.
+     * previous one wrote and add a new key or row. For a timed state machine, the first commands should also set deadlines.
      */
     byte[] command(int index);
 

@@ -35,7 +35,11 @@ public final class TimePace {
             ByteBuffer payload = ByteBuffer.wrap(proposal.commands().get(0));
             if (TimeEntries.isTime(proposal.kind(), payload)) {
                 proposed = new Proposed(
-                        core.currentTerm(), core.lastIndex(), TimeEntries.elapsedMillis(payload), cycleNanos, clockNanos);
+                        core.currentTerm(),
+                        core.lastIndex(),
+                        TimeEntries.elapsedMillis(payload),
+                        cycleNanos,
+                        clockNanos);
             }
         }
     }

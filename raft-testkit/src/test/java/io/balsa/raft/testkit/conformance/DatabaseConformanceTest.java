@@ -12,6 +12,7 @@ import io.balsa.raft.FileSnapshots;
 import io.balsa.raft.RecordChanges;
 import io.balsa.raft.RecordSink;
 import io.balsa.raft.SnapshotFiles;
+import io.balsa.raft.TimedStateMachine;
 import io.balsa.raft.storage.SnapshotFile;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -41,6 +42,8 @@ final class DatabaseConformanceTest {
         READS_COMMITTED_DATA("batch-sees-its-own-writes"),
         COMMITS_ON_CLOSE("close-discards-the-transaction"),
         COMMITS_EACH_COMMAND("crash-leaves-whole-transactions"),
+        COMMITS_EACH_ADVANCE("advance-belongs-to-the-transaction"),
+        FORGETS_DEADLINES("resumes-after-close"),
         CAPTURES_LATE("capture-is-point-in-time"),
         MERGES_ON_RESTORE("restore-replaces-everything"),
         IGNORES_REPLACES_ALL("restore-replaces-everything"),
@@ -112,14 +115,16 @@ final class DatabaseConformanceTest {
 
     /**
      * A database in one text file. The first line is the data, to which commands append; each further line is a record.
+     * Data that does not end with a full stop gets one at its deadline.
      */
-    private final class TextDatabase implements DurableStateMachine, FileSnapshots {
+    private final class TextDatabase implements DurableStateMachine, FileSnapshots, TimedStateMachine {
 
         private final Path file;
         private final Bug bug;
         private final Map<Long, byte[]> records = new TreeMap<>();
         private String text = "";
         private String committed = "";
+        private boolean hasApplied;
 
         TextDatabase(Path file, Bug bug) {
             this.file = file;
@@ -151,8 +156,21 @@ final class DatabaseConformanceTest {
         @Override
         public byte[] apply(Command command) {
             text = (bug == Bug.READS_COMMITTED_DATA ? committed : text) + new String(command.data(), UTF_8);
+            hasApplied = true;
             saveIf(Bug.COMMITS_EACH_COMMAND);
             return text.getBytes(UTF_8);
+        }
+
+        @Override
+        public long nextDeadline() {
+            boolean forgotten = bug == Bug.FORGETS_DEADLINES && !hasApplied;
+            return text.isEmpty() || text.endsWith(".") || forgotten ? NO_DEADLINE : text.length();
+        }
+
+        @Override
+        public void advance(long now) {
+            text += nextDeadline() <= now ? "." : "";
+            saveIf(Bug.COMMITS_EACH_ADVANCE);
         }
 
         @Override
