@@ -1,10 +1,12 @@
 package io.balsa.raft.coordination;
 
 import io.balsa.raft.OutcomeUnknownException;
+import io.balsa.raft.ProposalRefusedException;
 import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.coordination.CoordinationException.Reason;
 import io.balsa.raft.typed.ServiceChannel;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -63,21 +65,41 @@ final class Connection {
     }
 
     CompletableFuture<byte[]> read(Query query) {
-        return Exchange.start(
-                environment,
-                Exchange.Kind.READ,
-                timeoutNanos,
-                () -> channel.read(ReadPolicy.LINEARIZABLE, query.encode()));
+        return Exchange.start(environment, Exchange.Kind.READ, timeoutNanos, () -> readOnce(query));
+    }
+
+    private CompletableFuture<byte[]> readOnce(Query query) {
+        return channel.read(ReadPolicy.LINEARIZABLE, query.encode());
     }
 
     /** Returns a different answer as soon as there is one, or the same after a few seconds. */
     CompletableFuture<byte[]> awaitChange(Query query, byte[] known, long limitNanos) {
         long withWaitNanos = limitNanos == Exchange.FOREVER ? limitNanos : limitNanos + WATCH_WAIT.toNanos();
-        return Exchange.start(
-                environment,
-                Exchange.Kind.READ,
-                withWaitNanos,
-                () -> channel.awaitChange(query.encode(), known.clone(), WATCH_WAIT));
+        return Exchange.start(environment, Exchange.Kind.READ, withWaitNanos, () -> awaitChangeOnce(query, known));
+    }
+
+    /** Polls a node that has no room for another watch. A waiter would otherwise hold up its lock without knowing that it has it. */
+    private CompletableFuture<byte[]> awaitChangeOnce(Query query, byte[] known) {
+        CompletableFuture<byte[]> result = new CompletableFuture<>();
+        CompletableFuture<byte[]> watch = channel.awaitChange(query.encode(), known.clone(), WATCH_WAIT);
+        Futures.cancelAfter(result, watch);
+        Futures.whenDone(watch, (answer, failure) -> {
+            if (failure instanceof ProposalRefusedException refused
+                    && refused.reason() == ProposalRefusedException.Reason.OVERLOADED) {
+                CompletableFuture<byte[]> read = Futures.start(() -> readOnce(query));
+                Futures.cancelAfter(result, read);
+                Futures.whenDone(
+                        read,
+                        (polled, unread) -> complete(
+                                result,
+                                polled,
+                                unread != null || Arrays.equals(polled, known) ? refused : null,
+                                late -> {}));
+            } else {
+                complete(result, answer, failure, late -> {});
+            }
+        });
+        return result;
     }
 
     // --- towards the application ---

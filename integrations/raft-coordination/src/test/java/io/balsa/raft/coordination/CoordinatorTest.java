@@ -223,6 +223,19 @@ class CoordinatorTest {
     }
 
     @Test
+    void aWaiterGetsTheLockFromANodeThatRefusesWatches() {
+        Hold first = now(coordinator.lock("lock", lease, ""));
+        cluster.refusesWatches = true;
+        CompletableFuture<Hold> second = coordinator.lock("lock", lease, "");
+        cluster.pass(1000);
+
+        first.close();
+        cluster.pass(200);
+
+        assertThat(now(second).isValid()).isTrue();
+    }
+
+    @Test
     void aHoldIsInvalidBeforeItsReleaseIsSent() {
         Hold hold = now(coordinator.lock("lock", lease, ""));
         CompletableFuture<Void> lost = hold.lost();

@@ -1,6 +1,7 @@
 package io.balsa.raft.coordination;
 
 import io.balsa.raft.Applied;
+import io.balsa.raft.ProposalRefusedException;
 import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.typed.ServiceChannel;
 import java.nio.ByteBuffer;
@@ -35,6 +36,7 @@ final class ScriptedCluster implements ServiceChannel, Environment {
     final List<Operation> sent = new ArrayList<>();
     Function<Operation, CompletableFuture<Applied>> onCommand = this::apply;
     boolean answersQueries = true;
+    boolean refusesWatches;
     int wakeUps;
 
     Coordinator connect() {
@@ -99,7 +101,10 @@ final class ScriptedCluster implements ServiceChannel, Environment {
 
     @Override
     public CompletableFuture<byte[]> awaitChange(byte[] query, byte[] known, Duration maxWait) {
-        if (!answersQueries || !Arrays.equals(machine.query(query), known)) {
+        if (refusesWatches) {
+            return CompletableFuture.failedFuture(
+                    new ProposalRefusedException(ProposalRefusedException.Reason.OVERLOADED, "too many watches"));
+        } else if (!answersQueries || !Arrays.equals(machine.query(query), known)) {
             return read(ReadPolicy.LINEARIZABLE, query);
         }
         CompletableFuture<byte[]> answer = new CompletableFuture<>();
