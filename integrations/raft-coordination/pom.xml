@@ -13,6 +13,11 @@
   <name>Balsa coordination</name>
   <description>Leases, keys, watches, locks and elections</description>
 
+  <properties>
+    <!-- As in raft-testkit: less inlining shortens the JIT warm-up of the simulation. -->
+    <test.jvm.flags>-XX:+UseSerialGC -XX:FreqInlineSize=50 -XX:InlineSmallCode=500 -XX:MaxInlineLevel=6</test.jvm.flags>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.balsa</groupId>

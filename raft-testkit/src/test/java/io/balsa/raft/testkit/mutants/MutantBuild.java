@@ -29,9 +29,12 @@ final class MutantBuild {
     MutantBuild(Path root, Path target) throws IOException {
         project = new Sources(root);
         this.target = target;
-        // This module cannot depend on raft-remote, so build raft-remote before running its mutants.
-        classPath =
-                System.getProperty("java.class.path") + File.pathSeparator + root.resolve("raft-remote/target/classes");
+        // This module cannot depend on raft-remote and raft-coordination, so build them before running their mutants.
+        classPath = System.getProperty("java.class.path")
+                + File.pathSeparator
+                + root.resolve("raft-remote/target/classes")
+                + File.pathSeparator
+                + root.resolve("integrations/raft-coordination/target/classes");
     }
 
     /**

@@ -128,6 +128,7 @@ final class Patch {
         edits.stream()
                 .flatMap(edit -> edit.added().stream())
                 .flatMap(token -> sources.named(token.text()).stream())
+                .filter(source -> !source.packageName().endsWith(".coordination")) // no other package uses it
                 .forEach(source -> imports.add("import " + source.packageName() + ".*;"));
         return String.join("", imports);
     }

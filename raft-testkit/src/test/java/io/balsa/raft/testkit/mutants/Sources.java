@@ -13,7 +13,8 @@ import java.util.stream.Stream;
 /** The main sources of the modules that the simulator runs, indexed by simple class name. */
 final class Sources {
 
-    private static final List<String> MODULES = List.of("raft-core", "raft-storage-file", "raft-remote");
+    private static final List<String> MODULES =
+            List.of("raft-core", "raft-storage-file", "raft-remote", "integrations/raft-coordination");
 
     /** A top-level class and its file. */
     record Source(String packageName, Path file) {}

@@ -6,7 +6,9 @@ import java.io.IOException;
 import java.lang.reflect.Method;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
@@ -20,13 +22,14 @@ import org.junit.platform.launcher.listeners.TestExecutionSummary;
 
 /**
  * Checks the mutants that a test must kill, instead of the simulator. Each one's header names that test, which is in
- * this module, raft-core or raft-remote.
+ * this module, raft-core, raft-remote or raft-coordination.
  */
 class UnitTestMutantsTest {
     private static final Path PATCHES = MutantRunner.PATCHES.resolve("by-test");
     private static final Path CORE_TESTS =
             MutantRunner.ROOT.resolve(System.getProperty("mutants.coreTests", "raft-core/target/test-classes"));
     private static final Path REMOTE = MutantRunner.ROOT.resolve("raft-remote/target");
+    private static final Path COORDINATION = MutantRunner.ROOT.resolve("integrations/raft-coordination/target");
 
     @Test
     void everyPatchApplies() throws IOException {
@@ -44,7 +47,7 @@ class UnitTestMutantsTest {
         assertThat(Mutant.allIn(PATCHES)).isNotEmpty().allSatisfy(mutant -> {
             String[] name = mutant.header("breaks").split("#", 2);
             String file = name[0].replaceFirst("\\$.*", "").replace('.', '/') + ".java";
-            assertThat(Stream.of("raft-core", "raft-remote", "raft-testkit")
+            assertThat(Stream.of("raft-core", "raft-remote", "raft-testkit", "integrations/raft-coordination")
                             .map(module -> MutantRunner.ROOT.resolve(module + "/src/test/java/io/balsa/raft/" + file))
                             .filter(Files::exists))
                     .as("the test of %s", mutant.name())
@@ -56,12 +59,16 @@ class UnitTestMutantsTest {
     @TestFactory
     Stream<DynamicTest> theNamedTestFailsOnlyWithItsMutant() throws IOException {
         MutantBuild build = new MutantBuild(MutantRunner.ROOT, MutantRunner.TARGET);
+        Set<String> passed = new HashSet<>(); // the tests that passed without a mutant
         return Mutant.allIn(PATCHES).stream()
                 .filter(mutant -> mutant.name().startsWith(System.getProperty("mutants.only", "")))
                 .map(mutant -> DynamicTest.dynamicTest(mutant.name(), () -> {
-                    assertThat(failures(mutant, MutantRunner.emptyClassFolder()))
-                            .as("without %s", mutant.name())
-                            .isEmpty();
+                    if (!passed.contains(mutant.header("breaks"))) {
+                        assertThat(failures(mutant, MutantRunner.emptyClassFolder()))
+                                .as("without %s", mutant.name())
+                                .isEmpty();
+                        passed.add(mutant.header("breaks"));
+                    }
                     assertThat(failures(mutant, build.build(mutant)))
                             .as("with %s", mutant.name())
                             .isNotEmpty()
@@ -71,8 +78,13 @@ class UnitTestMutantsTest {
 
     private static List<Throwable> failures(Mutant mutant, Path classes) throws ClassNotFoundException {
         String[] name = mutant.header("breaks").split("#", 2);
-        try (FolderFirstLoader loader =
-                new FolderFirstLoader(classes, CORE_TESTS, REMOTE.resolve("classes"), REMOTE.resolve("test-classes"))) {
+        try (FolderFirstLoader loader = new FolderFirstLoader(
+                classes,
+                CORE_TESTS,
+                REMOTE.resolve("classes"),
+                REMOTE.resolve("test-classes"),
+                COORDINATION.resolve("classes"),
+                COORDINATION.resolve("test-classes"))) {
             Class<?> test = loader.loadClass("io.balsa.raft." + name[0]);
             Method method = Stream.of(test.getDeclaredMethods())
                     .filter(declared -> declared.getName().equals(name[1]))
