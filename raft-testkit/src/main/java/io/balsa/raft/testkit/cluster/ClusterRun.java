@@ -58,6 +58,7 @@ public final class ClusterRun {
     private Optional<Violation> violationWhileBlocked = Optional.empty();
     private Optional<UserClients> userClients = Optional.empty();
     private boolean serverIsBlocked;
+    private Optional<Watchers> watchers = Optional.empty();
 
     /** The run of the plan drawn from this seed. */
     public ClusterRun(long seed) {
@@ -208,6 +209,10 @@ public final class ClusterRun {
             timerClient.start();
             rollout.start();
         }
+        if (plan.has(Trait.WATCHES) && workload instanceof RegisterWorkload registers) {
+            watchers = Optional.of(new Watchers(this, registers));
+            watchers.get().start();
+        }
         long end = plan.timing().chaosNanos();
         if (plan.timing().quietTail()) { // the clients pause for the last third of the chaos phase
             advance(end * 2 / 3);
@@ -302,6 +307,10 @@ public final class ClusterRun {
             nemesis.supervisor().onPowerCut();
             return true;
         }
+    }
+
+    Optional<Watchers> watchers() {
+        return watchers;
     }
 
     Plan plan() {

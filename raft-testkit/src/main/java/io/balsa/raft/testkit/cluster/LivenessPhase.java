@@ -75,10 +75,12 @@ final class LivenessPhase {
             sendFalseDeathReports(leader().orElseThrow(() -> new Violation("L4", "the core has no leader")));
             requireStableLeaderAfterDelayedReplies();
         }
+        run.watchers().ifPresent(Watchers::prolongPartition);
         heal();
         MinorityChecks minority = new MinorityChecks(run, boundNanos);
         minority.checkOnCleanHealth();
         requireConvergence(() -> membersOf(supervisor.startable()), "the cluster");
+        run.watchers().ifPresent(watchers -> watchers.finish(membersOf(supervisor.startable()), boundNanos));
         requireAllCompleted();
         run.checkRecovered();
         if (draws.chance(0.2)) {

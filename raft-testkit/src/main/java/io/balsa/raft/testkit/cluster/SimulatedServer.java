@@ -413,6 +413,14 @@ final class SimulatedServer extends SimulatedProcess {
         block(current, nanos);
     }
 
+    /** Blocks the apply thread while other events run, as a query that reads from the disk does. */
+    void blockApply(long nanos) {
+        NodeRuntime current = node;
+        if (!closing && !syncing && current != null) {
+            block(current, nanos);
+        }
+    }
+
     /** Pauses the process in its next consensus cycle, after it has read the clock. The pause begins with {@code onPause}. */
     void pauseInNextCycle(long nanos, Runnable onPause) {
         NodeRuntime current = node;

@@ -247,6 +247,14 @@ public enum Counter {
     IDLE_DEADLINES("deadlines passed in an idle cluster", 60),
     /** A deadline passed without client traffic, although the leader changed every few seconds. */
     DEADLINES_ACROSS_ELECTIONS("deadlines passed across elections", 40),
+    /** A watch ended with a new answer. */
+    WATCHES_CHANGED("watches that saw a change", 20_000),
+    /** A watch ended after its longest wait. */
+    WATCHES_RENEWED("watches that ended unchanged", 2_000),
+    /** A subscriber got an error because no server had confirmed its watch. */
+    WATCHES_TIMED_OUT("subscriptions that timed out", 30),
+    /** A query blocked the apply thread while other events ran. */
+    SLOW_WATCHED_QUERIES("slow queries of watchers", 2_000),
     /** After the faults had ended, a minority of the voters was stopped and the others served (L8). */
     MINORITIES_STOPPED("minorities stopped after recovery", 500),
     /** A minority of the voters was stopped as soon as all nodes reported clean health, and the others served (L9). */

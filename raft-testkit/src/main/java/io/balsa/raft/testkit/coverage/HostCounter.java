@@ -105,6 +105,8 @@ public enum HostCounter {
     FAILURES_BEFORE_SIGNALS("failures before the signals arrived", 150),
     /** A host or replica failed and restarted while its liveness and quiescence messages were in flight. */
     RESTARTS_BEFORE_SIGNALS("restarts before the signals arrived", 60),
+    /** A watch that was parked on a quiescent group saw a change. */
+    WATCHES_WOKEN("watches woken", 2_000),
     /** A peer was reported gone after it had restarted. */
     LATE_DEATH_REPORTS("deaths reported after the restart", 30);
 

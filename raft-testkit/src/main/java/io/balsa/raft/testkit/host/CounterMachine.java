@@ -1,6 +1,7 @@
 package io.balsa.raft.testkit.host;
 
 import io.balsa.raft.Command;
+import io.balsa.raft.QueryHandler;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.testkit.oracle.Violation;
@@ -16,7 +17,7 @@ import java.util.Optional;
  * {@link IndexedSnapshot} requires, followed by the count, the application level and filler bytes that make the
  * snapshot larger.
  */
-final class CounterMachine implements StateMachine {
+final class CounterMachine implements StateMachine, QueryHandler {
 
     private static final int STATE_BYTES = 2 * Long.BYTES + Integer.BYTES;
 
@@ -44,6 +45,11 @@ final class CounterMachine implements StateMachine {
         applyBlockingPoint.reach();
         lastIndex = command.index();
         group.onCounted(ByteBuffer.wrap(command.data()).getLong(), ++count);
+        return ByteBuffer.allocate(Long.BYTES).putLong(count).array();
+    }
+
+    @Override
+    public byte[] query(byte[] query) {
         return ByteBuffer.allocate(Long.BYTES).putLong(count).array();
     }
 

@@ -1,5 +1,6 @@
 package io.balsa.raft.testkit.host;
 
+import io.balsa.raft.testkit.Draws;
 import io.balsa.raft.testkit.coverage.HostCounter;
 import io.balsa.raft.testkit.oracle.Violation;
 import io.balsa.raft.testkit.plan.Plan;
@@ -70,16 +71,23 @@ public final class HostRun {
         choices.addAll(ClientEpisodes.all(cluster));
         choices.addAll(GroupTimers.episodes(cluster));
         for (; episodes < EPISODES; episodes++) {
-            Episode episode = cluster.pick(choices);
-            begin(episode.name());
-            cluster.clients.beginEpisode();
-            episode.action().run();
-            endEpisode(episodes == EPISODES - 1 ? 1 : 0.2);
+            runEpisode(cluster.pick(choices), episodes == EPISODES - 1 ? 1 : 0.2);
+        }
+        if (Draws.stream(cluster.plan.seed(), "watches").chance(0.3)) {
+            begin("watches");
+            new WatchEpisode(cluster).around(() -> runEpisode(cluster.pick(choices), 0));
         }
         begin("final restart");
         cluster.hosts.forEach(SimulatedHost::crash);
         endEpisode(0.2);
         cluster.groups.forEach(group -> group.retryUntilDone(group.hosts, group::read));
+    }
+
+    private void runEpisode(Episode episode, double minorityCheckProbability) {
+        begin(episode.name());
+        cluster.clients.beginEpisode();
+        episode.action().run();
+        endEpisode(minorityCheckProbability);
     }
 
     private void begin(String episode) {

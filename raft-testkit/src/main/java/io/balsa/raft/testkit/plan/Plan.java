@@ -126,6 +126,8 @@ public record Plan(
                     traits.add(trait);
                 }
             }
+        } else if (draws.chance(0.1)) {
+            traits.add(Trait.WATCHES);
         }
         return traits;
     }

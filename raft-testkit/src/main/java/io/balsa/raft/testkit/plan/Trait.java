@@ -1,6 +1,6 @@
 package io.balsa.raft.testkit.plan;
 
-/** An optional feature of a run. About one seed in four enables at least one of them. */
+/** An optional feature of a run. About one seed in three enables at least one of them. */
 public enum Trait {
     /**
      * The state machine keeps its data and the library's records (such as the applied index) in a simulated database.
@@ -15,5 +15,7 @@ public enum Trait {
     /** Followers restart, and then receive a snapshot that ends before the last entry they acknowledged. */
     LATE_SNAPSHOTS,
     /** The state machine has timers in log time. Every seventh seed has this trait: see {@link Plan#isTimed}. */
-    TIMED
+    TIMED,
+    /** Clients watch the registers. */
+    WATCHES
 }

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +26,9 @@ public final class RegisterWorkload implements Workload {
 
     /** A register for commands that do not come from these clients. Its commands are not recorded in the history. */
     public static final String UNUSED_KEY = "unused";
+
+    /** An encoded query for this key throws an {@link IllegalArgumentException}. */
+    public static final String THROWING_KEY = "throws";
 
     private static final int KEYS = 4;
     private static final double THROWING_QUERY_SHARE = 0.25;
@@ -61,6 +65,8 @@ public final class RegisterWorkload implements Workload {
     private final boolean leases;
     private final int paddingBytes;
     private LongSupplier clock = () -> 0; // the same for all calls
+    private IntConsumer beforeQuery = server -> {};
+    private long watchedIndex; // the highest that a watcher must have seen
     private final int sessionPercent;
     private final SessionWatch sessions = new SessionWatch();
     private final Map<Integer, SessionClient> sessionClients = new TreeMap<>(); // by client
@@ -80,8 +86,8 @@ public final class RegisterWorkload implements Workload {
 
     @Override
     public StateMachine machine(int server) {
-        return new WatchedMachine<>(
-                server, new Registers(paddingBytes), ledger, this::onFirstApplied, this::onRestored);
+        return new WatchedMachine<>(server, new Registers(paddingBytes), ledger, this::onFirstApplied, this::onRestored)
+                .beforeEachQuery(() -> beforeQuery.accept(server));
     }
 
     /** Checks that the restored state equals a replay of the commands up to this index. */
@@ -382,6 +388,38 @@ public final class RegisterWorkload implements Workload {
             }
         }
         return Registers.ABSENT;
+    }
+
+    // --- watches ---
+
+    /** Sets the action that receives a server's number before it evaluates an encoded query. */
+    public void beforeEachQuery(IntConsumer action) {
+        beforeQuery = action;
+    }
+
+    /** A register's value after all commands that any server has applied. */
+    public String latestValue(String key) {
+        return valueAt(key, Long.MAX_VALUE);
+    }
+
+    /** The lowest index that a watch may observe if it starts now. */
+    public long minWatchedIndex() {
+        return Math.max(watchedIndex, ledger.minVisibleIndex());
+    }
+
+    /** Checks a watch's answer against a replay, at {@code minIndex} or later (W1). It names no index, so the lowest that fits counts. */
+    public void onWatched(String key, String value, long minIndex) {
+        long index = valueAt(key, minIndex).equals(value)
+                ? minIndex
+                : written.getOrDefault(key, List.of()).stream()
+                        .filter(write -> write.index > minIndex && write.value.equals(value))
+                        .findFirst()
+                        .orElseThrow(() -> new Violation(
+                                "W1",
+                                "a watch returned " + value + ", which " + key + " never held from " + minIndex
+                                        + " on"))
+                        .index;
+        watchedIndex = Math.max(watchedIndex, index);
     }
 
     @Override

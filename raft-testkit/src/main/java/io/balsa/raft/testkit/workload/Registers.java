@@ -1,6 +1,7 @@
 package io.balsa.raft.testkit.workload;
 
 import io.balsa.raft.Command;
+import io.balsa.raft.QueryHandler;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.testkit.Draws;
@@ -17,9 +18,9 @@ import java.util.TreeMap;
 
 /**
  * The state machine of simulated clusters: a set of named registers. A command is text: {@code put KEY VALUE},
- * {@code delete KEY} or {@code cas KEY EXPECTED VALUE}, where an expected {@code -} means that there is no value.
+ * {@code delete KEY} or {@code cas KEY EXPECTED VALUE}, where an expected {@code -} means that there is no value. A query is a key.
  */
-final class Registers implements StateMachine {
+final class Registers implements StateMachine, QueryHandler {
 
     static final String ABSENT = "-";
     private static final byte[] SWAPPED = bytes("done");
@@ -60,6 +61,15 @@ final class Registers implements StateMachine {
             case "delete" -> bytes(orAbsent(values.remove(key)));
             default -> cas(words);
         };
+    }
+
+    @Override
+    public byte[] query(byte[] query) {
+        String key = new String(query, StandardCharsets.UTF_8);
+        if (key.equals(RegisterWorkload.THROWING_KEY)) {
+            throw new IllegalArgumentException("thrown by a query");
+        }
+        return bytes(get(key));
     }
 
     /** Copies the values, because the snapshot is written while later commands are applied. */

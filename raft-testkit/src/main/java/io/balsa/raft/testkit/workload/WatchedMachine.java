@@ -1,6 +1,7 @@
 package io.balsa.raft.testkit.workload;
 
 import io.balsa.raft.Command;
+import io.balsa.raft.QueryHandler;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
 import java.io.IOException;
@@ -11,7 +12,7 @@ import java.util.Optional;
  * Records the results of a state machine in the {@link Ledger}. Commands are always applied one at a time, because the
  * listener needs the state after each command.
  */
-final class WatchedMachine<M extends StateMachine> implements StateMachine {
+final class WatchedMachine<M extends StateMachine> implements StateMachine, QueryHandler {
 
     /** Notified the first time that any state machine applies a command. */
     @FunctionalInterface
@@ -32,6 +33,7 @@ final class WatchedMachine<M extends StateMachine> implements StateMachine {
     private final Ledger ledger;
     private final Listener<M> listener;
     private final RestoreListener<M> restoreListener;
+    private Runnable beforeQuery = () -> {};
     private long lastIndex;
 
     WatchedMachine(int server, M machine, Ledger ledger, Listener<M> listener, RestoreListener<M> restoreListener) {
@@ -40,6 +42,11 @@ final class WatchedMachine<M extends StateMachine> implements StateMachine {
         this.ledger = ledger;
         this.listener = listener;
         this.restoreListener = restoreListener;
+    }
+
+    WatchedMachine<M> beforeEachQuery(Runnable action) {
+        beforeQuery = action;
+        return this;
     }
 
     M machine() {
@@ -59,6 +66,12 @@ final class WatchedMachine<M extends StateMachine> implements StateMachine {
             listener.onFirstApplied(machine, command);
         }
         return result;
+    }
+
+    @Override
+    public byte[] query(byte[] query) {
+        beforeQuery.run();
+        return ((QueryHandler) machine).query(query);
     }
 
     @Override

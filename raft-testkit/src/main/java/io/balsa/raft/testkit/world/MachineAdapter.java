@@ -86,6 +86,7 @@ public record MachineAdapter(
 
         @Override
         default byte[] query(byte[] query) {
+            adapter().database.ifPresent(connection -> connection.requireIdle(/* action= */ "queries"));
             return ((QueryHandler) adapter().machine).query(query);
         }
 
