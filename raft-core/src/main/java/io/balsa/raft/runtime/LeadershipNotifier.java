@@ -11,8 +11,10 @@ import io.balsa.raft.storage.EntryRun;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -74,27 +76,20 @@ final class LeadershipNotifier implements Probe {
     }
 
     private synchronized void onCallsEnded() {
-        notifyAll();
         if (!delivered.isEmpty() && subscribers.stream().noneMatch(each -> each.scheduled)) {
             delivered.takeAll().forEach(future -> future.complete(null));
         }
     }
 
     /** Waits for outstanding calls, unless the caller is itself a listener. */
-    synchronized void awaitDelivered(long nanos) {
+    void awaitDelivered(long nanos) {
         if (subscribers.stream().anyMatch(each -> Thread.currentThread().equals(each.thread))) {
             return;
         }
-        long deadline = System.nanoTime() + nanos;
         try {
-            while (subscribers.stream().anyMatch(each -> each.scheduled)) {
-                long left = deadline - System.nanoTime();
-                if (left <= 0) {
-                    NodeLog.LOG.warn("node={} is closing before a leadership listener has returned", self.value());
-                    return;
-                }
-                TimeUnit.NANOSECONDS.timedWait(this, left);
-            }
+            whenDelivered().get(nanos, TimeUnit.NANOSECONDS);
+        } catch (ExecutionException | TimeoutException e) {
+            NodeLog.LOG.warn("node={} is closing before a leadership listener has returned", self.value());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -108,7 +103,7 @@ final class LeadershipNotifier implements Probe {
         private long reportedTerm;
         private boolean scheduled;
         private boolean removed;
-        private @Nullable Thread thread;
+        private volatile @Nullable Thread thread;
 
         Subscriber(LeadershipListener listener, Executor executor) {
             this.listener = listener;
