@@ -132,7 +132,7 @@ final class AgentPool {
             }
         }
         if (count > 0) {
-            add(Arrays.copyOf(batch.agents, count));
+            publish(Arrays.copyOf(batch.agents, count));
         }
         Arrays.fill(batch.agents, 0, batch.size, null);
         batch.size = 0;
@@ -147,12 +147,12 @@ final class AgentPool {
     }
 
     void enqueue(PooledAgent agent) {
-        add(agent);
+        publish(agent);
         wakeWorker();
     }
 
     /** A stopping agent must not wait for workers that have already stopped. */
-    private void add(PooledAgent... agents) {
+    private void publish(PooledAgent... agents) {
         ready.add(agents, lastSampleNanos);
         for (int i = 0; closed && i < agents.length; i++) {
             if (agents[i].isStopping() && agents[i].prepare()) {
@@ -177,7 +177,6 @@ final class AgentPool {
             return;
         }
         batch.open = true;
-
         try {
             action.run();
         } finally {

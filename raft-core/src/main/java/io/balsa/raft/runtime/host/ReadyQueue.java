@@ -20,15 +20,16 @@ final class ReadyQueue {
         batches.add(new Batch(agents, new AtomicInteger(), nowNanos));
     }
 
-    /** Batches are used up in order, so the first one is empty whenever a thread has taken the last agent of any. */
+    /** Batches are used up in order, so a thread that takes the last agent of any batch may remove the first batch. */
     @Nullable
     PooledAgent poll() {
         for (Batch batch : batches) {
-            int index = batch.taken.getAndIncrement();
-            if (index == batch.agents.length - 1) {
+            int size = batch.agents.length;
+            int index = batch.taken.get() < size ? batch.taken.getAndIncrement() : size; // so that it cannot overflow
+            if (index == size - 1) {
                 batches.remove();
             }
-            if (index < batch.agents.length) {
+            if (index < size) {
                 return batch.agents[index];
             }
         }
