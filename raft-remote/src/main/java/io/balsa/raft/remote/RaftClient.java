@@ -210,7 +210,10 @@ public final class RaftClient implements AutoCloseable {
             return this;
         }
 
-        /** Beyond this many pending requests or bytes, new requests fail as overloaded. By default 16,384 and 32 MiB. */
+        /**
+         * Beyond this many pending requests or bytes, new requests fail as overloaded. By default 16,384 and 32 MiB.
+         * Watches are counted separately, against the same limits.
+         */
         public Builder maxPending(int requests, long bytes) {
             maxPendingRequests = inRange("requests", requests, 1, Integer.MAX_VALUE);
             maxPendingBytes = inRange("bytes", bytes, 1L, 1L << 30);

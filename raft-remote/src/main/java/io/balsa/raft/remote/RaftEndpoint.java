@@ -28,6 +28,8 @@ import io.balsa.raft.remote.server.BatchRoute;
 import io.balsa.raft.remote.server.Dispatcher;
 import io.balsa.raft.remote.server.Groups;
 import io.balsa.raft.remote.server.JettyListener;
+import io.balsa.raft.remote.server.WatchDispatcher;
+import io.balsa.raft.remote.server.WatchRoute;
 import io.balsa.raft.transport.http.HttpTransport;
 import io.balsa.raft.transport.http.LinkStatus;
 import io.balsa.raft.transport.http.Tls;
@@ -66,13 +68,21 @@ public final class RaftEndpoint implements AutoCloseable {
     private final URI uri;
     private final Router router;
     private final LiveApi live;
+    private final WatchDispatcher watches;
     private final Optional<JettyListener> listener;
     private final ScheduledExecutorService announcer;
 
-    private RaftEndpoint(Groups groups, URI uri, Router router, LiveApi live, Optional<JettyListener> listener) {
+    private RaftEndpoint(
+            Groups groups,
+            URI uri,
+            Router router,
+            LiveApi live,
+            WatchDispatcher watches,
+            Optional<JettyListener> listener) {
         this.uri = uri;
         this.router = router;
         this.live = live;
+        this.watches = watches;
         this.listener = listener;
         announcer = Executors.newSingleThreadScheduledExecutor(task -> {
             Thread thread = new Thread(task, "raft-" + groups.self().value() + "-endpoint-announcer");
@@ -137,6 +147,7 @@ public final class RaftEndpoint implements AutoCloseable {
     public void close() {
         announcer.shutdown(); // an interrupt could close a peer connection
         live.close();
+        watches.close();
         listener.ifPresent(JettyListener::close);
     }
 
@@ -273,14 +284,15 @@ public final class RaftEndpoint implements AutoCloseable {
                         "an endpoint with TLS must advertise https, not " + advertised.orElseThrow());
             }
             LiveApi live = new LiveApi(groups::node, addressBook());
-            List<Route> routes = routes(live);
+            WatchDispatcher watches = new WatchDispatcher(groups, queries, limits);
+            List<Route> routes = routes(live, watches);
             Router router = new Router(routes, effectiveAccess(), limits);
             int maxRequests = (routes.size() + 1) * limits.maxConcurrentRequests(); // refused uploads count as a route
             JettyListener listener =
                     new JettyListener("raft-" + groups.self().value() + "-endpoint", address, tls, maxRequests, router);
             URI uri = EndpointAddress.parse(
                     advertised.orElse(local.getHost() + ":" + listener.port()), tls.isPresent() ? "https" : "http");
-            return new RaftEndpoint(groups, uri, router, live, Optional.of(listener));
+            return new RaftEndpoint(groups, uri, router, live, watches, Optional.of(listener));
         }
 
         /**
@@ -295,9 +307,10 @@ public final class RaftEndpoint implements AutoCloseable {
                         "a mounted endpoint needs advertise(url), and takes its port and TLS from the host server");
             }
             LiveApi live = new LiveApi(groups::node, addressBook());
-            Router router = new Router(routes(live), effectiveAccess(), limits);
+            WatchDispatcher watches = new WatchDispatcher(groups, queries, limits);
+            Router router = new Router(routes(live, watches), effectiveAccess(), limits);
             return new RaftEndpoint(
-                    groups, EndpointAddress.parse(advertised.get(), "http"), router, live, Optional.empty());
+                    groups, EndpointAddress.parse(advertised.get(), "http"), router, live, watches, Optional.empty());
         }
 
         private AccessControl effectiveAccess() {
@@ -315,9 +328,10 @@ public final class RaftEndpoint implements AutoCloseable {
             return node -> Optional.ofNullable(addresses.known().get(node));
         }
 
-        private List<Route> routes(LiveApi live) {
+        private List<Route> routes(LiveApi live, WatchDispatcher watches) {
             List<Route> routes = new ArrayList<>();
             routes.add(BatchRoute.of(new Dispatcher(groups, queries, limits), limits));
+            routes.add(WatchRoute.of(watches, limits));
             routes.add(new Route("GET", "/groups", AdminApi.INSPECT, 0, this::listGroups, Route.Scope.ANY_GROUPS));
             host.ifPresent(served -> routes.addAll(hostRoutes(served, live)));
             routes.addAll(new HealthApi(groups::node, addressBook(), links).routes());

@@ -15,6 +15,7 @@ import io.balsa.raft.remote.admin.AdminClient;
 import io.balsa.raft.remote.client.ClientCore;
 import io.balsa.raft.remote.protocol.Item;
 import io.balsa.raft.typed.ServiceChannel;
+import java.time.Duration;
 import java.util.HexFormat;
 import java.util.Objects;
 import java.util.Optional;
@@ -85,6 +86,23 @@ public final class RemoteGroup implements ServiceChannel {
         }
         long history = HexFormat.fromHexDigitsToLong(historyId);
         return client.deliver(core.send(new Item(Item.Kind.of(policy), id, minIndex, query, history)));
+    }
+
+    /**
+     * Runs a linearizable query and waits while its answer equals {@code known}. The wait survives the loss of nodes, and
+     * fails only if no node has answered for the client's timeout. If no endpoint can hold the query, the client polls.
+     * Cancelling the future withdraws the query.
+     *
+     * @param query at most 64 KiB; owned by the client after the call
+     * @param known must not be modified until the future completes
+     * @param maxWait 0 to 1 hour. The client may wait up to an eighth longer, and at most 0.3 s, to renew watches together
+     * @return the first answer that differs, or the unchanged answer after {@code maxWait}
+     * @throws IllegalArgumentException if {@code maxWait} is out of range
+     */
+    @Override
+    public CompletableFuture<byte[]> awaitChange(byte[] query, byte[] known, Duration maxWait) {
+        return client.deliver(core.awaitChange(
+                id, Objects.requireNonNull(query, "query"), Objects.requireNonNull(known, "known"), maxWait));
     }
 
     /**

@@ -126,6 +126,9 @@ class CredentialsMatrixTest {
                 assertThat(rejection(account.read(policy, "total")))
                         .isEqualTo(name.equals("read") ? Optional.empty() : rejection);
             }
+            assertThat(rejection(client.group(0)
+                            .awaitChange(Account.PROTOCOL.queries().encode("total"), new byte[0], Duration.ZERO)))
+                    .isEqualTo(name.equals("read") ? Optional.empty() : rejection);
         }
         for (String operation :
                 Stream.of(PUBLIC, INSPECTIONS, CHANGES).flatMap(List::stream).toList()) {

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.ProposalRefusedException;
 import io.balsa.raft.RaftHost;
+import io.balsa.raft.RaftNode;
 import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.remote.admin.AdminClient;
@@ -24,6 +25,8 @@ import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -149,6 +152,43 @@ class HostEndpointTest {
     void listsOnePageOfPermittedGroups() throws Exception {
         assertThat(send(endpoint, "read", "GET /host/groups?limit=1")).contains("\"group\":0", "\"next\":7");
         assertThat(send(endpoint, "tenant", "GET /host/groups?limit=1")).contains("\"group\":7", "\"next\":null");
+    }
+
+    @Test
+    void oneClientWatchesSeveralGroupsWithTheRightsOfEach() throws Exception {
+        AtomicInteger state = new AtomicInteger();
+        try (RaftHost other = newHost(4);
+                RaftEndpoint served = RaftEndpoint.builder(other)
+                        .queries((group, query) -> new byte[] {(byte) (group * state.get())})
+                        .access(AccessControl.builder()
+                                .token("tenant", "tenant" + SUFFIX, Set.of(Right.READ))
+                                .authorize((caller, right, group) -> group != 3)
+                                .build())
+                        .start();
+                RaftClient client = RaftClient.builder()
+                        .cluster("shop")
+                        .seeds(served.uri().toString())
+                        .token("tenant" + SUFFIX)
+                        .build()) {
+            other.start();
+            List<RaftNode> groups = Stream.of(1, 2, 3)
+                    .map(group ->
+                            other.create(group, List.of(Member.of(4, "four"))).join())
+                    .toList();
+            var watches = Stream.of(1, 2, 3)
+                    .map(group -> client.group(group).awaitChange(new byte[0], new byte[1], Duration.ofMinutes(1)))
+                    .toList();
+            await().until(() -> groups.subList(0, 2).stream()
+                    .allMatch(group -> group.status().isLeader()
+                            && group.metrics().queues().reads() == 1));
+
+            state.set(5);
+            groups.subList(0, 2).forEach(group -> group.propose(new byte[1]).join());
+
+            assertThat(watches.get(0).get()).containsExactly(5);
+            assertThat(watches.get(1).get()).containsExactly(10);
+            assertThatThrownBy(watches.get(2)::get).hasMessageContaining("lacks the read right for group 3");
+        }
     }
 
     @Test

@@ -4,7 +4,9 @@ import io.balsa.raft.Applied;
 import io.balsa.raft.NodeStoppedException;
 import io.balsa.raft.ProposalRefusedException;
 import io.balsa.raft.remote.protocol.Item;
+import io.balsa.raft.runtime.request.Watch;
 import java.net.URI;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -26,18 +28,36 @@ public final class ClientCore {
     private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final long PROBE_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long CLOSE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final Duration MAX_WAIT = Duration.ofHours(1);
+
+    /** Admitted calls. Raised under the lock, but lowered without it, so that the client's thread does not contend with callers. */
+    private static final class Pending implements IntConsumer {
+        private final String noun;
+        private final AtomicInteger calls = new AtomicInteger();
+        private final AtomicLong bytes = new AtomicLong();
+
+        Pending(String noun) {
+            this.noun = noun;
+        }
+
+        /** Releases a call of this size. */
+        @Override
+        public void accept(int callBytes) {
+            bytes.addAndGet(-callBytes);
+            calls.decrementAndGet();
+        }
+    }
 
     private final ClientSettings settings;
     private final Environment environment;
     private final Directory directory;
     private final Delivery delivery;
+    private final Watches watches;
     private final IndexOrigins origins = new IndexOrigins();
     private final CompletableFuture<Void> terminated = new CompletableFuture<>();
 
-    // Raised under the lock, but lowered without it, so that the client's thread does not contend with callers.
-    private final AtomicInteger pendingRequests = new AtomicInteger();
-    private final AtomicLong pendingBytes = new AtomicLong();
-    private final IntConsumer release = this::release;
+    private final Pending pendingRequests = new Pending("requests");
+    private final Pending pendingWatches = new Pending("watches");
 
     // Confined to the client's thread.
     private final Map<Integer, GroupSession> sessions = new LinkedHashMap<>();
@@ -54,13 +74,14 @@ public final class ClientCore {
         this.environment = environment;
         directory = new Directory(settings.seeds());
         delivery = new Delivery(settings, environment, this::execute, directory);
+        watches = new Watches(environment, delivery);
         execute(this::probe);
     }
 
     /** Applies a command exactly once. */
     public CompletableFuture<Applied> propose(int group, byte[] command) {
-        Call<Applied> call = new Call<>(command, deadlineNanos(), release);
-        return admit(call, () -> {
+        Call<Applied> call = new Call<>(command, deadlineNanos(), pendingRequests);
+        return admit(call, pendingRequests, () -> {
             GroupSession session = sessions.computeIfAbsent(
                     group, id -> new GroupSession(id, settings, environment, delivery, origins));
             active.add(session);
@@ -70,8 +91,26 @@ public final class ClientCore {
 
     /** Runs a query, or appends a session request at most once. */
     public CompletableFuture<byte[]> send(Item item) {
-        Call<byte[]> call = new Call<>(item.payload(), deadlineNanos(), release);
-        return admit(call, () -> delivery.submit(item, call.deadlineNanos, call.future, call::complete, call::fail));
+        Call<byte[]> call = new Call<>(item.payload(), deadlineNanos(), pendingRequests);
+        return admit(
+                call,
+                pendingRequests,
+                () -> delivery.submit(item, call.deadlineNanos, call.future, call::complete, call::fail));
+    }
+
+    /** Runs a linearizable query until its answer differs from the known one, or the wait is over. */
+    public CompletableFuture<byte[]> awaitChange(int group, byte[] query, byte[] known, Duration maxWait) {
+        if (maxWait.isNegative() || maxWait.compareTo(MAX_WAIT) > 0) {
+            throw new IllegalArgumentException("maxWait must be 0 to 1 hour, not " + maxWait);
+        }
+        if (query.length > Watch.MAX_QUERY_BYTES) {
+            return CompletableFuture.failedFuture(new ProposalRefusedException(
+                    ProposalRefusedException.Reason.TOO_LARGE,
+                    "a watched query of " + query.length + " bytes exceeds the limit of " + Watch.MAX_QUERY_BYTES));
+        }
+        Call<byte[]> call = new Call<>(query, environment.nanoTime() + maxWait.toNanos(), pendingWatches);
+        byte[] digest = Watch.digest(known);
+        return admit(call, pendingWatches, () -> watches.start(group, call, known, digest));
     }
 
     private long deadlineNanos() {
@@ -86,7 +125,7 @@ public final class ClientCore {
         return directory.links().stream().map(link -> link.address).toList();
     }
 
-    private synchronized <T> CompletableFuture<T> admit(Call<T> call, Runnable start) {
+    private synchronized <T> CompletableFuture<T> admit(Call<T> call, Pending pending, Runnable start) {
         int bytes = call.payload.length;
         if (closed) {
             return CompletableFuture.failedFuture(closedException());
@@ -96,21 +135,17 @@ public final class ClientCore {
                     ProposalRefusedException.Reason.TOO_LARGE,
                     "a request of " + bytes + " bytes exceeds the client's limit of " + settings.maxPendingBytes()));
         }
-        if (pendingRequests.get() >= settings.maxPendingRequests()
-                || pendingBytes.get() + bytes > settings.maxPendingBytes()) {
+        if (pending.calls.get() >= settings.maxPendingRequests()
+                || pending.bytes.get() + bytes > settings.maxPendingBytes()) {
             return CompletableFuture.failedFuture(new ProposalRefusedException(
                     ProposalRefusedException.Reason.OVERLOADED,
-                    "the client already has " + pendingRequests + " requests of " + pendingBytes + " bytes pending"));
+                    "the client already has " + pending.calls + " " + pending.noun + " of " + pending.bytes
+                            + " bytes pending"));
         }
-        pendingRequests.incrementAndGet();
-        pendingBytes.addAndGet(bytes);
+        pending.calls.incrementAndGet();
+        pending.bytes.addAndGet(bytes);
         execute(start);
         return call.future;
-    }
-
-    private void release(int bytes) {
-        pendingBytes.addAndGet(-bytes);
-        pendingRequests.decrementAndGet();
     }
 
     private synchronized void execute(Runnable task) {
@@ -133,7 +168,7 @@ public final class ClientCore {
         takeInbox().forEach(this::run);
         takeInbox().forEach(this::run); // what the callbacks submitted joins the same batches
         run(delivery::flush);
-        if (!ticking && !(active.isEmpty() && delivery.isIdle())) {
+        if (!ticking && !(active.isEmpty() && delivery.isIdle() && watches.isIdle())) {
             ticking = true;
             environment.schedule(TICK_NANOS, () -> execute(this::tick));
         }
@@ -152,6 +187,7 @@ public final class ClientCore {
         ticking = false;
         long nowNanos = environment.nanoTime();
         delivery.tick(nowNanos);
+        watches.tick(nowNanos);
         active.removeIf(session -> !session.tick(nowNanos));
     }
 
@@ -167,6 +203,7 @@ public final class ClientCore {
             execute(() -> {
                 environment.schedule(CLOSE_NANOS, () -> terminated.complete(null));
                 sessions.values().forEach(GroupSession::stop);
+                watches.stop();
                 delivery.failAll();
                 var unused = CompletableFuture.allOf(sessions.values().stream()
                                 .map(GroupSession::end)

@@ -1,6 +1,7 @@
 package io.balsa.raft.remote.client;
 
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
+import static java.util.concurrent.TimeUnit.SECONDS;
 
 import io.balsa.raft.OutcomeUnknownException;
 import io.balsa.raft.ProposalRefusedException;
@@ -19,6 +20,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
@@ -32,6 +34,13 @@ import java.util.function.Consumer;
 final class Delivery {
 
     private static final int IMMEDIATE_RETRIES = 2;
+
+    // How long watches avoid an endpoint that is full, and one that lacks their route.
+    private static final long BUSY_NANOS = SECONDS.toNanos(1);
+    private static final long UNSUPPORTED_NANOS = SECONDS.toNanos(10);
+
+    /** Four of an endpoint's keep-alives. */
+    private static final long MIN_WATCH_SILENCE_NANOS = SECONDS.toNanos(1);
 
     private static final Set<Ending.Kind> REPLIED =
             EnumSet.of(Ending.Kind.COMPLETE, Ending.Kind.BUSY, Ending.Kind.TOO_LARGE);
@@ -50,6 +59,8 @@ final class Delivery {
     private final Directory directory;
     private final SilenceDetector silence;
     private final Map<Integer, Target> targets = new HashMap<>();
+    /** Separate, so that a refused or waiting watch never moves the group's commands. */
+    private final Map<Integer, Target> watchTargets = new HashMap<>();
     /** Oldest first. The first is never done; a later one that is done stays until it is first, or until the next tick. */
     private final Deque<Operation> pending = new ArrayDeque<>();
     /** Endpoints that a group has left since the last flush, and that may still queue its operations. */
@@ -82,18 +93,54 @@ final class Delivery {
         enqueue(operation);
     }
 
+    /** Like {@link #submit}, for a read that a node holds while its answer is the known one. The result may be that answer. */
+    void submitWatch(
+            Item item,
+            Parking parking,
+            Future<?> caller,
+            Consumer<byte[]> onResult,
+            Consumer<RuntimeException> onFailure) {
+        Target target = watchTargets.computeIfAbsent(
+                item.group(),
+                group -> new Target(
+                        targets.containsKey(group) ? targets.get(group).link : directory.pick(0, link -> !link.isDown),
+                        settings));
+        if (target.leader != null && takesWatches(target.leader)) {
+            move(target, target.leader);
+        } else if (target.link.isDown && directory.links().stream().anyMatch(link -> !link.isDown)) {
+            move(target, target.next(directory));
+        }
+        Operation operation =
+                new Operation(item, target, parking.untilNanos + settings.timeoutNanos(), caller, onResult, onFailure);
+        operation.parking = parking;
+        pending.add(operation);
+        enqueue(operation);
+    }
+
+    /** An endpoint that has never replied may be unreachable. */
+    private boolean takesWatches(Link link) {
+        return link.hasReplied() && !link.isDown && link.watches.accepts(environment.nanoTime());
+    }
+
     private void enqueue(Operation operation) {
         Target target = operation.target;
         if (target.link.isDown && !directory.contains(target.link)) {
             target.link = directory.pick(0, link -> !link.isDown);
         }
-        target.onRequest(environment);
         operation.state = Operation.State.QUEUED;
         operation.moves = target.moves;
-        target.link.enqueue(operation);
+        if (operation.parks()) {
+            target.link.watches.enqueue(operation);
+        } else {
+            target.onRequest(environment);
+            target.link.enqueue(operation);
+        }
     }
 
     void flush() {
+        for (Link link : directory.links()) {
+            flushWatches(link);
+        }
         for (Link link : vacated) {
             link.removeQueued(operation -> !operation.target.link.equals(link)).stream()
                     .filter(operation -> !operation.isDone())
@@ -103,6 +150,90 @@ final class Delivery {
         for (Link link : directory.links()) {
             while (link.canSend()) {
                 send(link, link.nextBatch());
+            }
+        }
+    }
+
+    private void flushWatches(Link link) {
+        while (link.watches.hasQueued()) {
+            long nowNanos = environment.nanoTime();
+            if (!link.watches.accepts(nowNanos)) {
+                link.watches.removeQueued().forEach(this::poll);
+            } else if (link.watches.isCongested()) {
+                return;
+            } else {
+                WatchRequests.Request request = link.watches.next(nowNanos);
+                request.abort = environment.sendWatches(
+                        link.address,
+                        request.encode(settings, link.directoryChecksum, nowNanos),
+                        Math.max(MIN_WATCH_SILENCE_NANOS, settings.attemptNanos() * 5 / 4),
+                        replies -> clientThread.execute(() -> onWatchReplies(link, request, replies)),
+                        ending -> clientThread.execute(() -> onWatchEnd(link, request, ending)));
+            }
+        }
+    }
+
+    private void poll(Operation watch) {
+        Objects.requireNonNull(watch.parking).isRefused = true;
+        enqueue(watch);
+    }
+
+    private void onWatchReplies(Link link, WatchRequests.Request request, List<Reply> replies) {
+        link.onReply(environment.nanoTime());
+        for (Reply reply : replies) {
+            if (reply.status() == Reply.Status.DIRECTORY) {
+                directory.onListing(reply, link, environment.nanoTime());
+            } else if (reply.status() == Reply.Status.LEADER) {
+                Optional.ofNullable(request.peek(reply.item())).ifPresent(watch -> onLeader(link, watch.target, reply));
+            } else if (!request.isReplaced || reply.status() == Reply.Status.OK) {
+                Optional.ofNullable(request.take(reply.item())).ifPresent(watch -> onWatchReply(link, watch, reply));
+            }
+        }
+    }
+
+    /** A follower learns of the last commit only with the next heartbeat, so the group's later watches prefer the leader. */
+    private void onLeader(Link link, Target target, Reply reply) {
+        Optional<Link> leader = directory.learn(reply.text(), link, environment.nanoTime());
+        if (leader.isPresent() && !leader.get().equals(link) && target.link.equals(link)) {
+            target.leader = leader.get();
+            leader.filter(other -> other.isDown || !other.hasReplied()).ifPresent(this::probe);
+        }
+    }
+
+    private void onWatchReply(Link link, Operation watch, Reply reply) {
+        switch (reply.status()) {
+            case UNCHANGED ->
+                onReply(
+                        link,
+                        watch,
+                        new Reply(reply.item(), Reply.Status.OK, Objects.requireNonNull(watch.parking).known));
+            case BUSY -> poll(watch);
+            default -> onReply(link, watch, reply);
+        }
+    }
+
+    /** After any refusal of the request, ordinary reads decide whether the endpoint serves this client at all. */
+    private void onWatchEnd(Link link, WatchRequests.Request request, Ending ending) {
+        List<Operation> unanswered = request.end();
+        unanswered.forEach(watch -> watch.lastProblem = link.address + ": " + ending.message());
+        switch (ending.kind()) {
+            case COMPLETE -> {
+                link.onReply(environment.nanoTime());
+                unanswered.forEach(this::onUnknown);
+            }
+            case BROKEN, NOT_SENT -> {
+                link.isDown |= !request.isReplaced;
+                unanswered.forEach(this::onUnknown);
+            }
+            default -> {
+                link.watches.refuseUntil(
+                        environment.nanoTime() + (ending.kind() == Ending.Kind.BUSY ? BUSY_NANOS : UNSUPPORTED_NANOS));
+                Optional<Link> other =
+                        directory.links().stream().filter(this::takesWatches).findFirst();
+                for (Operation watch : unanswered) {
+                    other.ifPresent(found -> moveOn(watch, other));
+                    enqueue(watch);
+                }
             }
         }
     }
@@ -332,23 +463,29 @@ final class Delivery {
         for (Operation operation : unfinished()) {
             if (operation.isOver(nowNanos)) {
                 expired = true;
-                leaveIfStalled(operation, Math.min(settings.attemptNanos(), settings.timeoutNanos() / 2));
+                if (!operation.parks()) {
+                    leaveIfStalled(operation, Math.min(settings.attemptNanos(), settings.timeoutNanos() / 2));
+                } else if (!operation.caller.isDone()) {
+                    moveOn(operation, Optional.empty());
+                }
                 fail(operation, operation.timeoutFailure());
             } else if (operation.state == Operation.State.BACKING_OFF && nowNanos - operation.retryNanos >= 0) {
                 enqueue(operation);
-            } else if (operation.state == Operation.State.QUEUED && operation.item.isRead()) {
+            } else if (operation.state == Operation.State.QUEUED && operation.item.isRead() && !operation.parks()) {
                 leaveIfStalled(operation, settings.attemptNanos()); // it may be queued behind a slow query
             }
         }
         if (expired) {
             directory.links().forEach(link -> link.removeQueued(Operation::isDone));
+            directory.links().forEach(link -> link.watches.dropAbandoned(nowNanos));
         }
+        directory.links().forEach(link -> link.watches.abortReplaced(nowNanos));
         directory.links().forEach(link -> link.abortAbandoned(nowNanos));
         silence.tick(nowNanos);
     }
 
     boolean isIdle() {
-        return pending.isEmpty() && directory.links().stream().allMatch(Link::isIdle);
+        return pending.isEmpty() && directory.links().stream().allMatch(link -> link.isIdle() && link.watches.isIdle());
     }
 
     void failAll() {

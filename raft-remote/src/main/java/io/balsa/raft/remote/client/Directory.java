@@ -73,6 +73,7 @@ final class Directory {
                         .values()
                         .removeIf(link -> isGone(link)
                                 && link.isIdle()
+                                && link.watches.isIdle()
                                 && nowNanos - link.seenNanos > FORGET_NANOS
                                 && !seeds.contains(link.address))) {
             links = List.copyOf(byAddress.values());

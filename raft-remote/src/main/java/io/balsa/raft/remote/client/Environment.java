@@ -22,6 +22,13 @@ public interface Environment {
     Runnable send(
             URI endpoint, byte[] batch, long timeoutNanos, Consumer<List<Reply>> onReplies, Consumer<Ending> onEnd);
 
+    /** Like {@link #send}, for a watch request, whose response may last long. By default it is refused, so watches poll. */
+    default Runnable sendWatches(
+            URI endpoint, byte[] watches, long timeoutNanos, Consumer<List<Reply>> onReplies, Consumer<Ending> onEnd) {
+        onEnd.accept(new Ending(Ending.Kind.WRONG_SERVER, "this network carries no watches"));
+        return () -> {};
+    }
+
     /** How an exchange ended, which decides the fate of its unanswered items. */
     record Ending(Kind kind, String message) {
 

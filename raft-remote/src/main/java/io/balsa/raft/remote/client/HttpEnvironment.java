@@ -4,6 +4,7 @@ import io.balsa.raft.remote.http.Router;
 import io.balsa.raft.remote.protocol.Batch;
 import io.balsa.raft.remote.protocol.Reply;
 import io.balsa.raft.remote.protocol.ReplyDecoder;
+import io.balsa.raft.remote.protocol.WatchBatch;
 import java.io.EOFException;
 import java.net.URI;
 import java.nio.ByteBuffer;
@@ -63,7 +64,7 @@ public final class HttpEnvironment implements Environment, AutoCloseable {
         tls.ifPresent(factory::setSslContext);
         http.setSslContextFactory(factory);
         http.setHttpCookieStore(new HttpCookieStore.Empty());
-        http.setMaxConnectionsPerDestination(Link.MAX_BATCHES + 1); // and a probe
+        http.setMaxConnectionsPerDestination(Link.MAX_BATCHES + WatchRequests.MAX_REQUESTS + 1); // and a probe
         http.setConnectTimeout(TimeUnit.NANOSECONDS.toMillis(settings.attemptNanos()));
         http.setIdleTimeout(20_000); // below the endpoint's, so that no batch meets a closing connection
         http.setDestinationIdleTimeout(60_000);
@@ -96,17 +97,28 @@ public final class HttpEnvironment implements Environment, AutoCloseable {
     @Override
     public Runnable send(
             URI endpoint, byte[] batch, long timeoutNanos, Consumer<List<Reply>> onReplies, Consumer<Ending> onEnd) {
+        return post(endpoint, batch, timeoutNanos, new Attempt(Exchange.BATCH, onReplies, onEnd));
+    }
+
+    @Override
+    public Runnable sendWatches(
+            URI endpoint, byte[] watches, long timeoutNanos, Consumer<List<Reply>> onReplies, Consumer<Ending> onEnd) {
+        return post(endpoint, watches, timeoutNanos, new Attempt(Exchange.WATCH, onReplies, onEnd));
+    }
+
+    private Runnable post(URI endpoint, byte[] body, long timeoutNanos, Attempt attempt) {
         if (!permitted.test(endpoint)) {
-            onEnd.accept(new Ending(Ending.Kind.UNAUTHENTICATED, TOKEN_EXPOSED));
+            attempt.onEnd.accept(new Ending(Ending.Kind.UNAUTHENTICATED, TOKEN_EXPOSED));
             return () -> {};
         }
-        Attempt attempt = new Attempt(onReplies, onEnd);
         try {
-            Request request = http.newRequest(endpoint + Batch.PATH)
+            Request request = http.newRequest(endpoint + attempt.exchange.path)
                     .method("POST")
                     .headers(headers -> token.ifPresent(value -> headers.put("Authorization", "Bearer " + value)))
-                    .body(new BytesRequestContent(Batch.CONTENT_TYPE, batch))
-                    .timeout(timeoutNanos + requestNanos, TimeUnit.NANOSECONDS)
+                    .body(new BytesRequestContent(Batch.CONTENT_TYPE, body))
+                    .timeout(
+                            timeoutNanos + requestNanos + TimeUnit.MILLISECONDS.toNanos(attempt.exchange.extraMillis),
+                            TimeUnit.NANOSECONDS)
                     .idleTimeout(timeoutNanos, TimeUnit.NANOSECONDS)
                     .onRequestBegin(begun -> attempt.begun = true)
                     .onRequestSuccess(sent -> attempt.uploaded = true);
@@ -115,7 +127,7 @@ public final class HttpEnvironment implements Environment, AutoCloseable {
                 var unused = request.abort(new TimeoutException("the endpoint does not reply"));
             };
         } catch (IllegalArgumentException e) {
-            onEnd.accept(new Ending(Ending.Kind.NOT_SENT, e.toString()));
+            attempt.onEnd.accept(new Ending(Ending.Kind.NOT_SENT, e.toString()));
             return () -> {};
         }
     }
@@ -126,7 +138,24 @@ public final class HttpEnvironment implements Environment, AutoCloseable {
         LifeCycle.stop(http);
     }
 
+    private enum Exchange {
+        BATCH(Batch.PATH, 0, Batch.MAX_ITEMS + 1),
+        /** Each item may also get the leader's address. */
+        WATCH(WatchBatch.PATH, Batch.MAX_WAIT_MILLIS, 2 * Batch.MAX_ITEMS + 1);
+
+        private final String path;
+        private final int extraMillis;
+        private final int maxReplies;
+
+        Exchange(String path, int extraMillis, int maxReplies) {
+            this.path = path;
+            this.extraMillis = extraMillis;
+            this.maxReplies = maxReplies;
+        }
+    }
+
     private static final class Attempt implements Response.Listener {
+        private final Exchange exchange;
         private final ReplyDecoder decoder = new ReplyDecoder();
         private final Consumer<List<Reply>> onReplies;
         private final Consumer<Ending> onEnd;
@@ -137,7 +166,8 @@ public final class HttpEnvironment implements Environment, AutoCloseable {
         private int replyCount;
         private long listings;
 
-        Attempt(Consumer<List<Reply>> onReplies, Consumer<Ending> onEnd) {
+        Attempt(Exchange exchange, Consumer<List<Reply>> onReplies, Consumer<Ending> onEnd) {
+            this.exchange = exchange;
             this.onReplies = onReplies;
             this.onEnd = onEnd;
         }
@@ -165,7 +195,7 @@ public final class HttpEnvironment implements Environment, AutoCloseable {
                 List<Reply> replies = decoder.accept(content);
                 replies.removeIf(reply -> reply.status() == Reply.Status.DIRECTORY && ++listings > 1); // keep-alives
                 replyCount += replies.size();
-                if (replyCount > Batch.MAX_ITEMS + 1) {
+                if (replyCount > exchange.maxReplies) {
                     throw new IllegalArgumentException("the response has too many replies");
                 }
                 onReplies.accept(replies);
@@ -207,15 +237,17 @@ public final class HttpEnvironment implements Environment, AutoCloseable {
                             || String.valueOf(failure.getMessage()).contains("fatal alert"));
         }
 
-        /** A proxy may report a server error after it has forwarded the batch. */
+        /** A proxy may report a server error after it has forwarded the batch. A watch has no effect either way. */
         private Ending.Kind kindOf(Response response) {
+            boolean isRefused =
+                    response.getHeaders().contains(Router.REFUSED) || (status == 503 && exchange == Exchange.WATCH);
             return switch (status) {
                 case 401 -> Ending.Kind.UNAUTHENTICATED;
                 case 403 -> Ending.Kind.FORBIDDEN;
                 case 413 -> Ending.Kind.TOO_LARGE;
                 case 410 -> Ending.Kind.NOT_SENT;
                 case 301, 302, 307, 308, 400, 404, 405, 421 -> Ending.Kind.WRONG_SERVER;
-                default -> response.getHeaders().contains(Router.REFUSED) ? Ending.Kind.BUSY : Ending.Kind.BROKEN;
+                default -> isRefused ? Ending.Kind.BUSY : Ending.Kind.BROKEN;
             };
         }
 

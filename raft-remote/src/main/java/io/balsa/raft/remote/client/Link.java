@@ -25,11 +25,12 @@ final class Link {
 
     static final int MAX_BATCHES = 16;
 
-    private static final int MAX_BATCHES_PER_FLOW = 3;
-    private static final int MAX_BATCH_BYTES = 256 << 10;
+    static final int MAX_BATCH_BYTES = 256 << 10;
 
     /** An abort costs the connection, so a batch first gets this long to end by itself. */
-    private static final long ABORT_AFTER_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+    static final long ABORT_AFTER_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+    private static final int MAX_BATCHES_PER_FLOW = 3;
 
     /** Operations that tend to stall together. */
     private record FlowKey(int group, Item.Kind kind, boolean awaitsIndex) {}
@@ -64,6 +65,7 @@ final class Link {
     private record Slot(Operation operation, Share share) {}
 
     final URI address;
+    final WatchRequests watches = new WatchRequests();
     int directoryChecksum;
     /** Whether the last exchange failed. */
     boolean isDown;

@@ -29,6 +29,11 @@ final class Operation {
     final Future<?> caller; // done once the result is no longer needed
     final Consumer<byte[]> onResult;
     final Consumer<RuntimeException> onFailure;
+
+    /** Null unless this is a watch. */
+    @Nullable
+    Parking parking;
+
     State state = State.QUEUED;
     int failures;
     long retryNanos;
@@ -67,6 +72,11 @@ final class Operation {
 
     boolean isDone() {
         return state == State.DONE;
+    }
+
+    /** Whether it travels in a watch request instead of a batch. */
+    boolean parks() {
+        return parking != null && !parking.isRefused;
     }
 
     boolean mayBeApplied() {

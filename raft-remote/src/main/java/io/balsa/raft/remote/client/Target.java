@@ -2,6 +2,7 @@ package io.balsa.raft.remote.client;
 
 import io.balsa.raft.remote.protocol.Batch;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /** The endpoint to which one group's operations go, and how long they wait there. Confined to the client's thread. */
 final class Target {
@@ -11,6 +12,10 @@ final class Target {
 
     Link link;
     int moves;
+
+    /** The leader that the current endpoint has named to a watch. */
+    @Nullable
+    Link leader;
 
     /**
      * How long an endpoint waits for the group's commands. It doubles while the group is too slow for it, because each
@@ -31,6 +36,7 @@ final class Target {
 
     void moveTo(Link other) {
         link = other;
+        leader = null;
         moves++;
         isWaiting = false;
     }

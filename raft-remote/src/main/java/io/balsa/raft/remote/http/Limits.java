@@ -5,7 +5,8 @@ package io.balsa.raft.remote.http;
  *
  * @param maxRequestBytes the largest batch, and so about the largest command or query; at least 512 KiB
  * @param maxBufferedBytes the budget for request bodies, and separately for pending replies; at least twice
- *     {@code maxRequestBytes}. One result may take half of it, up to 64 MiB
+ *     {@code maxRequestBytes}. One result may take half of it, up to 64 MiB. Watches have two such budgets
+ *     of their own
  * @param maxConcurrentRequests per route, so that busy routes cannot lock out others; 1 to 10,000
  */
 public record Limits(int maxRequestBytes, int maxBufferedBytes, int maxConcurrentRequests) {

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
+import io.balsa.raft.remote.protocol.WatchBatch;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
@@ -34,20 +35,23 @@ public final class Router implements HttpHandler {
     /** Bodies up to this size are bounded by the request slots alone, so admin calls pass while batches are refused. */
     private static final int UNCHARGED_BYTES = 4 << 10;
 
-    private record Entry(Route route, Semaphore slots) {}
+    private record Entry(Route route, Semaphore slots, Semaphore bodyBytes) {}
 
     private final List<Entry> entries;
     private final AccessControl access;
-    private final Semaphore bodyBytes;
     private final Semaphore discardSlots;
 
     /** A router in which the first matching route wins. */
     public Router(List<Route> routes, AccessControl access, Limits limits) {
+        Semaphore bodyBytes = new Semaphore(limits.maxBufferedBytes());
+        Semaphore watchBytes = new Semaphore(limits.maxBufferedBytes()); // waiting requests must not lock out commands
         this.entries = routes.stream()
-                .map(route -> new Entry(route, new Semaphore(limits.maxConcurrentRequests())))
+                .map(route -> new Entry(
+                        route,
+                        new Semaphore(limits.maxConcurrentRequests()),
+                        route.path().equals(WatchBatch.PATH) ? watchBytes : bodyBytes))
                 .toList();
         this.access = access;
-        this.bodyBytes = new Semaphore(limits.maxBufferedBytes());
         this.discardSlots = new Semaphore(limits.maxConcurrentRequests());
     }
 
@@ -83,7 +87,7 @@ public final class Router implements HttpHandler {
                 throw new HttpProblem(403, "cross-origin requests are refused");
             }
             acquire(entry.slots, 1, "too many concurrent requests", releases);
-            byte[] body = read(exchange, route.maxBodyBytes(), releases);
+            byte[] body = read(exchange, entry, releases);
             return invoke(route, new Request(exchange, caller, group, parameters, body));
         } catch (HttpProblem problem) {
             releases.forEach(Runnable::run);
@@ -186,7 +190,8 @@ public final class Router implements HttpHandler {
         releases.add(() -> budget.release(amount));
     }
 
-    private byte[] read(Exchange exchange, int maxBytes, List<Runnable> releases) throws IOException {
+    private byte[] read(Exchange exchange, Entry entry, List<Runnable> releases) throws IOException {
+        int maxBytes = entry.route.maxBodyBytes();
         Optional<Long> declared =
                 exchange.header("Content-Length").map(text -> number("Content-Length", text, Long.MAX_VALUE));
         boolean bodiless = Set.of("GET", "HEAD").contains(exchange.method())
@@ -199,7 +204,7 @@ public final class Router implements HttpHandler {
             return new byte[0];
         }
         if (capacity > UNCHARGED_BYTES) {
-            acquire(bodyBytes, (int) capacity, "too many request bytes are buffered", releases);
+            acquire(entry.bodyBytes, (int) capacity, "too many request bytes are buffered", releases);
         }
         byte[] body = new byte[(int) capacity];
         InputStream in = exchange.body();

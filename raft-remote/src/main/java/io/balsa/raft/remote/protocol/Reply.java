@@ -40,7 +40,11 @@ public record Reply(int item, Status status, byte[] payload) {
         QUERY_FAILED,
         DELETED_GROUP,
         /** Only for an item that names its history, so earlier clients never get it. */
-        OTHER_HISTORY
+        OTHER_HISTORY,
+        /** Only for a watch: its wait has ended, and the answer still has the known digest. */
+        UNCHANGED,
+        /** Only for a watch, which stays unanswered. The payload is the URL of the leader, which sees changes first. */
+        LEADER
     }
 
     public static Reply of(int item, Status status, String text) {

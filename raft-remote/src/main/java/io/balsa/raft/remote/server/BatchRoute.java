@@ -14,8 +14,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
-/** Admits batches over HTTP, and answers each with a {@link ReplyStream}. */
+/** Admits batches over HTTP, and answers each with a {@link BatchStream}. */
 public final class BatchRoute {
 
     private BatchRoute() {}
@@ -38,18 +39,23 @@ public final class BatchRoute {
         Batch batch;
         RunningBatch running;
         try {
-            batch = decode(request.body());
+            batch = decode(request, Batch::decode);
             running = start(dispatcher, cores, batch, request);
         } catch (HttpProblem problem) {
             return problem.response().with(Router.REFUSED, "true");
         }
+        return respond(dispatcher, request, batch, new BatchStream(batch, running, arrivalNanos));
+    }
+
+    /** Waits for the first replies. The response, or a failure, closes the running batch. */
+    static Response respond(Dispatcher dispatcher, Request request, Batch batch, ReplyStream stream)
+            throws InterruptedException {
         try {
-            ReplyStream stream = new ReplyStream(batch, running, arrivalNanos);
             List<Reply> first = stream.next();
             Response response = stream.respond(first);
             return isMisrouted(dispatcher, request, batch, first) ? response.with("Connection", "close") : response;
         } catch (Throwable e) {
-            running.close();
+            stream.running.close();
             throw e;
         }
     }
@@ -88,9 +94,9 @@ public final class BatchRoute {
                         .equalsIgnoreCase(URI.create(own).getAuthority());
     }
 
-    private static Batch decode(byte[] body) {
+    static <T> T decode(Request request, Function<byte[], T> decoder) {
         try {
-            return Batch.decode(body);
+            return decoder.apply(request.body());
         } catch (IllegalArgumentException e) {
             throw new HttpProblem(400, String.valueOf(e.getMessage()));
         }

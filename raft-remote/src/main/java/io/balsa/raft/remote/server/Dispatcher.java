@@ -30,6 +30,12 @@ public final class Dispatcher {
 
     private static final int MAX_MESSAGE_LENGTH = 300;
 
+    /** Submits an item that has passed the checks of rights, group and history. */
+    @FunctionalInterface
+    interface Submitter {
+        void submit(RunningBatch running, int index, Item item, RaftNode node);
+    }
+
     private final Groups groups;
     private final Optional<GroupQueries> queries;
     private final Semaphore replyBytes;
@@ -45,6 +51,10 @@ public final class Dispatcher {
 
     /** Starts a batch, which the caller must close. An {@link HttpProblem} means that no item was submitted. */
     public RunningBatch start(Batch batch, Caller caller) {
+        return start(batch, caller, this::submit);
+    }
+
+    RunningBatch start(Batch batch, Caller caller, Submitter submitter) {
         if (!batch.cluster().equals(groups.cluster())) {
             throw new HttpProblem(
                     421, "this node belongs to cluster '" + groups.cluster() + "', not '" + batch.cluster() + "'");
@@ -54,14 +64,14 @@ public final class Dispatcher {
                 Status.DIRECTORY,
                 String.join("\n", groups.clientAddresses().known().values()));
         RunningBatch running = new RunningBatch(batch, replyBytes, directory);
-        DeferredWakeups.during(() -> submitAll(running, batch, caller));
+        DeferredWakeups.during(() -> submitAll(running, batch, caller, submitter));
         return running;
     }
 
-    private void submitAll(RunningBatch running, Batch batch, Caller caller) {
+    private void submitAll(RunningBatch running, Batch batch, Caller caller, Submitter submitter) {
         for (int i = 0; i < batch.items().size(); i++) {
             try {
-                submit(running, i, batch.items().get(i), caller);
+                admit(running, i, batch.items().get(i), caller, submitter);
             } catch (RuntimeException e) {
                 running.add(Reply.of(i, Status.UNKNOWN, message(e)));
             }
@@ -78,7 +88,7 @@ public final class Dispatcher {
         return Collections.frequency(groups.clientAddresses().known().values(), address) > 1;
     }
 
-    private void submit(RunningBatch running, int index, Item item, Caller caller) {
+    private void admit(RunningBatch running, int index, Item item, Caller caller, Submitter submitter) {
         if (!caller.may(item.isRead() ? Right.READ : Right.WRITE, item.group())) {
             running.add(Reply.of(
                     index,
@@ -104,6 +114,10 @@ public final class Dispatcher {
             running.add(failed(index, foreign.get()));
             return;
         }
+        submitter.submit(running, index, item, node);
+    }
+
+    private void submit(RunningBatch running, int index, Item item, RaftNode node) {
         switch (item.kind()) {
             case SESSION -> propose(running, index, item, node);
             case LINEARIZABLE_READ -> read(running, index, item, node, ReadPolicy.LINEARIZABLE);
@@ -158,7 +172,7 @@ public final class Dispatcher {
                 .orElseGet(() -> failure == null ? answered(running, index, answer) : readFailed(index, failure))));
     }
 
-    private Reply answered(RunningBatch running, int index, byte[] answer) {
+    Reply answered(RunningBatch running, int index, byte[] answer) {
         if (answer.length > maxResultBytes) {
             return Reply.of(
                     index,
@@ -172,7 +186,7 @@ public final class Dispatcher {
         return Reply.of(index, Status.BUSY, RunningBatch.OVERLOADED);
     }
 
-    private Reply readFailed(int index, Throwable failure) {
+    Reply readFailed(int index, Throwable failure) {
         if (failure instanceof CancellationException) {
             return Reply.of(index, Status.BUSY, RunningBatch.OVERLOADED);
         }
@@ -181,7 +195,7 @@ public final class Dispatcher {
                 : Reply.of(index, Status.QUERY_FAILED, message(failure));
     }
 
-    private Reply failed(int index, Throwable failure) {
+    Reply failed(int index, Throwable failure) {
         if (failure instanceof NotLeaderException notLeader
                 && notLeader.leader().isPresent()) {
             NodeId leader = notLeader.leader().get().id();

@@ -2,6 +2,7 @@ package io.balsa.raft.remote.server;
 
 import io.balsa.raft.remote.http.HttpProblem;
 import io.balsa.raft.remote.http.Router;
+import io.balsa.raft.remote.protocol.WatchBatch;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -111,24 +112,40 @@ public final class JettyListener implements AutoCloseable {
 
     private static final class Routing extends Handler.Abstract {
 
+        private interface Step {
+            void run() throws IOException;
+        }
+
         private final Router router;
 
         /** Fewer than the connections, so that some are left for health probes and for refusals. */
         private final Semaphore requests;
 
+        /** Watches hold their connections for long, so they get only half of the requests. */
+        private final Semaphore watches;
+
         Routing(Router router, int maxRequests) {
             this.router = router;
             requests = new Semaphore(maxRequests);
+            watches = new Semaphore(maxRequests / 2);
         }
 
         private void serve(JettyExchange exchange) throws IOException {
             if (exchange.path().startsWith("/health/")) {
                 router.serve(exchange);
-            } else if (requests.tryAcquire()) {
+            } else if (exchange.path().equals(WatchBatch.PATH)) {
+                admit(exchange, watches, () -> admit(exchange, requests, () -> router.serve(exchange)));
+            } else {
+                admit(exchange, requests, () -> router.serve(exchange));
+            }
+        }
+
+        private static void admit(JettyExchange exchange, Semaphore slots, Step step) throws IOException {
+            if (slots.tryAcquire()) {
                 try {
-                    router.serve(exchange);
+                    step.run();
                 } finally {
-                    requests.release();
+                    slots.release();
                 }
             } else {
                 new HttpProblem(503, "the endpoint is overloaded: too many connections are in use")

@@ -7,61 +7,29 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 /**
- * The response to a batch, on the request's thread. A quick batch is answered in one write; a slow one streams, so no
+ * The response to a request, on the request's thread. A quick request is answered in one write; a slow one streams, so no
  * item delays the rest. While reads are pending it repeats the directory as a keep-alive: the client sees that the node
  * is slow rather than silent, and a failed write reveals a client that has gone, whose reads are then withdrawn.
  */
-final class ReplyStream {
+abstract sealed class ReplyStream permits BatchStream, WatchStream {
 
-    private static final long LINGER_MILLIS = 10;
-    private static final long MAX_KEEP_ALIVE_MILLIS = 250;
+    static final long LINGER_MILLIS = 10;
+    static final long MAX_KEEP_ALIVE_MILLIS = 250;
+
     private static final int WRITE_BYTES = 64 << 10;
 
-    private enum Phase {
-        WAITING,
-        /** The wait is over, but a query is running. */
-        OVERTIME,
-        EXPIRED
-    }
+    final RunningBatch running;
 
-    private final RunningBatch running;
-    private final long deadlineNanos;
-    private final long keepAliveMillis;
-    private Phase phase = Phase.WAITING;
-
-    /** Clients of an earlier release accept one reply more than a full batch has items. */
-    private int spareReplies;
-
-    ReplyStream(Batch batch, RunningBatch running, long arrivalNanos) {
+    ReplyStream(RunningBatch running) {
         this.running = running;
-        deadlineNanos = arrivalNanos + TimeUnit.MILLISECONDS.toNanos(batch.waitMillis());
-        keepAliveMillis = Math.max(1, Math.min(MAX_KEEP_ALIVE_MILLIS, batch.waitMillis() / 2));
-        spareReplies = Batch.MAX_ITEMS - batch.items().size();
     }
 
-    /** Waits for the next replies. May return none. */
-    List<Reply> next() throws InterruptedException {
-        long leftMillis = Math.max(1, TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime()));
-        boolean keepsAlive = phase == Phase.OVERTIME || (spareReplies > 0 && running.hasPendingReads());
-        long pauseMillis = keepsAlive ? Math.min(keepAliveMillis, leftMillis) : leftMillis;
-        running.await(LINGER_MILLIS, phase == Phase.OVERTIME ? keepAliveMillis : pauseMillis);
-        if (phase == Phase.WAITING && System.nanoTime() - deadlineNanos >= 0) {
-            phase = running.expire() ? Phase.OVERTIME : Phase.EXPIRED;
-        }
-        List<Reply> replies = running.take();
-        if (replies.isEmpty() && keepsAlive && !isOver()) {
-            spareReplies--;
-            return List.of(running.directory());
-        }
-        return replies;
-    }
+    /** Waits for the next replies, once the previous ones are written. May return none. */
+    abstract List<Reply> next() throws InterruptedException;
 
-    private boolean isOver() {
-        return phase == Phase.EXPIRED || running.isFinished();
-    }
+    abstract boolean isOver();
 
     /** A response that starts with these replies, and closes the batch. */
     Response respond(List<Reply> replies) {

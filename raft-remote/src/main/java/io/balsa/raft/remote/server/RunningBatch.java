@@ -37,7 +37,9 @@ public final class RunningBatch implements AutoCloseable {
     private int unanswered;
     private int reservedBytes;
     private boolean wakeOnAny;
+    private boolean wakeOnResult;
     private boolean closed;
+    private Runnable onClose = () -> {};
 
     RunningBatch(Batch batch, Semaphore budget, Reply directory) {
         this.budget = budget;
@@ -69,10 +71,29 @@ public final class RunningBatch implements AutoCloseable {
         if (!closed && !answered.get(reply.item())) {
             answered.set(reply.item());
             ready.add(reply);
-            if (--unanswered == 0 || wakeOnAny) {
+            if (--unanswered == 0 || wakeOnAny || (wakeOnResult && reply.status() == Reply.Status.OK)) {
                 wakeOnAny = false;
+                wakeOnResult = false;
                 notifyAll();
             }
+        }
+    }
+
+    /** Adds a reply that leaves its item unanswered. */
+    synchronized void advise(Reply reply) {
+        ready.add(reply);
+    }
+
+    /** Returns the budget of results that have been written, and drops the futures that hold them. */
+    synchronized void release(List<Reply> written) {
+        int bytes = written.stream()
+                .filter(reply -> reply.status() == Reply.Status.OK && reply.payload().length > PREPAID_BYTES)
+                .mapToInt(reply -> reply.payload().length)
+                .sum();
+        if (bytes > 0 && !closed) {
+            reads.removeIf(read -> answered.get(read.item));
+            reservedBytes -= bytes;
+            budget.release(bytes);
         }
     }
 
@@ -141,6 +162,23 @@ public final class RunningBatch implements AutoCloseable {
         }
     }
 
+    /** Waits for any reply, then briefly for the rest unless one is a result. May return early. */
+    @SuppressWarnings("WaitNotInLoop") // the caller loops
+    synchronized void awaitResult(long restMillis, long anyMillis) throws InterruptedException {
+        if (unanswered > 0 && ready.isEmpty()) {
+            wakeOnAny = true;
+            wait(anyMillis);
+        }
+        if (unanswered > 0
+                && !ready.isEmpty()
+                && ready.stream().noneMatch(reply -> reply.status() == Reply.Status.OK)) {
+            wakeOnResult = true;
+            wait(restMillis);
+        }
+        wakeOnAny = false;
+        wakeOnResult = false;
+    }
+
     /** The replies added since the last call. */
     public synchronized List<Reply> take() {
         List<Reply> taken = ready;
@@ -153,6 +191,21 @@ public final class RunningBatch implements AutoCloseable {
         return unanswered == 0 && ready.isEmpty();
     }
 
+    /** Withdraws the unanswered reads without a reply, which finishes the response. Any thread may call it. */
+    void end() {
+        synchronized (this) {
+            answered.set(0, items);
+            unanswered = 0;
+            notifyAll();
+        }
+        withdrawReads();
+    }
+
+    /** Sets what the thread that started the batch runs when it closes it. */
+    void onClose(Runnable action) {
+        onClose = action;
+    }
+
     /** Withdraws unanswered reads. Commands may still be applied. */
     @Override
     public void close() {
@@ -162,6 +215,11 @@ public final class RunningBatch implements AutoCloseable {
             budget.release(reservedBytes);
             reservedBytes = 0;
         }
+        onClose.run();
+        withdrawReads();
+    }
+
+    private void withdrawReads() {
         reads.stream().map(Read::future).filter(read -> !read.isDone()).forEach(read -> read.cancel(false));
     }
 }

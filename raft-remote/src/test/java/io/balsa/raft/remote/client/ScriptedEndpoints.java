@@ -41,6 +41,7 @@ final class ScriptedEndpoints implements Environment {
 
     final List<Integer> waits = new ArrayList<>();
     int aborts;
+    int watchRequests;
 
     private final PriorityQueue<Task> tasks =
             new PriorityQueue<>(Comparator.comparingLong(Task::dueNanos).thenComparingLong(Task::number));
@@ -118,6 +119,14 @@ final class ScriptedEndpoints implements Environment {
             aborts++;
             exchange.end(Ending.Kind.BROKEN);
         };
+    }
+
+    /** These endpoints are of a release without the route. */
+    @Override
+    public Runnable sendWatches(
+            URI endpoint, byte[] watches, long timeoutNanos, Consumer<List<Reply>> onReplies, Consumer<Ending> onEnd) {
+        watchRequests++;
+        return Environment.super.sendWatches(endpoint, watches, timeoutNanos, onReplies, onEnd);
     }
 
     private void serve(int number, int waitMillis, Exchange exchange) {

@@ -50,6 +50,45 @@ class BatchFuzzTest {
     }
 
     @Test
+    void theWatchFormatIsFixed() {
+        assertThat(watches().encode())
+                .asHexString()
+                .isEqualTo(("01 0000000000000007 00000001 0000000000000008 00000001 00000009" + "00".repeat(32)
+                                + "01 00000001 61 00000002 00000003 00000001 01 00000004 0000000000000000 00000001 06")
+                        .replace(" ", ""));
+        assertThat(Reply.encode(
+                        List.of(Reply.of(1, Reply.Status.UNCHANGED, ""), Reply.of(2, Reply.Status.LEADER, "a"))))
+                .asHexString()
+                .isEqualTo("00010D00000000" + "00020E0000000161");
+    }
+
+    @Test
+    void aMutatedWatchRequestIsRejectedOrDecodesToExactlyItsBytes() {
+        int rejected = 0;
+        for (int round = 0; round < ROUNDS; round++) {
+            byte[] bytes = mutate(watches().encode());
+            try {
+                WatchBatch decoded = WatchBatch.decode(bytes);
+                if (decoded.batch().cluster().indexOf('\uFFFD') < 0) {
+                    assertThat(decoded.encode()).isEqualTo(bytes);
+                }
+            } catch (IllegalArgumentException e) {
+                rejected++;
+            }
+        }
+        assertThat(rejected).isBetween(ROUNDS / 10, ROUNDS * 9 / 10);
+    }
+
+    private static WatchBatch watches() {
+        Item read = new Item(Item.Kind.LINEARIZABLE_READ, 4, 0, new byte[] {6});
+        return new WatchBatch(
+                7,
+                List.of(8L),
+                List.of(new WatchBatch.Condition(9, new byte[32])),
+                new Batch("a", 2, 3, List.of(read)));
+    }
+
+    @Test
     void aMutatedBatchIsRejectedOrDecodesToExactlyItsBytes() {
         int rejected = 0;
         for (int round = 0; round < ROUNDS; round++) {

@@ -8,6 +8,7 @@ import io.balsa.raft.remote.http.Limits;
 import io.balsa.raft.remote.http.Response;
 import io.balsa.raft.remote.http.Route;
 import io.balsa.raft.remote.http.Router;
+import io.balsa.raft.remote.protocol.WatchBatch;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -26,6 +27,7 @@ class ConnectionLimitTest {
     private static final Response OK = Response.of(200, "text/plain", new byte[0]);
 
     private final CountDownLatch busy = new CountDownLatch(6);
+    private final CountDownLatch watching = new CountDownLatch(3);
     private final CountDownLatch release = new CountDownLatch(1);
     private final List<Socket> sockets = new ArrayList<>();
     private final JettyListener listener = new JettyListener(
@@ -36,6 +38,12 @@ class ConnectionLimitTest {
             new Router(
                     List.of(
                             Route.of("GET", "/health/live", Set.of(), request -> OK),
+                            Route.of("GET", WatchBatch.PATH, Set.of(), request -> {
+                                watching.countDown();
+                                release.await();
+                                return OK;
+                            }),
+                            Route.of("GET", "/free", Set.of(), request -> OK),
                             Route.of("GET", "/busy", Set.of(), request -> {
                                 busy.countDown();
                                 release.await();
@@ -66,6 +74,17 @@ class ConnectionLimitTest {
         assertThat(status(ask("/health/live"))).endsWith("200");
         release.countDown();
         assertThat(status(waiting.get(0))).endsWith("200");
+    }
+
+    @Test
+    void watchesLeaveHalfOfTheRequestsToOtherRoutes() throws Exception {
+        for (int i = 0; i < 3; i++) {
+            ask(WatchBatch.PATH);
+        }
+        watching.await();
+
+        assertThat(status(ask(WatchBatch.PATH))).endsWith("503");
+        assertThat(status(ask("/free"))).endsWith("200");
     }
 
     @Test

@@ -52,7 +52,7 @@ class RemoteSimulationTest {
     /** This cluster commits fewer entries a second than the clients would retry with a fixed wait. */
     @Test
     void retriesDoNotKeepASlowGroupOverloaded() {
-        assertThat(new Run(171).play()).anyMatch(value -> value.startsWith("patient"));
+        assertThat(new Run(171).withoutWatchers().play()).anyMatch(value -> value.startsWith("patient"));
     }
 
     @Test
@@ -73,6 +73,10 @@ class RemoteSimulationTest {
                         "REDIRECT",
                         "UNAVAILABLE",
                         "lost OK",
+                        "UNCHANGED",
+                        "LEADER",
+                        "refused watches",
+                        "replaced watches",
                         "OutcomeUnknownException UNKNOWN",
                         "SessionExpiredException UNKNOWN",
                         "ProposalRefusedException NOT_APPLIED");
@@ -84,6 +88,8 @@ class RemoteSimulationTest {
         private final SimulatedEndpoints endpoints;
         private final History<RegisterModel.Input, RegisterModel.Output> history = new History<>();
         private final List<Sent> sent = new ArrayList<>();
+        private final List<SimulatedWatcher> watchers = new ArrayList<>();
+        private boolean hasWatchers = true;
         private long events;
 
         /** A write of the value, or a read if the value is empty. */
@@ -97,6 +103,11 @@ class RemoteSimulationTest {
             endpoints = new SimulatedEndpoints(cluster, random, seen::add);
         }
 
+        Run withoutWatchers() {
+            hasWatchers = false;
+            return this;
+        }
+
         List<String> play() {
             ClientCore patient = client(120 * SECOND, 1 << 20);
             List<ClientCore> clients = List.of(patient, client(400 * MILLISECOND, 1 << 20), client(5 * SECOND, 4));
@@ -105,6 +116,10 @@ class RemoteSimulationTest {
                     () -> clients.stream().allMatch(client -> client.endpoints().size() >= 3));
             endpoints.faultRate = random.nextDouble(0.2);
             for (int step = 0; step < 120; step++) {
+                if (hasWatchers && step % 12 == 0) {
+                    watchers.add(new SimulatedWatcher(
+                            clients.get(step % 36 == 0 ? 1 : 0), endpoints, random, this::acknowledged));
+                }
                 ClientCore client = clients.get(random.nextInt(clients.size()));
                 request(client, random.nextInt(3) == 0 ? "" : (client.equals(patient) ? "patient " : "value ") + step);
                 if (step == 60) {
@@ -123,7 +138,36 @@ class RemoteSimulationTest {
             List<String> journal = cluster.get(2).journal();
             cluster.await("the last command", () -> journal.contains("end"));
             check(journal);
+            checkWatchers();
             return journal;
+        }
+
+        private List<String> acknowledged() {
+            return sent.stream()
+                    .filter(each ->
+                            !each.value.isEmpty() && each.result.isDone() && !each.result.isCompletedExceptionally())
+                    .map(Sent::value)
+                    .toList();
+        }
+
+        /** The last change arrives in time although a node is partitioned, and cancelled watches leave nothing behind. */
+        private void checkWatchers() {
+            cluster.await("the last change", () -> watchers.stream().allMatch(watcher -> watcher.knows("end")));
+            cluster.advance(12 * SECOND); // refused routes are tried again
+            int leader = cluster.awaitLeader(2, 3, 4).store().id();
+            int[] others = IntStream.of(2, 3, 4).filter(id -> id != leader).toArray();
+            for (int other : others) {
+                cluster.network().clog(SimulatedNetwork.link(leader, other), 60 * SECOND);
+                cluster.network().clog(SimulatedNetwork.link(other, leader), 60 * SECOND);
+            }
+            cluster.write("partitioned", others);
+            cluster.advance(20 * SECOND);
+            assertThat(watchers).allMatch(watcher -> watcher.knows("partitioned"));
+            watchers.forEach(watcher -> watcher.check(cluster.get(others[0]).journal()));
+            watchers.forEach(SimulatedWatcher::cancel);
+            cluster.advance(SECOND);
+            assertThat(cluster.all())
+                    .allMatch(each -> each.node().metrics().queues().reads() == 0);
         }
 
         private ClientCore client(long timeoutNanos, long expiryEntries) {

@@ -11,12 +11,16 @@ import io.balsa.raft.remote.http.Right;
 import io.balsa.raft.remote.protocol.Batch;
 import io.balsa.raft.remote.protocol.Reply;
 import io.balsa.raft.remote.protocol.ReplyDecoder;
+import io.balsa.raft.remote.protocol.WatchBatch;
 import io.balsa.raft.remote.server.Dispatcher;
 import io.balsa.raft.remote.server.Groups;
 import io.balsa.raft.remote.server.RunningBatch;
+import io.balsa.raft.remote.server.WatchDispatcher;
 import java.net.URI;
 import java.nio.ByteBuffer;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
@@ -30,6 +34,7 @@ final class SimulatedEndpoints implements Environment {
     private final LifecycleCluster cluster;
     private final Random random;
     private final Consumer<String> seen;
+    private final Map<LifecycleCluster.Instance, WatchDispatcher> watchDispatchers = new IdentityHashMap<>();
     double faultRate = 0;
 
     SimulatedEndpoints(LifecycleCluster cluster, Random random, Consumer<String> seen) {
@@ -66,15 +71,37 @@ final class SimulatedEndpoints implements Environment {
             URI endpoint, byte[] batch, long timeoutNanos, Consumer<List<Reply>> onReplies, Consumer<Ending> onEnd) {
         Connection connection = new Connection(onReplies, onEnd);
         schedule(fails() ? random.nextLong(50 * MILLISECOND) : timeoutNanos, () -> connection.end(Ending.Kind.BROKEN));
+        return connect(endpoint, timeoutNanos, connection, server -> connection.serve(server, Batch.decode(batch)));
+    }
+
+    @Override
+    public Runnable sendWatches(
+            URI endpoint, byte[] watches, long timeoutNanos, Consumer<List<Reply>> onReplies, Consumer<Ending> onEnd) {
+        Connection connection = new Connection(onReplies, onEnd);
+        if (fails()) {
+            schedule(random.nextLong(timeoutNanos), () -> connection.end(Ending.Kind.BROKEN));
+        }
+        schedule(timeoutNanos, connection::endIfSilent);
+        return connect(
+                endpoint, timeoutNanos, connection, server -> connection.serve(server, WatchBatch.decode(watches)));
+    }
+
+    private Runnable connect(
+            URI endpoint, long timeoutNanos, Connection connection, Consumer<LifecycleCluster.Instance> serve) {
         schedule(
                 random.nextLong(fails() ? 3 * timeoutNanos : 5 * MILLISECOND),
                 () -> cluster.all().stream()
                         .filter(each -> address(each.store().id()).equals(endpoint))
                         .findAny()
-                        .ifPresentOrElse(
-                                server -> connection.serve(server, Batch.decode(batch)),
-                                () -> connection.end(Ending.Kind.NOT_SENT)));
+                        .ifPresentOrElse(serve, () -> connection.end(Ending.Kind.NOT_SENT)));
         return () -> connection.end(Ending.Kind.BROKEN);
+    }
+
+    /** An empty query returns the journal's last line. Any other returns nothing, so its answer never changes. */
+    private static Optional<GroupQueries> lastLine(LifecycleCluster.Instance server) {
+        List<String> journal = server.journal();
+        return Optional.of((group, query) ->
+                (journal.isEmpty() || query.length > 0 ? "" : journal.get(journal.size() - 1)).getBytes(UTF_8));
     }
 
     private boolean fails() {
@@ -85,6 +112,7 @@ final class SimulatedEndpoints implements Environment {
         private final Consumer<List<Reply>> onReplies;
         private final Consumer<Ending> onEnd;
         private final boolean losesResponse = fails();
+        private boolean keepsAlive;
         private boolean ended;
 
         Connection(Consumer<List<Reply>> onReplies, Consumer<Ending> onEnd) {
@@ -97,13 +125,31 @@ final class SimulatedEndpoints implements Environment {
                 end(Ending.Kind.BUSY);
                 return;
             }
-            List<String> journal = server.journal();
-            GroupQueries last =
-                    (group, query) -> (journal.isEmpty() ? "" : journal.get(journal.size() - 1)).getBytes(UTF_8);
             poll(
                     server,
-                    new Dispatcher(Groups.of(server.node()), Optional.of(last), Limits.defaults()).start(batch, CALLER),
+                    new Dispatcher(Groups.of(server.node()), lastLine(server), Limits.defaults()).start(batch, CALLER),
                     batch.waitMillis());
+        }
+
+        void serve(LifecycleCluster.Instance server, WatchBatch watches) {
+            if (fails()) {
+                seen.accept("refused watches");
+                end(random.nextInt(4) == 0 ? Ending.Kind.WRONG_SERVER : Ending.Kind.BUSY);
+                return;
+            }
+            if (!watches.replaces().isEmpty()) {
+                seen.accept("replaced watches");
+            }
+            keepsAlive = !losesResponse;
+            WatchDispatcher dispatcher = watchDispatchers.computeIfAbsent(
+                    server, each -> new WatchDispatcher(Groups.of(each.node()), lastLine(each), Limits.defaults()));
+            poll(server, dispatcher.start(watches, CALLER), watches.batch().waitMillis());
+        }
+
+        void endIfSilent() {
+            if (!keepsAlive) {
+                end(Ending.Kind.BROKEN);
+            }
         }
 
         private void poll(LifecycleCluster.Instance server, RunningBatch running, int millisLeft) {

@@ -1,0 +1,18 @@
+package io.balsa.raft.remote.client;
+
+/** What makes a read a watch: the answer that it knows, and how long a node holds it. Confined to the client's thread. */
+final class Parking {
+
+    final byte[] known;
+    final byte[] digest;
+    final long untilNanos;
+
+    /** Whether an endpoint has refused to hold the read, which is then sent as an ordinary one. */
+    boolean isRefused;
+
+    Parking(byte[] known, byte[] digest, long untilNanos) {
+        this.known = known;
+        this.digest = digest;
+        this.untilNanos = untilNanos;
+    }
+}

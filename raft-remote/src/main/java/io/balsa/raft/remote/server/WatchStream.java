@@ -1,0 +1,40 @@
+package io.balsa.raft.remote.server;
+
+import io.balsa.raft.remote.protocol.Batch;
+import io.balsa.raft.remote.protocol.Reply;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/** The response to a watch request. A change is sent at once, and the other watches keep waiting. */
+final class WatchStream extends ReplyStream {
+
+    /** The node ends many waits gradually. Their replies are gathered, or the client would renew them in many small requests. */
+    private static final int WATCHES_PER_LINGER_MILLI = 10;
+
+    private final long deadlineNanos;
+    private final long lingerMillis;
+    private List<Reply> written = List.of();
+    private boolean isExpired;
+
+    WatchStream(Batch batch, RunningBatch running, long arrivalNanos) {
+        super(running);
+        deadlineNanos = arrivalNanos + TimeUnit.MILLISECONDS.toNanos(batch.waitMillis());
+        lingerMillis = Math.max(LINGER_MILLIS, batch.items().size() / WATCHES_PER_LINGER_MILLI);
+    }
+
+    @Override
+    List<Reply> next() throws InterruptedException {
+        running.release(written); // the response may last long, and carry more answers than fit the budget at once
+        written = List.of();
+        long leftMillis = Math.max(1, TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime()));
+        running.awaitResult(lingerMillis, Math.min(MAX_KEEP_ALIVE_MILLIS, leftMillis));
+        isExpired = System.nanoTime() - deadlineNanos >= 0;
+        written = running.take();
+        return written.isEmpty() && !isOver() ? List.of(running.directory()) : written;
+    }
+
+    @Override
+    boolean isOver() {
+        return isExpired || running.isFinished();
+    }
+}

@@ -1,0 +1,234 @@
+package io.balsa.raft.remote;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.balsa.raft.RaftConfig;
+import io.balsa.raft.RaftNode;
+import io.balsa.raft.storage.MemoryStorage;
+import io.balsa.raft.transport.LocalNetwork;
+import io.balsa.raft.typed.Codec;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Flow;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Watches of three nodes. The leader is first, and clients reach it through a relay that can fall silent. */
+@Timeout(60)
+class WatchFailoverTest {
+
+    private static final byte[] TOTAL = "total".getBytes(UTF_8);
+    private static final Duration LONG = Duration.ofMinutes(1);
+
+    private final Deque<AutoCloseable> resources = new ConcurrentLinkedDeque<>();
+    private final ExecutorService threads = Executors.newCachedThreadPool();
+    private final List<RaftNode> nodes = new ArrayList<>();
+    private final List<RaftEndpoint> endpoints = new ArrayList<>();
+    private final LocalNetwork network = own(new LocalNetwork(1));
+    private volatile boolean isSilent;
+
+    @BeforeEach
+    void start() throws IOException {
+        for (int id = 1; id <= 3; id++) {
+            RaftNode node = own(RaftNode.builder()
+                    .cluster(Account.CLUSTER)
+                    .id(id)
+                    .member(1, "one")
+                    .member(2, "two")
+                    .member(3, "three")
+                    .config(RaftConfig.builder().transferOnClose(false).build())
+                    .stateMachine(new Account())
+                    .storage(new MemoryStorage())
+                    .transport(network.transport())
+                    .build());
+            node.start();
+            nodes.add(node);
+        }
+        await().until(() -> nodes.stream().anyMatch(node -> node.status().isLeader()));
+        nodes.sort(Comparator.comparing(node -> !node.status().isLeader()));
+        ServerSocket relay = own(new ServerSocket(0, 50, InetAddress.getLoopbackAddress()));
+        endpoints.add(own(RaftEndpoint.builder(nodes.get(0))
+                .advertise("127.0.0.1:" + relay.getLocalPort())
+                .start()));
+        nodes.subList(1, 3)
+                .forEach(node -> endpoints.add(own(RaftEndpoint.builder(node).start())));
+        relay(relay, endpoints.get(0).port().orElseThrow());
+        await().until(() ->
+                nodes.stream().allMatch(node -> node.clientAddresses().known().size() == 3));
+    }
+
+    @AfterEach
+    void stop() throws Exception {
+        for (AutoCloseable resource : resources) {
+            resource.close();
+        }
+        threads.shutdownNow();
+    }
+
+    @Test
+    void aSubscriberSeesRisingTotalsAcrossTheLossOfTheLeader() {
+        var account = client(0).typed(Account.PROTOCOL);
+        Totals totals = new Totals();
+        account.watch("total").subscribe(totals);
+        for (int i = 0; i < 10; i++) {
+            account.propose(1L).join();
+        }
+        await().until(() -> totals.seen.contains(10L) && holdsWatch(0));
+
+        nodes.get(0).close();
+        endpoints.get(0).close();
+        for (int i = 0; i < 10; i++) {
+            account.propose(1L).join();
+        }
+
+        await().until(() -> totals.seen.contains(20L));
+        assertThat(totals.seen).isSorted().doesNotHaveDuplicates();
+        assertThat(totals.ended).isNotDone();
+    }
+
+    @Test
+    void aWatchLeavesAnEndpointThatFallsSilent() throws Exception {
+        var watch = client(0).group(0).awaitChange(TOTAL, total(0), LONG);
+        await().until(() -> holdsWatch(0));
+
+        isSilent = true;
+        nodes.get(0).propose(total(5)).join();
+
+        assertThat(watch.get()).isEqualTo(total(5));
+    }
+
+    @Test
+    @Tag("long")
+    void aWatchLeavesAPartitionedNode() throws Exception {
+        var watch = client(0).group(0).awaitChange(TOTAL, total(0), Duration.ofHours(1));
+        await().until(() -> holdsWatch(0));
+
+        network.partition(
+                Set.of(nodes.get(0).identity().node()),
+                Set.of(nodes.get(1).identity().node(), nodes.get(2).identity().node()));
+        await().until(() -> !nodes.get(0).status().isLeader());
+        client(1).typed(Account.PROTOCOL).propose(5L).join();
+
+        assertThat(watch.get()).isEqualTo(total(5));
+    }
+
+    @Test
+    void laterWatchesMoveFromAFollowerToTheLeader() {
+        RemoteGroup group = client(1).group(0);
+
+        await().until(() -> {
+            var watch = group.awaitChange(TOTAL, total(0), LONG);
+            await().until(() -> holdsWatch(0) || holdsWatch(1));
+            boolean atLeader = holdsWatch(0);
+            watch.cancel(false);
+            return atLeader;
+        });
+    }
+
+    @Test
+    void aFollowerServesWatchesWhileTheLeaderIsUnreachable() throws Exception {
+        isSilent = true;
+        RemoteGroup group = client(1).group(0);
+
+        for (int i = 0; i < 3; i++) {
+            var watch = group.awaitChange(TOTAL, total(i), LONG);
+            await().until(() -> holdsWatch(1));
+            nodes.get(0).propose(total(1)).join();
+
+            assertThat(watch.get()).isEqualTo(total(i + 1));
+        }
+    }
+
+    private boolean holdsWatch(int node) {
+        return nodes.get(node).metrics().queues().reads() > 0;
+    }
+
+    /** A client that knows all endpoints, and starts at this one. */
+    private RaftClient client(int seed) {
+        RaftClient client = own(RaftClient.builder()
+                .cluster(Account.CLUSTER)
+                .seeds(endpoints.get(seed).uri().toString())
+                .attemptTimeout(Duration.ofMillis(800))
+                .build());
+        await().until(() -> client.endpoints().size() == 3);
+        return client;
+    }
+
+    private void relay(ServerSocket relay, int port) {
+        var unused = threads.submit(() -> {
+            while (!relay.isClosed()) {
+                Socket near = own(relay.accept());
+                Socket far = own(new Socket(InetAddress.getLoopbackAddress(), port));
+                copy(near, far);
+                copy(far, near);
+            }
+            return null;
+        });
+    }
+
+    private void copy(Socket from, Socket to) {
+        var unused = threads.submit(() -> {
+            try (to) {
+                InputStream in = from.getInputStream();
+                byte[] buffer = new byte[8192];
+                for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
+                    to.getOutputStream().write(buffer, 0, isSilent ? 0 : count);
+                }
+                return null;
+            }
+        });
+    }
+
+    private static byte[] total(long amount) {
+        return Codec.int64().encode(amount);
+    }
+
+    private <T extends AutoCloseable> T own(T resource) {
+        resources.push(resource);
+        return resource;
+    }
+
+    private static final class Totals implements Flow.Subscriber<Long> {
+        final List<Long> seen = new CopyOnWriteArrayList<>();
+        final CompletableFuture<Void> ended = new CompletableFuture<>();
+
+        @Override
+        public void onSubscribe(Flow.Subscription subscription) {
+            subscription.request(Long.MAX_VALUE);
+        }
+
+        @Override
+        public void onNext(Long total) {
+            seen.add(total);
+        }
+
+        @Override
+        public void onError(Throwable failure) {
+            ended.completeExceptionally(failure);
+        }
+
+        @Override
+        public void onComplete() {
+            ended.complete(null);
+        }
+    }
+}
