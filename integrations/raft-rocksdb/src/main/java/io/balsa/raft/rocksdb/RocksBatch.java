@@ -10,4 +10,13 @@ public interface RocksBatch extends RocksView {
 
     /** Deletes a key, if it exists. */
     void delete(byte[] key) throws RocksDBException;
+
+    /**
+     * The log time of the running command or {@code advance}, in milliseconds.
+     *
+     * @throws IllegalStateException in {@code levelChanged}, or if the commands are not {@link TimedRocksCommands}
+     */
+    default long time() {
+        throw new IllegalStateException("log time is known only in apply and advance of TimedRocksCommands");
+    }
 }

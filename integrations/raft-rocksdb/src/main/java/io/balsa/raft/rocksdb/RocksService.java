@@ -15,7 +15,7 @@ import org.rocksdb.RocksDBException;
  * RocksService.of(PROTOCOL, Book::post, Book::balance).stateMachine(Path.of("book"))
  * }</pre>
  *
- * <p>Extend it to override {@link #check} or a method of {@link RocksCommands}.
+ * <p>Extend it to override {@link #check} or a method of {@link RocksCommands}, or to implement {@link TimedRocksCommands}.
  *
  * @param <C> commands
  * @param <R> results of commands

@@ -9,6 +9,7 @@ import io.balsa.raft.RecordChanges;
 import io.balsa.raft.RecordSink;
 import io.balsa.raft.SnapshotFiles;
 import io.balsa.raft.StateContents;
+import io.balsa.raft.TimedStateMachine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,9 +27,12 @@ import org.rocksdb.RocksDBException;
  * rest. A snapshot is a checkpoint, for which commands wait while the memtables are flushed. Its table files are hard-linked if
  * the node's storage is on the same file system.
  *
+ * <p>It uses log time only if its commands are {@link TimedRocksCommands}.
+ *
  * <p>Methods throw {@link IllegalStateException} for a database error, unless they declare {@link IOException}.
  */
-public sealed class RocksStateMachine implements DurableStateMachine, FileSnapshots permits ServiceStateMachine {
+public sealed class RocksStateMachine implements DurableStateMachine, FileSnapshots, TimedStateMachine
+        permits ServiceStateMachine {
 
     /** A read-only use of the database. */
     @FunctionalInterface
@@ -76,9 +80,34 @@ public sealed class RocksStateMachine implements DurableStateMachine, FileSnapsh
     @Override
     public synchronized byte[] apply(Command command) {
         try (ScopedBatch batch = database().forWriting()) {
+            if (usesTime()) {
+                batch.setTime(command.time());
+            }
             return commands.apply(batch, command);
         } catch (RocksDBException e) {
             throw failure("apply a command to", e);
+        }
+    }
+
+    @Override
+    public boolean usesTime() {
+        return commands instanceof TimedRocksCommands;
+    }
+
+    @Override
+    public long nextDeadline() {
+        return commands instanceof TimedRocksCommands timed ? query(timed::nextDeadline) : NO_DEADLINE;
+    }
+
+    @Override
+    public synchronized void advance(long now) {
+        if (commands instanceof TimedRocksCommands timed) {
+            try (ScopedBatch batch = database().forWriting()) {
+                batch.setTime(now);
+                timed.advance(batch, now);
+            } catch (RocksDBException e) {
+                throw failure("advance the time of", e);
+            }
         }
     }
 

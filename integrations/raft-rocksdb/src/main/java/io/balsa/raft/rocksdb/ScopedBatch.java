@@ -17,12 +17,15 @@ final class ScopedBatch implements RocksBatch, AutoCloseable {
         WRITE
     }
 
+    private static final long NO_TIME = -1;
+
     private final Thread owner = Thread.currentThread();
     private final RocksDB db;
     private final WriteBatchWithIndex batch;
     private final ReadOptions readOptions;
     private final LongConsumer onWrite; // takes the bytes added to the batch
     private Access access;
+    private long time = NO_TIME;
 
     ScopedBatch(RocksDB db, WriteBatchWithIndex batch, ReadOptions readOptions, Access access, LongConsumer onWrite) {
         this.db = db;
@@ -30,6 +33,16 @@ final class ScopedBatch implements RocksBatch, AutoCloseable {
         this.readOptions = readOptions;
         this.access = access;
         this.onWrite = onWrite;
+    }
+
+    void setTime(long now) {
+        time = now;
+    }
+
+    @Override
+    public long time() {
+        requireReadable();
+        return time == NO_TIME ? RocksBatch.super.time() : time;
     }
 
     @Override

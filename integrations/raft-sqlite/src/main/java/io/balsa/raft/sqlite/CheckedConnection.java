@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Supplier;
 
@@ -20,17 +21,30 @@ final class CheckedConnection implements AutoCloseable {
     private static final int MAX_CACHED_CHARS = 4096;
     private static final int REFUSES_CASCADES_FROM_LEVEL = 3;
 
-    /** A call of the application, and what its random numbers derive from. */
-    record Work<T>(Scope scope, Supplier<ByteBuffer> origin, SqliteStateMachine.Query<T> body) {
+    /** A call of the application, what its random numbers derive from, and the log time if an entry supplies it. */
+    record Work<T>(Scope scope, Supplier<ByteBuffer> origin, OptionalLong time, SqliteStateMachine.Query<T> body) {
 
         static <T> Work<T> ofCommand(Command command, SqliteStateMachine.Query<T> body) {
-            return new Work<>(Scope.COMMAND, () -> origin('C', command.index(), command.term(), command.data()), body);
+            Supplier<ByteBuffer> origin = () -> origin('C', command.index(), command.term(), command.data());
+            return new Work<>(Scope.COMMAND, origin, OptionalLong.of(command.time()), body);
+        }
+
+        static Work<Long> ofAdvance(TimedSqliteCommands commands, long now) {
+            long index = ApplyScope.timeIndex();
+            return new Work<>(Scope.COMMAND, () -> origin('T', index, now, new byte[0]), OptionalLong.of(now), db -> {
+                commands.advance(db, now);
+                return now;
+            });
+        }
+
+        static <T> Work<T> ofRead(Scope scope, SqliteStateMachine.Query<T> body) {
+            return new Work<>(scope, () -> ByteBuffer.allocate(0), OptionalLong.empty(), body);
         }
 
         /** The level is 0 for {@code initialize}. */
         static Work<Integer> ofLevel(Scope scope, int level, SqliteMigration body) {
             char kind = scope == Scope.MIGRATION ? 'M' : 'L';
-            return new Work<>(scope, () -> origin(kind, level, 0, new byte[0]), db -> {
+            return new Work<>(scope, () -> origin(kind, level, 0, new byte[0]), OptionalLong.empty(), db -> {
                 body.run(db);
                 return level;
             });
@@ -46,11 +60,12 @@ final class CheckedConnection implements AutoCloseable {
         }
     }
 
-    private record Verdict(List<Hazard> hazards, int statements, boolean setsSavepoint) {}
+    private record Verdict(List<Hazard> hazards, int statements, boolean setsSavepoint, boolean onlyReads) {}
 
     private final GuardedConnection db;
     private final Strictness strictness;
     private final ReplicatedRandom random = new ReplicatedRandom();
+    private final TimeFunction time = new TimeFunction();
     private final Map<String, Verdict> verdicts = new HashMap<>(); // of commands
     private final SqlFunctions functions;
     private SqlRules rules = new SqlRules(Set.of(), false);
@@ -63,6 +78,7 @@ final class CheckedConnection implements AutoCloseable {
         this.db = db;
         this.strictness = strictness;
         strictness.load(db);
+        time.defineIfTimed(db, commands);
         db.run(this::admitSetting, connection -> {
             commands.configure(connection);
             return 0;
@@ -104,6 +120,7 @@ final class CheckedConnection implements AutoCloseable {
 
     <T> T run(Work<T> work) throws SQLException {
         random.restart(strictness.seed(), work.origin());
+        time.set(work.time());
         holdsSavepoint = false;
         return db.run((sql, extent) -> admit(sql, extent, work.scope()), work.body());
     }
@@ -132,7 +149,10 @@ final class CheckedConnection implements AutoCloseable {
     }
 
     private String admit(String sql, Extent extent, Scope scope) throws SQLException {
-        Verdict verdict = scope == Scope.COMMAND ? cachedVerdict(sql) : judge(sql, scope);
+        Verdict verdict = scope == Scope.COMMAND || scope == Scope.DEADLINE ? cachedVerdict(sql) : judge(sql, scope);
+        if (scope == Scope.DEADLINE && !verdict.onlyReads()) {
+            throw new SQLException("refused: nextDeadline may only read; write in advance or apply");
+        }
         for (Hazard hazard : verdict.hazards()) {
             if (scope == Scope.SCHEMA && wouldCascade(hazard)) {
                 throw Strictness.refusal(hazard);
@@ -173,12 +193,14 @@ final class CheckedConnection implements AutoCloseable {
         List<SqlStatement> statements = SqlStatement.split(sql);
         List<Hazard> hazards = new ArrayList<>();
         boolean setsSavepoint = false;
+        boolean onlyReads = true;
         for (SqlStatement statement : statements) {
             hazards.addAll(rules.check(statement, scope));
             setsSavepoint |= statement.has(0, "SAVEPOINT");
+            onlyReads &= SqlRules.onlyReads(statement);
             hasVirtualTables |= statement.has(0, "CREATE", "VIRTUAL");
         }
-        return new Verdict(hazards, statements.size(), setsSavepoint);
+        return new Verdict(hazards, statements.size(), setsSavepoint, onlyReads);
     }
 
     private void onRandom() {

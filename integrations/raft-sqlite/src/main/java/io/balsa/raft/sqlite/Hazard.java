@@ -7,7 +7,8 @@ package io.balsa.raft.sqlite;
 record Hazard(String name, Reason reason) {
 
     enum Reason {
-        CLOCK("reads this node's clock or time zone; pass the time in the command"),
+        CLOCK("reads this node's clock or time zone; pass the time in the command, or use balsa_time()"),
+        UNTIMED("needs log time, which is not enabled; implement TimedSqliteCommands"),
         LOCAL("differs between nodes; read it in a query"),
         TRANSACTION("would end or nest the transaction that commands share; use a savepoint, or ABORT"),
         DEFERRED("is checked where a batch ends, which differs between nodes; use an immediate constraint"),

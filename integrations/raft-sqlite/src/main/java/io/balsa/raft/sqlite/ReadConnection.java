@@ -52,6 +52,7 @@ final class ReadConnection implements AutoCloseable {
         GuardedConnection opened = new GuardedConnection(file.toUri().toString(), config);
         try {
             Sqlite.execute(opened, "PRAGMA synchronous = NORMAL");
+            new TimeFunction().defineIfTimed(opened, commands);
             opened.run((sql, extent) -> withoutFileSettings(sql), connection -> {
                 commands.configure(connection);
                 return 0;

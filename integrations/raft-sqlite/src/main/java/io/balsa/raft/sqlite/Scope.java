@@ -5,6 +5,9 @@ enum Scope {
     CONFIGURE,
     /** {@code initialize} and {@code levelChanged}. */
     SCHEMA,
+    /** {@code apply} and {@code advance}. */
     COMMAND,
+    /** {@code nextDeadline}, which may only read. */
+    DEADLINE,
     MIGRATION
 }

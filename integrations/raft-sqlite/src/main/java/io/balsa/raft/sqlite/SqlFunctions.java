@@ -23,7 +23,7 @@ import org.sqlite.core.Codes;
 final class SqlFunctions implements AutoCloseable {
 
     /** SQLITE_INNOCUOUS, which the built-in functions have: a schema may call them even if {@code trusted_schema} is off. */
-    private static final int INNOCUOUS = 0x200000;
+    static final int INNOCUOUS = 0x200000;
 
     private static final long MAX_BLOB_BYTES = 1_000_000_000;
 

@@ -32,6 +32,7 @@ record SqlRules(Set<String> ownFunctions, boolean foreignKeys) {
     private static final Set<String> RESERVED_NAMES =
             Set.of("BALSA_RECORDS", "BALSA_STRICT", "BALSA_SCRATCH", "BALSA_COMMAND");
     private static final Set<String> BEFORE_TABLE = Set.of("FROM", "JOIN", "TABLE", "VIEW", "EXISTS", "INTO", "TO");
+    private static final Set<String> WRITE_KEYWORDS = Set.of("INTO", "UPDATE", "DELETE");
     private static final Set<String> TEMPORARY = Set.of("TEMP", "TEMPORARY");
     private static final Set<String> ON = Set.of("ON", "TRUE", "YES", "1");
     private static final Set<String> OFF = Set.of("OFF", "FALSE", "NO", "0");
@@ -48,6 +49,15 @@ record SqlRules(Set<String> ownFunctions, boolean foreignKeys) {
     /** Whether a date function with so many arguments has no time value, which means now. */
     static boolean lacksTimeValue(String function, int arguments) {
         return arguments == (function.equals("STRFTIME") ? 1 : 0);
+    }
+
+    /** Whether a statement changes neither the database nor the connection. */
+    static boolean onlyReads(SqlStatement sql) {
+        return switch (sql.token(0)) {
+            case "SELECT", "VALUES" -> true;
+            case "WITH" -> sql.tokens().stream().noneMatch(WRITE_KEYWORDS::contains);
+            default -> Pragmas.isInspection(sql) && !Pragmas.changesFile(sql);
+        };
     }
 
     static Hazard clock(String function, String argument) {
@@ -121,6 +131,8 @@ record SqlRules(Set<String> ownFunctions, boolean foreignKeys) {
             return Optional.empty();
         } else if (LOCAL_FUNCTIONS.containsKey(name) && (LOCAL_FUNCTIONS.get(name) > 0 || sql.has(at + 2, ")"))) {
             return Optional.of(local(name));
+        } else if (name.equals(TimeFunction.NAME)) {
+            return hazardIf(true, "balsa_time()", Reason.UNTIMED); // with log time, it is one of the own functions
         }
         return DATE_FUNCTIONS.contains(name) ? checkDateCall(sql, name, at + 2) : Optional.empty();
     }

@@ -16,7 +16,7 @@ import java.util.Objects;
  * SqliteService.of(PROTOCOL, Book::create, Book::post, Book::balance).stateMachine(Path.of("book.db"))
  * }</pre>
  *
- * <p>Extend it to override {@link #check} or a method of {@link SqliteCommands}.
+ * <p>Extend it to override {@link #check} or a method of {@link SqliteCommands}, or to implement {@link TimedSqliteCommands}.
  *
  * @param <C> commands
  * @param <R> results of commands

@@ -9,6 +9,7 @@ import io.balsa.raft.RecordChanges;
 import io.balsa.raft.RecordSink;
 import io.balsa.raft.SnapshotFiles;
 import io.balsa.raft.StateContents;
+import io.balsa.raft.TimedStateMachine;
 import io.balsa.raft.sqlite.CheckedConnection.Work;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -32,9 +33,12 @@ import org.sqlite.SQLiteConnection;
  * overwrites the database in one SQLite transaction. Temporary files go into a directory named like the file plus
  * {@code -balsa}. Other programs may read the database but must never write to it.
  *
+ * <p>It uses log time only if its commands are {@link TimedSqliteCommands}.
+ *
  * <p>Methods throw {@link IllegalStateException} for a database error, unless they declare {@link IOException}.
  */
-public sealed class SqliteStateMachine implements DurableStateMachine, FileSnapshots permits ServiceStateMachine {
+public sealed class SqliteStateMachine implements DurableStateMachine, FileSnapshots, TimedStateMachine
+        permits ServiceStateMachine {
 
     /** A read-only use of the database. */
     @FunctionalInterface
@@ -105,6 +109,31 @@ public sealed class SqliteStateMachine implements DurableStateMachine, FileSnaps
             return writer().write(Work.ofCommand(command, db -> commands.apply(db, command)));
         } catch (SQLException e) {
             throw failure("apply a command to", e);
+        }
+    }
+
+    @Override
+    public boolean usesTime() {
+        return commands instanceof TimedSqliteCommands;
+    }
+
+    @Override
+    public synchronized long nextDeadline() {
+        try {
+            return commands instanceof TimedSqliteCommands timed ? writer().nextDeadline(timed) : NO_DEADLINE;
+        } catch (SQLException e) {
+            throw failure("read the next deadline of", e);
+        }
+    }
+
+    @Override
+    public synchronized void advance(long now) {
+        try {
+            if (commands instanceof TimedSqliteCommands timed) {
+                writer().write(Work.ofAdvance(timed, now));
+            }
+        } catch (SQLException e) {
+            throw failure("advance the time of", e);
         }
     }
 

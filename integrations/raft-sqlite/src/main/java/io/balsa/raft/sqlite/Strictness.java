@@ -96,7 +96,7 @@ final class Strictness {
         if (strict) {
             throw refusal(hazard);
         }
-        if (scope != Scope.COMMAND && foundInSetup.isEmpty()) {
+        if (scope != Scope.COMMAND && scope != Scope.DEADLINE && foundInSetup.isEmpty()) {
             foundInSetup = Optional.of(hazard);
         }
         warn(hazard + ". A strict database would refuse it");

@@ -3,7 +3,6 @@ package io.balsa.raft.sqlite;
 import io.balsa.raft.RecordChanges;
 import io.balsa.raft.RecordSink;
 import io.balsa.raft.sqlite.CheckedConnection.Work;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -127,12 +126,17 @@ final class WriteConnection implements SQLiteCommitListener {
     <T> T read(SqliteStateMachine.Query<T> query) throws SQLException {
         db.executeUnguarded("PRAGMA query_only = ON");
         try {
-            return running ? query.run(db) : run(new Work<>(Scope.COMMAND, () -> ByteBuffer.allocate(0), query));
+            return running ? query.run(db) : run(Work.ofRead(Scope.COMMAND, query));
         } finally {
             if (!db.isClosed()) {
                 db.executeUnguarded("PRAGMA query_only = OFF");
             }
         }
+    }
+
+    /** Reads inside the batch's transaction, if there is one. It avoids {@code query_only}, which recompiles every statement. */
+    long nextDeadline(TimedSqliteCommands commands) throws SQLException {
+        return run(Work.ofRead(Scope.DEADLINE, commands::nextDeadline));
     }
 
     <T> T write(Work<T> work) throws SQLException {
@@ -155,7 +159,9 @@ final class WriteConnection implements SQLiteCommitListener {
             }
         }
         requireIntactTransaction();
-        checked.settle();
+        if (work.scope() != Scope.DEADLINE) {
+            checked.settle();
+        }
         return result;
     }
 

@@ -14,6 +14,7 @@ public final class ApplyScope {
 
     // An array, so that a pool's thread keeps no class of this library loaded.
     private static final ThreadLocal<int[]> LEVEL = ThreadLocal.withInitial(() -> new int[] {OUTSIDE});
+    private static final ThreadLocal<long[]> TIME_INDEX = ThreadLocal.withInitial(() -> new long[1]);
 
     private ApplyScope() {}
 
@@ -25,6 +26,17 @@ public final class ApplyScope {
     /** Called before the state machine is. Threads are shared between groups, so {@link #leave} must follow. */
     public static void enter(int libraryLevel) {
         LEVEL.get()[0] = libraryLevel;
+    }
+
+    /** The index of the time entry that this thread is applying. It tells apart two calls of {@code advance} at one time. */
+    public static long timeIndex() {
+        return TIME_INDEX.get()[0];
+    }
+
+    /** Like {@link #enter}, for a time entry. */
+    public static void enterTimeEntry(int libraryLevel, long index) {
+        TIME_INDEX.get()[0] = index;
+        enter(libraryLevel);
     }
 
     public static void leave() {

@@ -150,7 +150,7 @@ public final class ReplicatedState {
         if (time.isUsed()) {
             requireMinimumLevel();
         }
-        ApplyScope.enter(group.levels().library());
+        ApplyScope.enterTimeEntry(group.levels().library(), index);
         try {
             return time.advance(index, elapsedMillis);
         } catch (Throwable e) {

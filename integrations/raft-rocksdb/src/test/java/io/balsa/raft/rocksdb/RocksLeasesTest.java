@@ -1,0 +1,259 @@
+package io.balsa.raft.rocksdb;
+
+import static io.balsa.raft.TimedStateMachine.NO_DEADLINE;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.balsa.raft.NodeStoppedException;
+import io.balsa.raft.OutcomeUnknownException;
+import io.balsa.raft.RaftNode;
+import io.balsa.raft.SnapshotConfig;
+import io.balsa.raft.testkit.junit.RaftCluster;
+import io.balsa.raft.typed.Codec;
+import io.balsa.raft.typed.Protocol;
+import io.balsa.raft.typed.TypedClient;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.RocksDBException;
+
+/** Deadlines and watches in a cluster. */
+@Timeout(60)
+final class RocksLeasesTest {
+
+    private static final Protocol<Long, Long, String, Long> PROTOCOL =
+            new Protocol<>(Codec.int64(), Codec.int64(), Codec.utf8(), Codec.int64());
+    private static final long HOUR = Duration.ofHours(1).toMillis();
+    private static final long HOLD = -1;
+    private static final long FAIL = -2;
+    private static final long ENDED = NO_DEADLINE;
+
+    /** A command grants a lease of so many milliseconds, and returns its deadline. Each advance ends one lease. */
+    private final class Leases extends RocksService<Long, Long, String, Long> implements TimedRocksCommands {
+
+        private final long node;
+
+        Leases(long node) {
+            super(PROTOCOL);
+            this.node = node;
+        }
+
+        /** A lease's key is its deadline, so it sorts before {@link #ENDED}. Its value counts the leases that share it. */
+        @Override
+        protected Long execute(RocksBatch batch, Long millis) throws RocksDBException {
+            obey(millis);
+            if (millis < 0) {
+                return 0L;
+            }
+            long deadline = batch.time() + millis;
+            add(batch, deadline, 1);
+            return deadline;
+        }
+
+        /** The number of "live" leases, or the time at which the last one "ended". */
+        @Override
+        protected Long read(RocksView view, String query) throws RocksDBException {
+            if (!query.equals("live")) {
+                return number(view, ENDED);
+            }
+            long[] live = {0};
+            view.scan(new byte[0], (key, value) -> {
+                live[0] +=
+                        Codec.int64().decode(key) == ENDED ? 0 : Codec.int64().decode(value);
+                return true;
+            });
+            return live[0];
+        }
+
+        @Override
+        public long nextDeadline(RocksView view) throws RocksDBException {
+            long[] first = {NO_DEADLINE};
+            view.scan(new byte[0], (key, value) -> {
+                first[0] = Codec.int64().decode(key);
+                return false;
+            });
+            return first[0];
+        }
+
+        @Override
+        public void advance(RocksBatch batch, long now) throws RocksDBException {
+            long deadline = nextDeadline(batch);
+            if (deadline <= now) {
+                add(batch, deadline, -1);
+                batch.put(Codec.int64().encode(ENDED), Codec.int64().encode(batch.time()));
+            }
+        }
+
+        private static void add(RocksBatch batch, long key, long amount) throws RocksDBException {
+            long sum = number(batch, key) + amount;
+            if (sum == 0) {
+                batch.delete(Codec.int64().encode(key));
+            } else {
+                batch.put(Codec.int64().encode(key), Codec.int64().encode(sum));
+            }
+        }
+
+        private static long number(RocksView view, long key) throws RocksDBException {
+            return view.get(Codec.int64().encode(key))
+                    .map(Codec.int64()::decode)
+                    .orElse(0L);
+        }
+
+        private void obey(long command) {
+            if (command == HOLD && node == heldNode) {
+                held.complete(null);
+                released.join();
+            } else if (command == FAIL) {
+                throw new IllegalStateException("failed on purpose");
+            }
+        }
+    }
+
+    private final CompletableFuture<Void> held = new CompletableFuture<>();
+    private final CompletableFuture<Void> released = new CompletableFuture<>();
+
+    @TempDir
+    private Path directory;
+
+    private volatile long heldNode;
+    private String generation = "first";
+
+    @RegisterExtension
+    final RaftCluster<RocksStateMachine> cluster = RaftCluster.<RocksStateMachine>byId(
+                    3, id -> new Leases(id).stateMachine(directory.resolve(generation + id)))
+            .config(config ->
+                    config.snapshots(SnapshotConfig.builder().trailingEntries(0).build()));
+
+    private final TypedClient<Long, Long, String, Long> client = PROTOCOL.client(cluster);
+
+    @Test
+    void aWatchOnAFollowerSeesALeaseEndWithoutFurtherCommands() {
+        CompletableFuture<Long> ended = watch(cluster.node(cluster.followers().get(0)), "ended", 0);
+
+        long deadline = client.propose(100L).join();
+
+        assertThat(deadline).isGreaterThan(100);
+        assertThat(ended.join()).isGreaterThanOrEqualTo(deadline);
+    }
+
+    @Test
+    void leasesThatOneAdvanceLeavesDueEndToo() {
+        List<CompletableFuture<Long>> grants = List.of(client.propose(50L), client.propose(50L), client.propose(50L));
+        grants.forEach(CompletableFuture::join);
+
+        awaitLive(0);
+
+        assertThat(cluster.inspect(cluster.leader(), RocksStateMachine::nextDeadline))
+                .isEqualTo(NO_DEADLINE);
+    }
+
+    @Test
+    void timeAndDeadlinesSurviveAResumeOfAllNodes() {
+        advancePast(200);
+        long distant = client.propose(HOUR).join();
+        long near = client.propose(500L).join();
+
+        List.of(1L, 2L, 3L).forEach(cluster::kill);
+        List.of(1L, 2L, 3L).forEach(cluster::restart);
+        awaitLive(1);
+
+        assertAllNodesAreAt(near, distant);
+    }
+
+    @Test
+    void timeAndDeadlinesSurviveARebuildOfAllNodesFromSnapshots() {
+        advancePast(200);
+        long distant = client.propose(HOUR).join();
+        long near = client.propose(500L).join();
+        for (long id = 1; id <= 3; id++) {
+            assertThat(cluster.inspect(id, RocksStateMachine::nextDeadline)).isIn(near, distant);
+            cluster.node(id).snapshots().trigger().join();
+        }
+
+        List.of(1L, 2L, 3L).forEach(cluster::kill);
+        generation = "second";
+        List.of(1L, 2L, 3L).forEach(cluster::restart);
+        awaitLive(1);
+
+        assertAllNodesAreAt(near, distant);
+    }
+
+    @Test
+    void aFollowerGetsTimeAndDeadlinesFromTheLeadersSnapshot() {
+        long follower = cluster.followers().get(0);
+        cluster.kill(follower);
+        long passed = advancePast(200);
+        long distant = client.propose(HOUR).join();
+        cluster.nodes().forEach(node -> node.snapshots().trigger().join());
+
+        cluster.restart(follower);
+
+        assertAllNodesAreAt(passed, distant);
+        assertThat(cluster.node(follower).snapshots().latest()).isPresent();
+    }
+
+    @Test
+    void aWatchNeverSeesATransactionThatFails() {
+        heldNode = cluster.leader();
+        List<RaftNode> followers =
+                cluster.followers().stream().map(cluster::node).toList();
+        RaftNode leader = cluster.node(heldNode);
+        TypedClient<Long, Long, String, Long> direct = PROTOCOL.client(leader);
+        CompletableFuture<Long> live = watch(leader, "live", 0);
+        assertThat(direct.read("live").join()).isZero();
+
+        // Both commands are committed while the leader's apply thread is held, so one transaction takes them.
+        var unused = direct.propose(HOLD);
+        held.join();
+        CompletableFuture<Long> granted = direct.propose(HOUR);
+        CompletableFuture<Long> failing = direct.propose(FAIL);
+        try {
+            await().until(() ->
+                    followers.stream().anyMatch(node -> node.terminated().isDone()));
+            await().until(() ->
+                    leader.metrics().log().writtenEntries() >= leader.status().lastIndex());
+        } finally {
+            released.complete(null);
+        }
+
+        assertThatThrownBy(failing::join).hasCauseInstanceOf(OutcomeUnknownException.class);
+        assertThatThrownBy(granted::join).hasCauseInstanceOf(OutcomeUnknownException.class);
+        assertThatThrownBy(live::join).hasCauseInstanceOf(NodeStoppedException.class);
+        List.of(1L, 2L, 3L).forEach(cluster::kill);
+    }
+
+    private long advancePast(long millis) {
+        long deadline = client.propose(millis).join();
+        awaitLive(0);
+        return deadline;
+    }
+
+    private void awaitLive(long leases) {
+        await().atMost(Duration.ofSeconds(30)).until(() -> client.read("live").join() == leases);
+    }
+
+    /** A node that had lost the time would store another deadline for the new lease. */
+    private void assertAllNodesAreAt(long passed, long distant) {
+        assertThat(client.read("ended").join()).isGreaterThanOrEqualTo(passed);
+        for (long id = 1; id <= 3; id++) {
+            assertThat(cluster.inspect(id, RocksStateMachine::nextDeadline)).isEqualTo(distant);
+        }
+        long next = client.propose(HOUR / 2).join();
+        assertThat(next).isGreaterThanOrEqualTo(passed + HOUR / 2);
+        for (long id = 1; id <= 3; id++) {
+            assertThat(cluster.inspect(id, RocksStateMachine::nextDeadline)).isEqualTo(next);
+        }
+    }
+
+    private static CompletableFuture<Long> watch(RaftNode node, String query, long known) {
+        return node.awaitChange(query.getBytes(UTF_8), Codec.int64().encode(known), Duration.ofMinutes(1))
+                .thenApply(Codec.int64()::decode);
+    }
+}
