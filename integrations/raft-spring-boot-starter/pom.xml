@@ -31,6 +31,11 @@
       <artifactId>raft-micrometer</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.balsa</groupId>
+      <artifactId>raft-coordination</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter</artifactId>
       <version>${spring-boot.version}</version>

@@ -1,13 +1,15 @@
 package io.balsa.raft.spring;
 
 import io.balsa.raft.LeadershipListener;
+import io.balsa.raft.RaftHost;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.storage.Storage;
 import java.util.ArrayList;
 import java.util.List;
 import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.core.env.Environment;
 
-/** Refuses the properties and beans of a node that a host would ignore, and the reverse. Creates no bean. */
+/** Refuses the properties and beans that the chosen node, host or coordination would ignore. Creates no bean. */
 final class Contradictions {
 
     private final ListableBeanFactory beans;
@@ -51,10 +53,36 @@ final class Contradictions {
                 + " a single node cannot use:");
     }
 
+    static void checkCoordinationNode(Environment environment, ListableBeanFactory beans) {
+        Contradictions check = new Contradictions(beans);
+        if (CoordinationCondition.isRemote(environment)) {
+            check.found.add("balsa.client.coordination: the starter provides one Coordinator, so set only one");
+        }
+        check.refuseBeans(StateMachine.class, "a node has one; use balsa.client.coordination beside your own node");
+        if (HostConfiguration.isActive(beans)) {
+            check.refuseBeans(
+                    RaftHost.GroupSetup.class,
+                    "give one group a CoordinationStateMachine, and use balsa.client.coordination");
+        }
+        if (beans.getBeanNamesForType(RaftNodeAutoConfiguration.class, false, false).length == 0) {
+            check.found.add("a RaftNode bean of your own: declare a Coordinator bean for it too");
+        }
+        check.failIfAny("balsa.node.coordination makes the starter's node run coordination, which cannot use:");
+    }
+
+    static void checkClient(RaftProperties.Client client) {
+        if (!client.coordination() && (client.coordinationGroup() != null || client.maxClockDrift() != null)) {
+            throw new IllegalArgumentException("balsa.client.coordination-group and balsa.client.max-clock-drift"
+                    + " have no effect without balsa.client.coordination=true");
+        }
+    }
+
     /** Only singletons count: a {@code GroupSetup} may ask for a prototype for each replica. */
     private void refuseBeans(Class<?> type, String remedy) {
         for (String name : beans.getBeanNamesForType(type, false, false)) {
-            found.add("the " + type.getSimpleName() + " bean '" + name + "': " + remedy);
+            if (!name.equals(CoordinatorConfiguration.STATE_MACHINE)) {
+                found.add("the " + type.getSimpleName() + " bean '" + name + "': " + remedy);
+            }
         }
     }
 

@@ -11,7 +11,7 @@ import org.springframework.context.SmartLifecycle;
 /** Starts the node or host before web servers, schedulers and message listeners, and closes it after they have stopped. */
 final class NodeLifecycle implements SmartLifecycle, ApplicationListener<ApplicationReadyEvent> {
 
-    private static final int PHASE = -1000;
+    static final int PHASE = -1000;
 
     private final Runnable start;
     private final Runnable close;

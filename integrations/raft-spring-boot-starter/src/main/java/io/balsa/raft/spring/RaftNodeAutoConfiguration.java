@@ -101,7 +101,10 @@ public final class RaftNodeAutoConfiguration {
         SnapshotConfig.Builder snapshots =
                 settings.apply("balsa.snapshots", properties.snapshots(), SnapshotConfig.builder());
         // Spring applications are usually stopped for a deployment, which should not cost an election.
-        RaftConfig.Builder builder = RaftConfig.builder().transferOnClose(true).snapshots(snapshots.build());
+        RaftConfig.Builder builder = RaftConfig.builder()
+                .transferOnClose(true)
+                .forwardProposals(node.coordination())
+                .snapshots(snapshots.build());
         return settings.apply("balsa.config", properties.config(), builder).build();
     }
 

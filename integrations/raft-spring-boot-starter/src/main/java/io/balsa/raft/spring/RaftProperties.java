@@ -46,6 +46,7 @@ record RaftProperties(
      * @param addressOverrides Peer addresses to use instead of the replicated ones, by id.
      * @param join Whether to wait to be added to the members' cluster instead of bootstrapping.
      * @param rebuildState Whether to rebuild a durable state machine at this start.
+     * @param coordination Whether this node runs coordination, and provides a Coordinator.
      */
     record Node(
             @Nullable Long id,
@@ -54,11 +55,12 @@ record RaftProperties(
             @DefaultValue Map<Long, String> learners,
             @DefaultValue Map<Long, String> addressOverrides,
             boolean join,
-            boolean rebuildState) {
+            boolean rebuildState,
+            boolean coordination) {
 
         Node completedBy(Variables variables) {
             Map<Long, String> overrides = variables.complete("balsa.node.address-overrides", addressOverrides);
-            return new Node(id, data, members, learners, overrides, join, rebuildState);
+            return new Node(id, data, members, learners, overrides, join, rebuildState, coordination);
         }
 
         @Nullable
@@ -135,13 +137,19 @@ record RaftProperties(
      * @param sslBundle SSL bundle with the endpoints' CA and, optionally, a client certificate.
      * @param timeout Deadline of a request, including retries.
      * @param plaintext Whether to send the token to other machines without TLS.
+     * @param coordination Whether to provide a Coordinator on the remote cluster.
+     * @param coordinationGroup Group that runs coordination. Defaults to 0.
+     * @param maxClockDrift Maximum relative drift between the Coordinator's clock and the servers'. Defaults to 0.1.
      */
     record Client(
             @DefaultValue List<String> seeds,
             @Nullable String token,
             @Nullable String sslBundle,
             @Nullable String timeout,
-            boolean plaintext) {
+            boolean plaintext,
+            boolean coordination,
+            @Nullable Integer coordinationGroup,
+            @Nullable Double maxClockDrift) {
 
         /** Spring has already split the list at its commas. */
         List<String> seedList() {

@@ -31,6 +31,7 @@ public final class RaftRemoteAutoConfiguration {
     private final ObjectProvider<SslBundles> bundles;
 
     RaftRemoteAutoConfiguration(RaftProperties properties, ObjectProvider<SslBundles> bundles) {
+        Contradictions.checkClient(properties.client());
         this.properties = properties;
         this.bundles = bundles;
     }

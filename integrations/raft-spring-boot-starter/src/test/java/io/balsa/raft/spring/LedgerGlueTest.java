@@ -40,10 +40,11 @@ class LedgerGlueTest {
     }
 
     @Test
-    @DisplayName("contains the Java code that the guide shows, apart from the host's, which a test runs")
+    @DisplayName("contains the Java code that the guide shows, apart from what other tests run")
     void guideQuotesIt() throws IOException {
         String source = Files.readString(BUSINESS_LOGIC.resolveSibling("Ledger.java"))
-                + Files.readString(Path.of("src/test/java/io/balsa/raft/spring/HostClusterTest.java"));
+                + Files.readString(Path.of("src/test/java/io/balsa/raft/spring/HostClusterTest.java"))
+                + Files.readString(Path.of("src/test/java/io/balsa/raft/spring/CoordinationStarterTest.java"));
         String guide = Files.readString(Path.of("..", "..", "docs", "spring-boot.md"));
 
         assertThat(JAVA_BLOCK.matcher(guide).results())
