@@ -97,6 +97,7 @@ final class LogJson {
         json.put("kind", entry.kind().name().toLowerCase(Locale.ROOT));
         json.put("bytes", entry.data().length);
         json.put("dataBase64", Base64.getEncoder().encodeToString(entry.data()));
+        LogText.elapsedMillis(entry).ifPresent(millis -> json.put("elapsedMillis", millis));
         return json;
     }
 }

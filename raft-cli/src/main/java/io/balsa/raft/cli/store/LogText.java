@@ -2,7 +2,9 @@ package io.balsa.raft.cli.store;
 
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeIdentity;
+import io.balsa.raft.runtime.state.TimeEntry;
 import io.balsa.raft.storage.EntryKind;
+import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.LogEntry;
 import io.balsa.raft.storage.file.StoreReport;
 import java.util.ArrayList;
@@ -10,6 +12,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
+import java.util.OptionalLong;
 
 /** Text output of {@code balsa log}. */
 final class LogText {
@@ -75,6 +78,14 @@ final class LogText {
                 + shown(entry);
     }
 
+    /** What the entry adds to the log time, if it is a time entry. */
+    static OptionalLong elapsedMillis(LogEntry entry) {
+        EntryRun run = EntryRun.of(entry);
+        return TimeEntry.isAt(run, entry.index())
+                ? OptionalLong.of(TimeEntry.elapsedMillis(run, entry.index()))
+                : OptionalLong.empty();
+    }
+
     private static String shown(LogEntry entry) {
         byte[] data = entry.data();
         if (entry.kind() == EntryKind.MEMBERSHIP) {
@@ -84,6 +95,10 @@ final class LogText {
                 return HexFormat.of()
                         .formatHex(data, 0, Math.min(data.length, SHOWN_BYTES)); // nobody's doing but a bug's
             }
+        }
+        OptionalLong elapsed = elapsedMillis(entry);
+        if (elapsed.isPresent()) {
+            return "log time +" + elapsed.getAsLong() + " ms";
         }
         byte[] head = Arrays.copyOf(data, Math.min(data.length, SHOWN_BYTES));
         StringBuilder text = new StringBuilder();

@@ -9,6 +9,7 @@ import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.remote.admin.json.StrictJson;
+import io.balsa.raft.runtime.state.TimeEntry;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.HardState;
@@ -143,6 +144,26 @@ class LogCommandTest {
         assertThat(json().path("dataBase64").asString()).isEqualTo("b25l");
         assertThat(log("dump --data DIR/store --from 9")).isZero();
         assertThat(err.toString()).contains("none of these entries, only 1 to 3");
+    }
+
+    @Test
+    @DisplayName("dump shows what a time entry adds, but not for a command with the same bytes")
+    void dumpsTimeEntries() {
+        FileStorage storage = FileStorage.on(new NioDisk(directory.resolve("timed")));
+        storage.open(new NodeIdentity("orders", NodeId.of(1), 7), FOUNDING);
+        storage.writeHardState(new HardState(2, Optional.of(NodeId.of(1))));
+        storage.append(EntryRun.of(1, 2, EntryKind.SESSION, List.of(TimeEntry.encode(250))));
+        storage.append(EntryRun.of(2, 2, EntryKind.COMMAND, List.of(TimeEntry.encode(250))));
+        storage.sync();
+        storage.close();
+
+        assertThat(log("dump --data DIR/timed")).isZero();
+        assertThat(out.toString())
+                .startsWith("1  term 2  session  9 bytes  log time +250 ms")
+                .containsOnlyOnce("log time");
+        out.getBuffer().setLength(0);
+        assertThat(log("dump --data DIR/timed --to 1 --json")).isZero();
+        assertThat(json().path("elapsedMillis").asLong()).isEqualTo(250);
     }
 
     @Test
