@@ -35,6 +35,7 @@ final class MixedCluster implements AutoCloseable {
     private final List<Program> clients = new ArrayList<>();
     private final List<Integer> groups = new ArrayList<>();
     private final AdminClient admin;
+    private List<String> tolerated = List.of();
 
     MixedCluster(Server.Kind kind, int size, Path directory) throws IOException {
         this.kind = kind;
@@ -48,7 +49,7 @@ final class MixedCluster implements AutoCloseable {
     /** Starts all servers, with one group of each database on hosts, and a client of each of {@code clientBuilds}. */
     void bootstrap(Build build, List<Build> clientBuilds) throws IOException {
         for (int id = 1; id <= peers.size(); id++) {
-            launch(id, build);
+            launch(id, build, Server.class);
         }
         for (Build client : clientBuilds) {
             List<String> arguments = List.of(client.name(), endpoint(1).toString());
@@ -73,17 +74,22 @@ final class MixedCluster implements AutoCloseable {
     }
 
     void start(int id, Build build) throws IOException {
-        launch(id, build).awaitOk();
+        start(id, build, Server.class);
     }
 
-    private Program launch(int id, Build build) throws IOException {
+    /** Starts a program that takes the arguments of {@link Server}. */
+    void start(int id, Build build, Class<?> main) throws IOException {
+        launch(id, build, main).awaitOk();
+    }
+
+    private Program launch(int id, Build build, Class<?> main) throws IOException {
         List<String> arguments = new ArrayList<>(List.of(
                 kind.name(),
                 Integer.toString(id),
                 data(id).toString(),
                 endpoint(id).toString()));
         peers.forEach(peer -> arguments.add(peer.toString()));
-        Program server = new Program(build, data(id), Server.class, arguments);
+        Program server = new Program(build, data(id), main, arguments);
         servers.put(id, server);
         return server;
     }
@@ -129,10 +135,26 @@ final class MixedCluster implements AutoCloseable {
                 eventually(() -> {
                     JsonNode health = admin.group(group).health(endpoint(server));
                     assertThat(health.path("appliedIndex").asLong()).isGreaterThanOrEqualTo(committed);
-                    assertThat(health.path("problems")).as("%s", health).isEmpty();
+                    assertThat(tolerated).as("%s", health).containsAll(kindsOfProblems(health));
                 });
             }
         }
+    }
+
+    /** Sets the kinds of health problems that {@link #lead} accepts. */
+    void tolerate(String... kinds) {
+        tolerated = List.of(kinds);
+    }
+
+    List<String> problems(int id, int group) {
+        return kindsOfProblems(admin.group(group).health(endpoint(id)));
+    }
+
+    private static List<String> kindsOfProblems(JsonNode health) {
+        return health.path("problems")
+                .valueStream()
+                .map(problem -> problem.required("kind").asString())
+                .toList();
     }
 
     /** Takes a snapshot of each group on every running server, and returns the lowest indexes by group. */

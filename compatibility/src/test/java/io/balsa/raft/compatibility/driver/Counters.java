@@ -36,22 +36,40 @@ import org.rocksdb.RocksDBException;
  */
 final class Counters {
 
+    /** What a version of the application adds to the counters. The first adds nothing. */
+    interface Version {
+
+        Version FIRST = new Version() {};
+
+        default StateMachine inMemory(StateMachine counters, ToLongFunction<String> reader) {
+            return counters;
+        }
+
+        default SqliteCommands inSqlite(SqliteCommands counters) {
+            return counters;
+        }
+
+        default RocksCommands inRocks(RocksCommands counters) {
+            return counters;
+        }
+    }
+
     private final AtomicLong applied = new AtomicLong();
     private final StateMachine machine;
     private final ToLongFunction<String> reader;
 
-    Counters(Database database, Path path) {
+    Counters(Database database, Path path, Version version) {
         if (database == Database.SQLITE) {
-            SqliteStateMachine sqlite = new SqliteStateMachine(path, new InSqlite());
+            SqliteStateMachine sqlite = new SqliteStateMachine(path, version.inSqlite(new InSqlite()));
             machine = sqlite;
             reader = name -> sqlite.query(connection -> select(connection, name));
         } else if (database == Database.ROCKSDB) {
-            RocksStateMachine rocks = new RocksStateMachine(path, new InRocks());
+            RocksStateMachine rocks = new RocksStateMachine(path, version.inRocks(new InRocks()));
             machine = rocks;
             reader = name -> rocks.query(view -> get(view, name.getBytes(UTF_8)));
         } else {
             InMemory memory = new InMemory();
-            machine = memory;
+            machine = version.inMemory(memory, memory::get);
             reader = memory::get;
         }
     }
@@ -96,13 +114,13 @@ final class Counters {
         }
     }
 
-    private static long get(RocksView view, byte[] name) throws RocksDBException {
+    static long get(RocksView view, byte[] name) throws RocksDBException {
         return view.get(name)
                 .map(value -> Long.parseLong(new String(value, UTF_8)))
                 .orElse(0L);
     }
 
-    private static long select(Connection connection, String name) throws SQLException {
+    static long select(Connection connection, String name) throws SQLException {
         try (PreparedStatement select = connection.prepareStatement("SELECT value FROM counters WHERE name = ?")) {
             select.setString(1, name);
             try (ResultSet rows = select.executeQuery()) {

@@ -62,6 +62,7 @@ public final class Server implements AutoCloseable {
 
     private final Map<Integer, Counters> counters = new ConcurrentHashMap<>();
     private final Kind kind;
+    private final Counters.Version version;
     private final Path directory;
     private final HttpTransport transport;
     private RaftNode node;
@@ -70,7 +71,12 @@ public final class Server implements AutoCloseable {
 
     /** Starts member {@code id} of {@code peers}, whose ids count from 1. */
     public Server(Kind kind, int id, Path directory, URI client, List<URI> peers) {
+        this(kind, Counters.Version.FIRST, id, directory, client, peers);
+    }
+
+    private Server(Kind kind, Counters.Version version, int id, Path directory, URI client, List<URI> peers) {
         this.kind = kind;
+        this.version = version;
         this.directory = directory;
         transport = HttpTransport.builder()
                 .listen(peers.get(id - 1).getAuthority())
@@ -81,9 +87,14 @@ public final class Server implements AutoCloseable {
 
     /** Takes the constructor's arguments. SIGTERM closes the server, and the end of standard input kills it. */
     public static void main(String[] args) throws IOException {
+        run(args, Counters.Version.FIRST);
+    }
+
+    static void run(String[] args, Counters.Version version) throws IOException {
         List<URI> addresses = Stream.of(args).skip(3).map(URI::create).toList();
         Server server = new Server(
                 Kind.valueOf(args[0]),
+                version,
                 Integer.parseInt(args[1]),
                 Path.of(args[2]),
                 addresses.get(0),
@@ -132,7 +143,7 @@ public final class Server implements AutoCloseable {
     }
 
     private StateMachine stateMachine(int group) {
-        Counters created = new Counters(kind.database(group), directory.resolve("database-" + group));
+        Counters created = new Counters(kind.database(group), directory.resolve("database-" + group), version);
         counters.put(group, created);
         return created.machine();
     }
