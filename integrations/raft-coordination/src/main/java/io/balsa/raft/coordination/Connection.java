@@ -139,11 +139,11 @@ final class Connection {
     }
 
     /** A copy of an internal future for the application. Completing the copy does not affect the original. */
-    CompletableFuture<Void> publish(CompletableFuture<Void> internal) {
+    <T> CompletableFuture<T> publish(CompletableFuture<T> internal) {
         if (internal.isDone()) {
             return Futures.map(internal, value -> value);
         }
-        CompletableFuture<Void> copy = new CompletableFuture<>();
+        CompletableFuture<T> copy = new CompletableFuture<>();
         Futures.whenDone(internal, (value, failure) -> dispatch(() -> complete(copy, value, failure, none -> {})));
         return copy;
     }

@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Lease implements AutoCloseable {
 
+    private record Renewal(long sentNanos, CompletableFuture<Reply> reply) {}
+
     private static final int RENEWALS_PER_TIME_TO_LIVE = 3;
     private static final int MAX_RENEWALS_IN_FLIGHT = 3;
     private static final int RETRIES_PER_PERIOD = 8;
@@ -39,7 +41,7 @@ public final class Lease implements AutoCloseable {
     private final Serial serial = new Serial();
 
     // Used only by tasks of the serial executor:
-    private final Deque<CompletableFuture<Reply>> renewals = new ArrayDeque<>(MAX_RENEWALS_IN_FLIGHT);
+    private final Deque<Renewal> renewals = new ArrayDeque<>(MAX_RENEWALS_IN_FLIGHT);
     private final Set<LockRequest> requests = new LinkedHashSet<>();
     private Environment.Timer renewalTimer = Environment.Timer.NONE;
     private Environment.Timer expiryTimer = Environment.Timer.NONE;
@@ -152,25 +154,24 @@ public final class Lease implements AutoCloseable {
         }
         scheduleRenewal(periodNanos);
         if (renewals.size() == MAX_RENEWALS_IN_FLIGHT) {
-            renewals.removeFirst().cancel(false);
+            renewals.removeFirst().reply().cancel(false);
         }
         long sentNanos = environment.nanoTime();
-        CompletableFuture<Reply> renewal = connection.proposeOnce(new Operation.Renew(id));
+        Renewal renewal = new Renewal(sentNanos, connection.proposeOnce(new Operation.Renew(id)));
         renewals.addLast(renewal);
         Futures.whenDone(
-                renewal,
-                (reply, failure) ->
-                        serial.execute(() -> onRenewal(renewal, sentNanos, failure == null ? reply : null)));
+                renewal.reply(),
+                (reply, failure) -> serial.execute(() -> onRenewal(renewal, failure == null ? reply : null)));
     }
 
-    private void onRenewal(CompletableFuture<Reply> renewal, long sentNanos, @Nullable Reply reply) {
+    private void onRenewal(Renewal renewal, @Nullable Reply reply) {
         if (!renewals.remove(renewal)) {
             return;
         }
         if (reply == null) {
             scheduleRenewal(Math.min(periodNanos / RETRIES_PER_PERIOD, MAX_RETRY_DELAY_NANOS));
         } else if (reply.status() == Status.OK) {
-            validity.extend(sentNanos);
+            validity.extend(renewal.sentNanos());
         } else {
             end();
         }
@@ -205,9 +206,9 @@ public final class Lease implements AutoCloseable {
         validity.end();
         renewalTimer.cancel();
         expiryTimer.cancel();
-        List<CompletableFuture<Reply>> abandoned = List.copyOf(renewals);
+        List<Renewal> abandoned = List.copyOf(renewals);
         renewals.clear();
-        abandoned.forEach(renewal -> renewal.cancel(false));
+        abandoned.forEach(renewal -> renewal.reply().cancel(false));
         List.copyOf(requests).forEach(LockRequest::onLeaseEnded);
         requests.clear();
         if (!isRevoking.get()) {

@@ -21,6 +21,7 @@ final class LockRequest {
     private final CompletableFuture<Void> left = new CompletableFuture<>();
 
     private long number;
+    private long exchangeCount;
     private CompletableFuture<?> exchange = CompletableFuture.completedFuture(null);
 
     private LockRequest(Lease lease, String name, String value) {
@@ -77,10 +78,11 @@ final class LockRequest {
     /** Makes this the current exchange. Its outcome is ignored once another has replaced it. */
     private void await(CompletableFuture<Reply> next, Consumer<Reply> onReply) {
         exchange = next;
+        long own = ++exchangeCount;
         Futures.whenDone(
                 next,
                 (reply, failure) -> lease.serial().execute(() -> {
-                    if (!next.equals(exchange) || left.isDone()) {
+                    if (own != exchangeCount || left.isDone()) {
                         return;
                     }
                     if (failure == null) {

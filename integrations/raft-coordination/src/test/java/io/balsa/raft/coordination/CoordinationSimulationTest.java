@@ -79,8 +79,8 @@ class CoordinationSimulationTest {
 
     /** The built-in clients send commands in any order, on leases, keys and locks of their own. */
     private static Operation anyOperation(RandomGenerator random) {
-        long lease = 1 + random.nextInt(3);
-        long number = 1 + random.nextInt(20);
+        long lease = 1L + random.nextInt(3);
+        long number = 1L + random.nextInt(20);
         String name = "other/" + random.nextInt(3);
         List<Operation> choices = List.of(
                 new Operation.Grant(lease, 500 + random.nextInt(1000)),
