@@ -16,7 +16,7 @@ import java.util.Optional;
  *
  * @param routes the addresses to dial, from host 1 on
  */
-record RoutedTransport(Transport http, List<String> routes) implements Transport {
+public record RoutedTransport(Transport http, List<String> routes) implements Transport {
 
     @Override
     public void members(Collection<Member> peers) {

@@ -1,0 +1,15 @@
+package io.balsa.raft.examples.coordination;
+
+/** Guards a resource against the former holders of its lock. */
+final class Fence {
+    private long highestToken;
+
+    synchronized boolean write(long token, Runnable change) {
+        if (token < highestToken) {
+            return false;
+        }
+        highestToken = token;
+        change.run();
+        return true;
+    }
+}
