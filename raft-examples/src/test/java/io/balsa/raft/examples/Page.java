@@ -24,16 +24,6 @@ public final class Page {
         return new Page(read(Path.of("..", "docs", name)));
     }
 
-    /** The part above a second-level heading. */
-    public Page before(String heading) {
-        return new Page(text.substring(0, text.indexOf("\n## " + heading + "\n")));
-    }
-
-    /** The part from a second-level heading to the end. */
-    public Page from(String heading) {
-        return new Page(text.substring(before(heading).text.length()));
-    }
-
     /** Its blocks of Java, in their order, each as {@link #words}. */
     public List<String> code() {
         return CODE.matcher(text)
@@ -53,15 +43,9 @@ public final class Page {
                 Path.of("src", tree, "java", "io", "balsa", "raft", "examples").resolve(file));
     }
 
-    /** What stands between two marks in a source. */
-    public static String between(String source, String begin, String end) {
-        int from = source.indexOf(begin) + begin.length();
-        return source.substring(from, source.indexOf(end, from));
-    }
-
-    /** Code without its package, its marks for pages, and the way it is folded. */
+    /** Code without its package and the way it is folded. */
     public static String words(String code) {
-        return code.replaceAll("(?m)^package .*;$|^ *// recipes: .*$", "").replaceAll("\\s+", "");
+        return code.replaceAll("(?m)^package .*;$", "").replaceAll("\\s+", "");
     }
 
     private static String read(Path file) {

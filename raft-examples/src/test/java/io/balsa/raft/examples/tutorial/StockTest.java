@@ -10,7 +10,7 @@ import io.balsa.raft.testkit.junit.RaftCluster;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Runs the tutorial's JUnit test and the recipe for a leader's job. */
+/** Runs the tutorial's JUnit test and its job for the leader. */
 class StockTest {
 
     @RegisterExtension

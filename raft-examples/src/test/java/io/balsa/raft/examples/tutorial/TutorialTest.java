@@ -39,15 +39,8 @@ class TutorialTest {
                         block -> assertThat(block).isEqualTo(source("main", "StockServer")),
                         block -> assertThat(block).isEqualTo(source("main", "StockClient")),
                         block -> assertThat(source("test", "StockTest")).contains(block),
+                        block -> assertThat(source("test", "StockTest")).contains(block),
                         block -> assertThat(block).isEqualTo(source("test", "StockSimulation")));
-    }
-
-    @Test
-    @DisplayName("supplies the compiled code of the recipe for a leader's job")
-    void suppliesTheLeadersJob() {
-        Page recipe = Page.read("recipes.md").from("Run a job on the leader only");
-
-        assertThat(recipe.code()).singleElement().matches(source("test", "StockTest")::contains);
     }
 
     private static String source(String tree, String name) {
