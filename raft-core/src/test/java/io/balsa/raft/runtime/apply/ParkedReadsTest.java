@@ -207,7 +207,7 @@ class ParkedReadsTest {
     @Test
     @DisplayName("take a tenth of the time, in turns, while every command is applied at once")
     void rationed() {
-        IntStream.range(0, 400).forEach(i -> parked("k" + i));
+        IntStream.range(0, 400).forEach(i -> assertThat(parked("k" + i)).isNotDone());
         evaluated.clear();
         queryNanos = MILLISECOND / 20;
         long start = nowNanos;
@@ -233,7 +233,8 @@ class ParkedReadsTest {
         write("a", "1");
 
         for (int i = 0; i < 5; i++) {
-            List.of("x", "y").forEach(key -> watch(key + evaluated.size(), "old"));
+            var unused = watch("x" + i, "old");
+            var unusedToo = watch("y" + i, "old");
             work();
             sleepUntilDeadline();
         }
@@ -289,7 +290,7 @@ class ParkedReadsTest {
     @Test
     @DisplayName("leave half of the slots to reads")
     void half() {
-        IntStream.range(0, 500).forEach(i -> watch("a", "0"));
+        IntStream.range(0, 500).forEach(i -> assertThat(watch("a", "0")).isNotDone());
 
         assertThatThrownBy(() -> watch("a", "0")).hasMessageContaining("the limit is 500, half of maxPendingReads");
         IntStream.range(0, 500).forEach(i -> assertThat(readSlots.tryAcquire()).isPresent());
