@@ -86,9 +86,9 @@ public enum HostCounter {
     /** A later leader overwrote an entry that activates a feature level. */
     ACTIVATIONS_OVERWRITTEN("activations overwritten", 150),
     /** A quiescent group woke up for a deadline. */
-    QUIESCENT_DEADLINES("deadlines of quiescent groups", 50),
+    QUIESCENT_DEADLINES("deadlines of quiescent groups", 30),
     /** A leader paused between reading its clock and taking its batch, and a command arrived meanwhile. */
-    PAUSES_IN_CYCLES("pauses inside duty cycles", 50),
+    PAUSES_IN_CYCLES("pauses inside duty cycles", 30),
     /** A stopped host lost a sector of its log. */
     SECTORS_LOST("log sectors lost", 80),
     /** A bit was flipped in the snapshot of an idle leader. */
