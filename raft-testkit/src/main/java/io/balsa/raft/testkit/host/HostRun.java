@@ -69,8 +69,11 @@ public final class HostRun {
     private void runEpisodes() {
         List<Episode> choices = new ArrayList<>(ServerEpisodes.all(cluster));
         choices.addAll(ClientEpisodes.all(cluster));
-        choices.addAll(GroupTimers.episodes(cluster));
+        List<Episode> timed = GroupTimers.episodes(cluster);
         for (; episodes < EPISODES; episodes++) {
+            if (!timed.isEmpty() && cluster.draws.chance(0.2)) { // in addition, so that the others are no rarer
+                runEpisode(cluster.pick(timed), 0.2);
+            }
             runEpisode(cluster.pick(choices), episodes == EPISODES - 1 ? 1 : 0.2);
         }
         if (Draws.stream(cluster.plan.seed(), "watches").chance(0.3)) {
