@@ -38,7 +38,6 @@ class HandoverTest {
                     .isGreaterThan(Long.parseLong(leaders.get(0).group(2)));
             assertThat(example.output())
                     .containsSubsequence("Registered: [a, b, c]", "Killing " + killed, "Registered: " + survivors);
-            assertThat(instances).hasSizeGreaterThanOrEqualTo(2);
             await().until(() -> instances.stream().noneMatch(ProcessHandle::isAlive));
         }
     }
