@@ -17,7 +17,7 @@ import tools.jackson.databind.json.JsonMapper;
 final class CoordinationTest {
 
     private static final String SMALL = "coordination --rounds 1 --tries 1 --prewarm 0 --warmup 0.1 --seconds 1"
-            + " --contenders 2 --watches 50 --concurrency 8 --watch-seconds 1 --leases 200 --lease-time 5s --trials 1";
+            + " --contenders 2 --watches 50 --concurrency 8 --leases 200 --lease-time 5s --trials 1";
 
     @Test
     @DisplayName("measures all its parts on real processes")

@@ -10,7 +10,6 @@ import io.balsa.raft.benchmarks.report.Setting;
 import io.balsa.raft.benchmarks.report.WarmUp;
 import io.balsa.raft.benchmarks.support.Labels;
 import io.balsa.raft.benchmarks.support.Numbers;
-import io.balsa.raft.benchmarks.support.Seconds;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -105,19 +104,13 @@ public final class CoordinationCommand implements Callable<Integer> {
     @Option(names = "--concurrency", converter = Numbers.Positive.class, description = "Watched writes outstanding.")
     private int concurrency = 1024;
 
-    @Option(
-            names = "--watch-seconds",
-            converter = Seconds.Positive.class,
-            description = "Measured seconds per round of watched writes. A watch renews every 3 seconds.")
-    private double watchSeconds = 3;
-
     @Option(names = "--leases", converter = Numbers.Positive.class, description = "Leases that expire together.")
     private int leases = 100_000;
 
     @Option(
             names = "--lease-time",
             paramLabel = "TIME",
-            description = "From the first lease to the common deadline. Granting all must take under a third of it.")
+            description = "From the first lease to the common deadline. It doubles after a failed try.")
     private Duration leaseTime = Duration.ofSeconds(15);
 
     @Option(names = "--trials", converter = Numbers.Positive.class, description = "Number of mass expiries.")
@@ -141,9 +134,7 @@ public final class CoordinationCommand implements Callable<Integer> {
             Clients remote = remoteClients(workplace, cluster);
             Clients embedded = new Clients(EMBEDDED, cluster, Optional.empty());
             Map<String, Object> facts = processes.state(
-                    cluster,
-                    times + "; rounds of watched writes take " + Seconds.format(watchSeconds) + ", and leases have "
-                            + trials + " trials");
+                    cluster, times + (parts.contains(Part.LEASES) ? "; " + trials + " trials of leases" : ""));
             try {
                 measureLocksAndNotifications(workplace, List.of(remote, embedded));
                 if (parts.contains(Part.WATCHES)) {
@@ -217,8 +208,7 @@ public final class CoordinationCommand implements Callable<Integer> {
             for (LoadOrder order : part.getValue()) {
                 times.run(rounds, order.setting(), order.operation(), baseline, round -> {
                     for (Clients clients : subjects) {
-                        rounds.add(
-                                round, clients.label(), order.setting(), () -> turn(clients, order, times.seconds()));
+                        rounds.add(round, clients.label(), order.setting(), () -> turn(clients, order));
                     }
                 });
             }
@@ -240,9 +230,8 @@ public final class CoordinationCommand implements Callable<Integer> {
         cluster.awaitIdle();
     }
 
-    private Map<String, Double> turn(Clients clients, LoadOrder order, double seconds)
-            throws IOException, InterruptedException {
-        Map<String, Double> values = clients.measure(order, times.warmupSeconds(), seconds);
+    private Map<String, Double> turn(Clients clients, LoadOrder order) throws IOException, InterruptedException {
+        Map<String, Double> values = clients.measure(order, times.warmupSeconds(), times.seconds());
         clients.cluster().awaitIdle();
         return values;
     }
@@ -277,7 +266,7 @@ public final class CoordinationCommand implements Callable<Integer> {
     }
 
     private Map<String, Double> watchedTurn(Clients clients, LoadOrder order) throws IOException, InterruptedException {
-        Map<String, Double> values = turn(clients, order, watchSeconds);
+        Map<String, Double> values = turn(clients, order);
         Watches.Result seen = Watches.Result.ofLine(clients.process().ask("watch-result"));
         values.put("answers/s", seen.answersPerSecond());
         values.put("catch-up ms", seen.catchUpMillis());
@@ -293,8 +282,7 @@ public final class CoordinationCommand implements Callable<Integer> {
         long termBefore = term(cluster);
         for (int trial = 1; trial <= trials; trial++) {
             rounds.add(trial, cluster.label(), setting, () -> {
-                String line = cluster.awaitLeader().ask("expire " + leases + " " + leaseTime);
-                MassExpiry.Result result = MassExpiry.Result.ofLine(line);
+                MassExpiry.Result result = expire(cluster);
                 slowestWrites.accept(result.slowestWriteMillis());
                 return result.values();
             });
@@ -313,6 +301,15 @@ public final class CoordinationCommand implements Callable<Integer> {
             System.err.println("the term rose from " + termBefore + " to " + termAfter + " while leases expired");
         }
         return termAfter - termBefore;
+    }
+
+    private MassExpiry.Result expire(ProcessGroup cluster) throws IOException, InterruptedException {
+        try {
+            return MassExpiry.Result.ofLine(cluster.awaitLeader().ask("expire " + leases + " " + leaseTime));
+        } catch (IllegalStateException e) {
+            leaseTime = leaseTime.multipliedBy(2);
+            throw e;
+        }
     }
 
     private static long term(ProcessGroup cluster) throws IOException {

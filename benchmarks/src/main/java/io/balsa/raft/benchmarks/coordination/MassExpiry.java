@@ -16,17 +16,21 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Grants leases that share one deadline, each with a key, and disconnects their holder. Another client writes at a fixed rate while
+ * Grants leases that share one deadline, each with a key, and disconnects their holders. Another client writes at a fixed rate while
  * they expire.
  */
 public final class MassExpiry {
 
     private static final String PREFIX = "leased/";
     private static final int WRITES_PER_SECOND = 1000;
+    private static final int LEASES_PER_HOLDER = 1000;
     private static final int SAMPLES = 100;
     private static final long POLL_MILLIS = 5;
     private static final long LEAD_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
     private static final long CALM_MILLIS = 1000;
+
+    /** Leaves time to start the writes. */
+    private static final long MIN_TIME_TO_LIVE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     /** A lease renews itself after a third of its time to live, which would move its deadline. */
     private static final double GRANTING_SHARE = 0.3;
@@ -76,7 +80,10 @@ public final class MassExpiry {
     public Result run() throws InterruptedException {
         long start = System.nanoTime();
         long deadline = start + leaseNanos;
-        double grantingMillis = grant(start, deadline);
+        for (int first = 0; first < leases; first += LEASES_PER_HOLDER) {
+            grant(first, Math.min(LEASES_PER_HOLDER, leases - first), deadline);
+        }
+        double grantingMillis = (System.nanoTime() - start) / 1e6;
         try (Coordinator observer = Coordinator.of(node)) {
             Load writes = LoadKind.OPEN.create(WRITES_PER_SECOND, () -> observer.put("other", Values.numbered(0)));
             sleepUntil(deadline - LEAD_NANOS - TimeUnit.MILLISECONDS.toNanos(CALM_MILLIS));
@@ -94,27 +101,30 @@ public final class MassExpiry {
         }
     }
 
-    /** Returns the milliseconds that it took. */
-    private double grant(long start, long deadline) {
+    /** Grants these leases to one holder, which then dies. */
+    private void grant(int first, int count, long deadline) {
+        long start = System.nanoTime();
         CuttableChannel channel = new CuttableChannel();
-        try (Coordinator holder = Coordinator.of(channel)) {
+        try (Coordinator holder =
+                Coordinator.builder().callbackExecutor(Runnable::run).build(channel)) {
             try {
-                Futures.forEach(leases, number -> {
-                    checkInTime(start);
-                    return holder.lease(Duration.ofNanos(deadline - System.nanoTime()))
-                            .thenCompose(lease -> holder.put(PREFIX + number, "10.0.0.1:8080", lease));
-                });
-                checkInTime(start);
-                return (System.nanoTime() - start) / 1e6;
+                Futures.forEach(count, i -> grantOne(holder, PREFIX + (first + i), deadline));
             } finally {
                 channel.cut = true; // or closing would revoke the leases
             }
+            checkInTime(System.nanoTime() - start < GRANTING_SHARE * (deadline - start));
         }
     }
 
-    private void checkInTime(long start) {
-        if (System.nanoTime() - start > GRANTING_SHARE * leaseNanos) {
-            throw new IllegalStateException("granting " + leases + " leases took too long; raise --lease-time");
+    private static CompletableFuture<?> grantOne(Coordinator holder, String key, long deadline) {
+        long leftNanos = deadline - System.nanoTime();
+        checkInTime(leftNanos > MIN_TIME_TO_LIVE_NANOS);
+        return holder.lease(Duration.ofNanos(leftNanos)).thenCompose(lease -> holder.put(key, "10.0.0.1:8080", lease));
+    }
+
+    private static void checkInTime(boolean inTime) {
+        if (!inTime) {
+            throw new IllegalStateException("granting the leases took too long; raise --lease-time");
         }
     }
 
