@@ -196,12 +196,15 @@ final class WatchSubscription<A> implements Flow.Subscription {
         after(FIRST_RETRY.multipliedBy(1L << Math.min(failures++, MAX_DOUBLINGS)), () -> busy = false);
     }
 
-    private static boolean isTransient(Throwable failure) {
+    private boolean isTransient(Throwable failure) {
         if (failure instanceof ProposalRefusedException refused) {
             return refused.reason().isRetryable();
         }
         if (failure instanceof RaftException) {
             return !(failure instanceof NodeStoppedException || failure instanceof StateDivergedException);
+        }
+        if (source.channel instanceof NodeChannel) { // a node fails with a RaftException, so this came from the query
+            return false;
         }
         return failure instanceof IOException
                 || failure instanceof UncheckedIOException

@@ -18,8 +18,12 @@ import io.balsa.raft.SnapshotConfig;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.runtime.request.Watch;
 import io.balsa.raft.runtime.request.Watchable;
+import io.balsa.raft.storage.MemoryStorage;
+import io.balsa.raft.transport.LocalNetwork;
 import io.balsa.raft.typed.Codec;
 import io.balsa.raft.typed.Protocol;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -86,6 +90,28 @@ class WatchesTest {
             }
         });
         return error;
+    }
+
+    @Test
+    @DisplayName("ends at once with the query's exception, even if that looks like a network failure")
+    void queryThrowsIo() throws Exception {
+        cluster = new LocalCluster(1);
+        UncheckedIOException thrown = new UncheckedIOException(new IOException("a stored document is malformed"));
+        try (LocalNetwork network = new LocalNetwork(1);
+                RaftNode node = RaftNode.builder()
+                        .cluster("documents")
+                        .id(1)
+                        .member(1, "one")
+                        .stateMachine(TEXT.stateMachine("", Codec.utf8(), (state, command) -> "", (state, query) -> {
+                            throw thrown;
+                        }))
+                        .storage(new MemoryStorage())
+                        .transport(network.transport())
+                        .build()) {
+            node.start();
+
+            assertThat(get(subscribe(node, "q", value -> {}))).isSameAs(thrown);
+        }
     }
 
     @Test
