@@ -35,6 +35,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -92,6 +93,42 @@ class WatchTest {
         assertThat(group.awaitChange(TOTAL, total(5), Duration.ofMillis(100)).get())
                 .isEqualTo(total(5));
         assertThat(Duration.ofNanos(System.nanoTime() - startNanos)).isGreaterThanOrEqualTo(Duration.ofMillis(100));
+    }
+
+    @Test
+    void aWatchKeepsItsPlaceWhileTheNodeRestsForLongerThanARequestLasts() throws Exception {
+        RaftEndpoint endpoint = own(RaftEndpoint.builder(node)
+                .queries((group, query) -> new CompletableFuture<byte[]>()
+                        .completeOnTimeout(total(5), 150, TimeUnit.MILLISECONDS)
+                        .join())
+                .start());
+        RemoteGroup group = own(builder(endpoint)
+                        .attemptTimeout(Duration.ofMillis(500))
+                        .timeout(Duration.ofSeconds(15))
+                        .build())
+                .group(0);
+        group.awaitChange(TOTAL, total(0), Duration.ZERO).get(); // the first slow evaluation incurs no long rest
+
+        var watch = group.awaitChange(TOTAL, total(0), Duration.ZERO);
+
+        assertThat(watch.get()).isEqualTo(total(5));
+    }
+
+    @Test
+    void aRequestEndsIfTheApplyThreadHangs() throws Exception {
+        WatchBatch.Condition condition = new WatchBatch.Condition(Batch.MAX_WAIT_MILLIS, Watch.digest(total(0)));
+        Batch batch = new Batch(Account.CLUSTER, 200, 0, List.of(READ));
+        Socket socket = send(endpoint(), new WatchBatch(1, List.of(), List.of(condition), batch).encode());
+        CompletableFuture<Boolean> released = new CompletableFuture<>();
+        resources.push(() -> released.complete(true));
+        assertThat(socket.getInputStream().read()).isNotNegative();
+
+        var hung = node.read(ReadPolicy.LOCAL, released::join);
+
+        assertThat(new String(socket.getInputStream().readAllBytes(), UTF_8)).contains("no result within");
+        released.complete(true);
+        assertThat(hung.get()).isTrue();
+        awaitWatches(0);
     }
 
     @Test

@@ -66,6 +66,11 @@ public final class Watch<T> extends ReadSlots.Slot<T> {
         }
     }
 
+    /** Whether the read index is applied, so that only the apply agent's pace delays the result. */
+    public boolean isTaken() {
+        return taken;
+    }
+
     /** Whether the linearizable read has succeeded and found the answer unchanged. */
     public boolean isParked() {
         return parked;

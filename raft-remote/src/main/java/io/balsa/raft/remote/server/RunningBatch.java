@@ -22,7 +22,7 @@ public final class RunningBatch implements AutoCloseable {
 
     private static final int PREPAID_BYTES = 128;
 
-    private record Read(int item, Future<?> future) {
+    record Read(int item, Future<?> future) {
         boolean isWaiting() {
             return !future.isDone() && !(future instanceof ReadSlots.Slot<?> slot && slot.hasStarted());
         }
@@ -108,6 +108,10 @@ public final class RunningBatch implements AutoCloseable {
 
     void track(int item, Future<?> read) {
         reads.add(new Read(item, read));
+    }
+
+    List<Read> pendingReads() {
+        return reads.stream().filter(read -> !read.future.isDone()).toList();
     }
 
     boolean hasPendingReads() {

@@ -63,6 +63,10 @@ public final class WatchDispatcher implements AutoCloseable {
         return dispatcher;
     }
 
+    Groups groups() {
+        return groups;
+    }
+
     /** Starts a request, which the caller must close. An {@link HttpProblem} means that no item was submitted. */
     public RunningBatch start(WatchBatch watches, Caller caller) {
         for (long replaced : watches.replaces()) {

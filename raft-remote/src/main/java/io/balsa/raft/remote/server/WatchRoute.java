@@ -39,6 +39,6 @@ public final class WatchRoute {
                 dispatcher.dispatcher(),
                 request,
                 watches.batch(),
-                new WatchStream(watches.batch(), running, arrivalNanos));
+                new WatchStream(dispatcher.groups(), watches.batch(), running, arrivalNanos));
     }
 }

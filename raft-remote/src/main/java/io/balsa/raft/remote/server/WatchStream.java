@@ -11,13 +11,19 @@ final class WatchStream extends ReplyStream {
     /** The node ends many waits gradually. Their replies are gathered, or the client would renew them in many small requests. */
     private static final int WATCHES_PER_LINGER_MILLI = 10;
 
-    private final long deadlineNanos;
+    private static final long MAX_ROUND_MILLIS = 3000;
+
+    private final WatchOvertime overtime;
+    private final long roundNanos;
     private final long lingerMillis;
+    private long deadlineNanos;
     private List<Reply> written = List.of();
     private boolean isExpired;
 
-    WatchStream(Batch batch, RunningBatch running, long arrivalNanos) {
+    WatchStream(Groups groups, Batch batch, RunningBatch running, long arrivalNanos) {
         super(running);
+        overtime = new WatchOvertime(groups, batch, running);
+        roundNanos = TimeUnit.MILLISECONDS.toNanos(Math.min(MAX_ROUND_MILLIS, batch.waitMillis()));
         deadlineNanos = arrivalNanos + TimeUnit.MILLISECONDS.toNanos(batch.waitMillis());
         lingerMillis = Math.max(LINGER_MILLIS, batch.items().size() / WATCHES_PER_LINGER_MILLI);
     }
@@ -28,7 +34,10 @@ final class WatchStream extends ReplyStream {
         written = List.of();
         long leftMillis = Math.max(1, TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime()));
         running.awaitResult(lingerMillis, Math.min(MAX_KEEP_ALIVE_MILLIS, leftMillis));
-        isExpired = System.nanoTime() - deadlineNanos >= 0;
+        if (System.nanoTime() - deadlineNanos >= 0) {
+            isExpired = !overtime.extend();
+            deadlineNanos = System.nanoTime() + roundNanos;
+        }
         written = running.take();
         return written.isEmpty() && !isOver() ? List.of(running.directory()) : written;
     }
