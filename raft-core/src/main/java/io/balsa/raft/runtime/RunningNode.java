@@ -343,8 +343,12 @@ public final class RunningNode implements Transport.Receiver {
         StateHome home = database.map(durable -> durable.homeOf(applied, committed, () -> status().term()))
                 .orElse(StateHome.MEMORY);
         WatchPace pace = new WatchPace(seams.clock(), budgets.watches());
-        return new ApplyAgent(
+        ApplyAgent agent = new ApplyAgent(
                 applied, committed, this::loadForApply, completer, pendingBytes, seams.probe(), home, pace);
+        if (seams.hosting().isPresent()) {
+            agent.takeTurns(seams.clock());
+        }
+        return agent;
     }
 
     private DivergenceWatch divergenceWatch(RaftCore core, Sender sender) {

@@ -50,7 +50,7 @@ public interface Probe {
     /** Readies up to this number are durable. Called by the log agent. */
     default void onDurable(long number) {}
 
-    /** These entries of a run are about to be applied. Called by the apply agent. */
+    /** These entries of a run are about to be applied, though a host may leave some for later. Called by the apply agent. */
     default void onApplying(EntryRun run, long firstIndex, long lastIndex) {}
 
     /** The entries are applied; their futures are not complete yet. Called by the apply agent. */

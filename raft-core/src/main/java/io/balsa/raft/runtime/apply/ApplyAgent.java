@@ -8,6 +8,7 @@ import io.balsa.raft.RaftException;
 import io.balsa.raft.StateDivergedException;
 import io.balsa.raft.runtime.agent.AbstractAgent;
 import io.balsa.raft.runtime.agent.ByteBudget;
+import io.balsa.raft.runtime.agent.Clock;
 import io.balsa.raft.runtime.agent.Inbox;
 import io.balsa.raft.runtime.agent.Probe;
 import io.balsa.raft.runtime.divergence.Quarantine;
@@ -67,6 +68,7 @@ public final class ApplyAgent extends AbstractAgent {
 
     // Used by this agent only, unless it hangs: see abandon.
     private final Deque<PendingBatch> batches = new ConcurrentLinkedDeque<>();
+    private ApplyTurn turn = ApplyTurn.endless();
     private boolean steady; // the last full cycle left nothing in progress
     private volatile boolean fullCycleRequested;
     private volatile long publishedIndex; // trails the position during a transaction
@@ -113,6 +115,11 @@ public final class ApplyAgent extends AbstractAgent {
         this.completer = completer;
         this.pendingBytes = pendingBytes;
         this.probe = probe;
+    }
+
+    /** Makes a cycle stop applying after a while, because other groups need the thread. Call it before the agent starts. */
+    public void takeTurns(Clock clock) {
+        turn = new ApplyTurn(clock);
     }
 
     public CommittedEntries committed() {
@@ -240,6 +247,7 @@ public final class ApplyAgent extends AbstractAgent {
         if (stopped) {
             return 0; // abandoned: the state machine must not be used
         }
+        turn.begin();
         // Read the commit index first: the futures of all entries up to it are then queued, and so is an installed
         // snapshot.
         long commitIndex = committed.commitIndex();
@@ -335,15 +343,20 @@ public final class ApplyAgent extends AbstractAgent {
         return work + watches.clear() + reads.reject(divergence);
     }
 
-    /** Entries beyond the limit are dropped, and loaded again. */
+    /** Entries beyond the limit are dropped, and loaded again. Those that the turn leaves over are kept. */
     private int applyLoaded(long limit) {
         int work = 0;
-        for (EntryRun run : loads.take()) {
+        List<EntryRun> runs = loads.take();
+        for (int i = 0; i < runs.size(); i++) {
             if (stopped) {
                 return work; // abandoned during the previous run
             }
-            apply(run, Math.min(run.lastIndex(), limit));
+            apply(runs.get(i), Math.min(runs.get(i).lastIndex(), limit));
             work++;
+            if (turn.isOver()) {
+                loads.putBack(List.copyOf(runs.subList(i, runs.size())));
+                break;
+            }
         }
         return work;
     }
@@ -374,7 +387,7 @@ public final class ApplyAgent extends AbstractAgent {
     /** Applies one run at a time, so that reads can interleave. */
     private int applyQueued(long commitIndex) {
         long appliedIndex = position.index();
-        if (appliedIndex >= commitIndex || isLoading()) {
+        if (appliedIndex >= commitIndex || isLoading() || turn.isOver()) {
             return 0;
         }
         CommittedEntries.Part part = committed.at(appliedIndex + 1);
@@ -404,8 +417,9 @@ public final class ApplyAgent extends AbstractAgent {
         if (stopped) {
             return; // abandoned meanwhile
         }
-        position.advance(run, lastIndex);
-        AppliedRun applied = new AppliedRun(run, first, lastIndex, results);
+        long last = results.isEmpty() ? lastIndex : first + results.size() - 1; // the turn may have ended earlier
+        position.advance(run, last);
+        AppliedRun applied = new AppliedRun(run, first, last, results);
         if (home.hasTransactions()) {
             uncommitted.add(applied);
         } else {
@@ -424,6 +438,7 @@ public final class ApplyAgent extends AbstractAgent {
             throw e;
         }
         onProgress();
+        turn.checkTime();
         for (int i = 0; i < results.size(); i++) {
             probe.onApplied(run, first + i, results.get(i));
         }
@@ -445,6 +460,10 @@ public final class ApplyAgent extends AbstractAgent {
             if (ReplicatedState.hasResult(run.kind())) {
                 probe.onApplied(run, index, result);
                 results.add(result);
+                turn.afterCommand();
+                if (turn.isOver()) {
+                    break;
+                }
             }
         }
         return results;

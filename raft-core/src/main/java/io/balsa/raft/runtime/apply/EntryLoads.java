@@ -27,6 +27,12 @@ public final class EntryLoads {
         loaded = runs;
     }
 
+    /** Keeps taken runs for the next cycle, as if they had just arrived. */
+    void putBack(List<EntryRun> runs) {
+        awaited = true;
+        loaded = runs;
+    }
+
     boolean isAwaited() {
         return awaited;
     }

@@ -18,6 +18,7 @@ import io.balsa.raft.runtime.request.PendingRead;
 import io.balsa.raft.runtime.request.Proposal;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -170,6 +171,53 @@ class ApplyAgentTest {
                                     .equals("c" + index));
         }
         assertThat(budget.used()).isZero();
+    }
+
+    @Test
+    @DisplayName("ends its turn within a run of slow commands, and completes each future once its command is applied")
+    void turnEndsWithinARun() {
+        CommittedEntries committed = new CommittedEntries(new ByteBudget(10_000));
+        ApplyAgent agent = agentWithSlowCommands(committed);
+        List<Proposal> proposals =
+                IntStream.rangeClosed(1, 7).mapToObj(i -> proposal()).toList();
+        agent.expect(new PendingBatch(1, 1, proposals));
+        committed.commit(7, List.of(run(1, 7)));
+
+        agent.doWork();
+
+        assertThat(agent.appliedIndex()).isEqualTo(3);
+        assertThat(proposals).filteredOn(proposal -> proposal.future().isDone()).isEqualTo(proposals.subList(0, 3));
+        runAll(agent);
+        assertThat(recorder.applied).isEqualTo(commands(7));
+        assertThat(proposals)
+                .extracting(proposal -> proposal.future().join().index())
+                .containsExactly(1L, 2L, 3L, 4L, 5L, 6L, 7L);
+        assertThat(budget.used()).isZero();
+    }
+
+    @Test
+    @DisplayName("keeps the loaded entries that a turn leaves over, and does not load them again")
+    void turnKeepsLoadedEntries() {
+        CommittedEntries committed = new CommittedEntries(new ByteBudget(100));
+        ApplyAgent agent = agentWithSlowCommands(committed);
+        committed.loadableUpTo(9);
+        committed.commit(9, List.of());
+        runAll(agent);
+        agent.onLoaded(List.of(run(1, 2), run(3, 6), run(7, 9)));
+
+        agent.doWork();
+
+        assertThat(agent.appliedIndex()).isEqualTo(3);
+        runAll(agent);
+        assertThat(recorder.applied).isEqualTo(commands(9));
+        assertThat(loads).containsExactly(new Range(1, 9));
+    }
+
+    /** Three commands fill a turn. */
+    private ApplyAgent agentWithSlowCommands(CommittedEntries committed) {
+        ApplyAgent agent = agent(committed);
+        agent.takeTurns(() -> Duration.ofMillis(20L * recorder.applied.size()).toNanos());
+        return agent;
     }
 
     @Test

@@ -1,0 +1,49 @@
+package io.balsa.raft.runtime.apply;
+
+import io.balsa.raft.runtime.agent.Clock;
+import java.util.concurrent.TimeUnit;
+
+/** Limits how long one cycle applies commands, so that a slow group's backlog does not hold a shared thread. Apply thread only. */
+final class ApplyTurn {
+
+    /** Long compared with a database's commit, which ends each turn. */
+    private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+    /** After this many commands of a turn, the clock is read only once per that many. */
+    private static final int STRIDE = 16;
+
+    private final Clock clock;
+    private long startNanos;
+    private int commands;
+    private boolean over;
+
+    ApplyTurn(Clock clock) {
+        this.clock = clock;
+    }
+
+    /** For an agent that has its own thread. */
+    static ApplyTurn endless() {
+        return new ApplyTurn(() -> 0);
+    }
+
+    void begin() {
+        startNanos = clock.nanoTime();
+        commands = 0;
+        over = false;
+    }
+
+    void afterCommand() {
+        if (++commands < STRIDE || commands % STRIDE == 0) {
+            checkTime();
+        }
+    }
+
+    void checkTime() {
+        over = clock.nanoTime() - startNanos >= TURN_NANOS;
+    }
+
+    /** False until a command has been applied, so every turn makes progress. */
+    boolean isOver() {
+        return over;
+    }
+}
