@@ -131,7 +131,8 @@ public interface RaftNode extends AutoCloseable {
     /**
      * Like {@link #read(ReadPolicy, Supplier)}, but also waits for an index. {@link ReadPolicy#LOCAL} with the
      * {@link Applied#index} of your last command gives read-your-writes on any node. A follower that does not know
-     * that index to be committed asks the leader, but the read does not fail if there is none.
+     * that index to be committed asks the leader, but the read does not fail if there is none. It asks only once, so in a
+     * quiet group, an index that is committed after the call can take a heartbeat interval longer.
      * Indexes repeat after a restore, a forced membership or a new bootstrap. If an index can outlive such an event, store
      * {@link #historyId} with it, and compare the two before you read.
      *
