@@ -8,7 +8,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Flow;
 import java.util.concurrent.TimeUnit;
@@ -240,20 +239,16 @@ public final class Coordinator implements AutoCloseable {
 
     /**
      * Fails pending requests, completes all watches, and revokes all leases, which ends their holds. It waits up to five seconds for
-     * the revocations; a lease that remains expires by itself. The node or client stays open, so close it afterwards.
+     * the revocations, even on an interrupted thread, which stays interrupted. A lease that remains expires by itself. The node or
+     * client stays open, so close it afterwards.
      */
     @Override
     public void close() {
         List<CompletableFuture<Void>> revocations = beginClose();
-        CountDownLatch open = new CountDownLatch(revocations.size());
-        revocations.forEach(revocation -> Futures.whenDone(revocation, (none, failure) -> open.countDown()));
-        try {
-            if (open.await(CLOSE_SECONDS, TimeUnit.SECONDS)) {
-                return;
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        CompletableFuture.allOf(revocations.toArray(CompletableFuture<?>[]::new))
+                .exceptionally(failure -> null)
+                .completeOnTimeout(null, CLOSE_SECONDS, TimeUnit.SECONDS)
+                .join();
         revocations.forEach(revocation -> revocation.completeExceptionally(Connection.closedFailure()));
     }
 

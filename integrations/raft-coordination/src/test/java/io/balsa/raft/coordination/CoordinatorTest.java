@@ -3,6 +3,7 @@ package io.balsa.raft.coordination;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.Applied;
 import io.balsa.raft.NotLeaderException;
@@ -412,6 +413,26 @@ class CoordinatorTest {
 
         assertThat(revocations).map(CompletableFuture::isDone).containsExactly(false, true);
         assertThat(now(cluster.connect().list(""))).isEmpty();
+    }
+
+    @Test
+    void closingOnAnInterruptedThreadStillWaitsForTheRevocations() {
+        CompletableFuture<Applied> reply = new CompletableFuture<>();
+        cluster.onCommand = operation -> reply;
+        CompletableFuture<Void> revoked = lease.revoke();
+        CompletableFuture<Boolean> stillInterrupted = new CompletableFuture<>();
+        Thread closer = new Thread(() -> {
+            Thread.currentThread().interrupt();
+            coordinator.close();
+            stillInterrupted.complete(Thread.interrupted());
+        });
+
+        closer.start();
+        await().until(() -> closer.getState() != Thread.State.RUNNABLE);
+        reply.complete(now(cluster.apply(new Operation.Revoke(lease.id()))));
+
+        assertThat(stillInterrupted.join()).isTrue();
+        assertThat(revoked).isCompleted();
     }
 
     private static <T> T now(CompletableFuture<T> future) {
