@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +34,8 @@ final class Connection {
     private final Environment environment;
     private final Executor callbacks;
     private final long timeoutNanos;
+    private final Window writes;
+    private final Window reads;
 
     private final Set<Runnable> pending = new LinkedHashSet<>(); // each ends one request or watch
     private final Set<Lease> leases = new LinkedHashSet<>();
@@ -43,6 +46,8 @@ final class Connection {
         this.environment = environment;
         this.callbacks = callbacks;
         this.timeoutNanos = timeoutNanos;
+        writes = new Window(environment);
+        reads = new Window(environment);
     }
 
     Environment environment() {
@@ -60,12 +65,20 @@ final class Connection {
                 Futures.start(() -> channel.propose(operation.encode())), applied -> Reply.decode(applied.result()));
     }
 
+    /** Revocations and releases do not wait for the window, because other clients wait for them. */
     CompletableFuture<Reply> propose(Operation operation, Exchange.Kind kind, long limitNanos) {
-        return Exchange.start(environment, kind, limitNanos, () -> proposeOnce(operation));
+        LongFunction<CompletableFuture<Reply>> exchange =
+                nanos -> Exchange.start(environment, kind, nanos, () -> proposeOnce(operation));
+        return operation instanceof Operation.Revoke || operation instanceof Operation.Release
+                ? exchange.apply(limitNanos)
+                : writes.submit(operation.encode().length, limitNanos, exchange);
     }
 
     CompletableFuture<byte[]> read(Query query) {
-        return Exchange.start(environment, Exchange.Kind.READ, timeoutNanos, () -> readOnce(query));
+        return reads.submit(
+                query.encode().length,
+                timeoutNanos,
+                nanos -> Exchange.start(environment, Exchange.Kind.READ, nanos, () -> readOnce(query)));
     }
 
     private CompletableFuture<byte[]> readOnce(Query query) {
@@ -203,6 +216,8 @@ final class Connection {
             requests = List.copyOf(pending);
             open = List.copyOf(leases);
         }
+        writes.close();
+        reads.close();
         requests.forEach(Runnable::run);
         return open.stream().map(Lease::beginRevocation).toList();
     }

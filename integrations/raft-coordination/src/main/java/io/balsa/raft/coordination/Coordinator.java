@@ -35,6 +35,9 @@ import org.jspecify.annotations.Nullable;
  * {@link io.balsa.raft.Outcome#UNKNOWN UNKNOWN}, and may still be applied. With a local node that can happen at any leader change; a
  * remote group finds out the outcome through its session. A cancelled write may also be applied.
  *
+ * <p><b>Bursts.</b> At most 512 writes and lock requests, or about 1 MiB of them, are in flight at a time, and as many reads. The
+ * others wait in the coordinator, so that they do not hold up the renewals of its leases. That wait counts towards the timeout.
+ *
  * <p><b>Threads.</b> Futures complete and watches signal on the {@linkplain Builder#callbackExecutor callback executor}. By default
  * a callback may block, and delays neither renewals nor the callbacks of other futures and watches.
  *

@@ -204,6 +204,80 @@ class CoordinatorTest {
         assertThat(now(coordinator.get("a"))).isEmpty();
     }
 
+    @Test
+    void aBurstOfWritesDoesNotStarveTheRenewals() {
+        List<Runnable> backlog = new ArrayList<>();
+        cluster.onCommand = operation -> {
+            CompletableFuture<Applied> reply = new CompletableFuture<>();
+            backlog.add(() -> reply.complete(now(cluster.apply(operation))));
+            return reply;
+        };
+        String value = "x".repeat(60_000);
+
+        List<CompletableFuture<Long>> writes = IntStream.range(0, 500)
+                .mapToObj(i -> coordinator.put("key", value))
+                .toList();
+        while (!backlog.isEmpty()) {
+            cluster.pass(10);
+            backlog.remove(0).run();
+        }
+
+        assertThat(lease.isValid()).isTrue();
+        assertThat(writes).map(CoordinatorTest::now).isSorted();
+    }
+
+    @Test
+    void aBurstOfReadsLeavesRoomInTheChannel() {
+        cluster.answersQueries = false;
+
+        List<CompletableFuture<Optional<KeyValue>>> reads = IntStream.range(0, Window.MAX_REQUESTS + 1)
+                .mapToObj(i -> coordinator.get("key"))
+                .toList();
+        cluster.answersQueries = true;
+        reads.get(0).cancel(false);
+
+        assertThat(now(reads.get(Window.MAX_REQUESTS))).isEmpty();
+    }
+
+    @Test
+    void aWriteThatTimesOutBeforeItIsSentIsRefused() {
+        fillTheWindow();
+        CompletableFuture<Long> write = coordinator.put("key", "");
+
+        cluster.pass(30_000);
+
+        assertThat(failureOf(write)).isInstanceOf(ProposalRefusedException.class);
+        assertThat(cluster.sent).noneMatch(Operation.Put.class::isInstance);
+    }
+
+    @Test
+    void aFullWindowDoesNotDelayARelease() {
+        Hold hold = now(coordinator.lock("held", lease, ""));
+        fillTheWindow();
+
+        assertThat(hold.release()).isCompleted();
+    }
+
+    @Test
+    void closingSendsNoWaitingWrite() {
+        fillTheWindow();
+        CompletableFuture<Long> write = coordinator.put("key", "");
+        cluster.sent.clear();
+
+        coordinator.close();
+
+        assertThat(write).isCompletedExceptionally();
+        assertThat(cluster.sent).noneMatch(Operation.Put.class::isInstance).contains(new Operation.Revoke(lease.id()));
+    }
+
+    /** Sends lock requests that get no reply, and have no timeout. */
+    private void fillTheWindow() {
+        cluster.onCommand = operation ->
+                operation instanceof Operation.Acquire ? new CompletableFuture<>() : cluster.apply(operation);
+        assertThat(IntStream.range(0, Window.MAX_REQUESTS).mapToObj(i -> coordinator.lock("lock", lease, "")))
+                .noneMatch(CompletableFuture::isDone);
+    }
+
     // --- locks ---
 
     @Test
