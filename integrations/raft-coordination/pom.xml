@@ -24,6 +24,10 @@
       <artifactId>raft-core</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-api</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.balsa</groupId>
       <artifactId>raft-testkit</artifactId>
       <scope>test</scope>

@@ -25,4 +25,7 @@ interface Environment {
 
     /** A random number from 1 to {@link Long#MAX_VALUE}, unrelated to those of other processes. */
     long randomId();
+
+    /** Logs a warning. */
+    void warn(String message);
 }

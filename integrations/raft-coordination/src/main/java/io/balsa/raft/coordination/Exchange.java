@@ -29,6 +29,8 @@ final class Exchange<T> {
     /** A timeout that never passes. */
     static final long FOREVER = Long.MAX_VALUE;
 
+    static final String NEEDS_FORWARDING = "a Coordinator on a follower needs RaftConfig.forwardProposals(true)";
+
     private static final long ATTEMPT_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final long FIRST_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
     private static final long MAX_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
@@ -128,8 +130,7 @@ final class Exchange<T> {
                 && failure instanceof NotLeaderException refusal
                 && refusal.leader().isPresent()) {
             NotLeaderException explained = new NotLeaderException(refusal.leader()); // the original may be shared
-            explained.addSuppressed(
-                    new IllegalStateException("a Coordinator on a follower needs RaftConfig.forwardProposals(true)"));
+            explained.addSuppressed(new IllegalStateException(NEEDS_FORWARDING));
             return explained;
         }
         return failure;

@@ -1,5 +1,6 @@
 package io.balsa.raft.coordination;
 
+import io.balsa.raft.NotLeaderException;
 import io.balsa.raft.OutcomeUnknownException;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * valid for 90% of its time to live, less 20 ms, after the last acknowledged renewal was sent. It therefore survives an outage of
  * about half its time to live. The servers count only time during which the group has a leader.
  *
- * <p>A loss is final. To go on, take a new lease, and write its keys and request its locks again.
+ * <p>A loss is final, and is logged with its cause. To go on, take a new lease, and write its keys and request its locks again.
  */
 public final class Lease implements AutoCloseable {
 
@@ -46,6 +47,7 @@ public final class Lease implements AutoCloseable {
     private Environment.Timer renewalTimer = Environment.Timer.NONE;
     private Environment.Timer expiryTimer = Environment.Timer.NONE;
     private long lastRequestNumber;
+    private @Nullable Throwable renewalFailure; // of the last renewal that ended
 
     private Lease(Connection connection, Operation.Grant grant, Validity validity) {
         this.connection = connection;
@@ -161,7 +163,12 @@ public final class Lease implements AutoCloseable {
         renewals.addLast(renewal);
         Futures.whenDone(
                 renewal.reply(),
-                (reply, failure) -> serial.execute(() -> onRenewal(renewal, failure == null ? reply : null)));
+                (reply, failure) -> serial.execute(() -> {
+                    if (renewals.contains(renewal)) {
+                        renewalFailure = failure;
+                    }
+                    onRenewal(renewal, failure == null ? reply : null);
+                }));
     }
 
     private void onRenewal(Renewal renewal, @Nullable Reply reply) {
@@ -203,6 +210,7 @@ public final class Lease implements AutoCloseable {
 
     /** Ends the lease in this process. Runs on the serial executor, like the methods below. */
     void end() {
+        boolean wasValid = isValid();
         validity.end();
         renewalTimer.cancel();
         expiryTimer.cancel();
@@ -214,7 +222,25 @@ public final class Lease implements AutoCloseable {
         if (!isRevoking.get()) {
             connection.forget(this);
         }
-        ended.complete(null);
+        if (ended.complete(null) && !isRevoking.get()) {
+            environment.warn("Lease " + id + " is lost, with its keys and locks: " + causeOfLoss(wasValid)
+                    + ". Take a new lease");
+        }
+    }
+
+    private String causeOfLoss(boolean wasValid) {
+        if (wasValid) {
+            return "the cluster does not know it";
+        }
+        return renewalFailure == null
+                ? "no renewal was acknowledged in time, because the cluster was slow or unreachable, or this process paused"
+                : "its renewal failed with " + renewalFailure + remedyFor(renewalFailure);
+    }
+
+    private static String remedyFor(Throwable failure) {
+        return failure instanceof NotLeaderException refusal && refusal.leader().isPresent()
+                ? " (" + Exchange.NEEDS_FORWARDING + ")"
+                : "";
     }
 
     /** Registers a lock request, or returns why it is refused. */

@@ -8,6 +8,7 @@ import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import org.slf4j.LoggerFactory;
 
 /** The real environment, shared by all coordinators of a process. Its threads are daemons, and end when they are idle. */
 final class SystemEnvironment implements Environment {
@@ -62,5 +63,10 @@ final class SystemEnvironment implements Environment {
     @Override
     public long randomId() {
         return Math.max(1, random.nextLong() >>> 1);
+    }
+
+    @Override
+    public void warn(String message) {
+        LoggerFactory.getLogger(Coordinator.class).warn(message);
     }
 }

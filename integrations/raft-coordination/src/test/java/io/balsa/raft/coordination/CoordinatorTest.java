@@ -78,6 +78,26 @@ class CoordinatorTest {
     }
 
     @Test
+    void aLossIsLoggedOnceWithItsCause() {
+        cluster.onCommand = operation -> failedFuture(new NotLeaderException(Optional.of(Member.of(2, "local:2"))));
+
+        cluster.pass(10_000);
+
+        assertThat(cluster.warnings)
+                .singleElement()
+                .asString()
+                .contains("is lost", "not the leader", "forwardProposals");
+    }
+
+    @Test
+    void aRevocationIsNotLoggedAsALoss() {
+        lease.close();
+        cluster.pass(10_000);
+
+        assertThat(cluster.warnings).isEmpty();
+    }
+
+    @Test
     void aLeaseThatWasGrantedTooLateIsReplaced() {
         cluster.onCommand = operation -> {
             cluster.onCommand = cluster::apply;

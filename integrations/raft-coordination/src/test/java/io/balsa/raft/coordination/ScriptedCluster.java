@@ -34,6 +34,7 @@ final class ScriptedCluster implements ServiceChannel, Environment {
     private long index;
 
     final List<Operation> sent = new ArrayList<>();
+    final List<String> warnings = new ArrayList<>();
     Function<Operation, CompletableFuture<Applied>> onCommand = this::apply;
     boolean answersQueries = true;
     boolean refusesWatches;
@@ -133,5 +134,10 @@ final class ScriptedCluster implements ServiceChannel, Environment {
     @Override
     public long randomId() {
         return random.nextLong(1, Long.MAX_VALUE);
+    }
+
+    @Override
+    public void warn(String message) {
+        warnings.add(message);
     }
 }

@@ -34,4 +34,7 @@ record SimulatedEnvironment(ClientProcess process, RandomGenerator random) imple
     public long randomId() {
         return Math.max(1, random.nextLong() >>> 1);
     }
+
+    @Override
+    public void warn(String message) {}
 }
