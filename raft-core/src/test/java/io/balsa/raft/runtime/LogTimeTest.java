@@ -185,6 +185,22 @@ final class LogTimeTest {
     }
 
     @Test
+    void aDeadlineThatAdvanceNeverHandlesIsReportedOnce() {
+        start(SupportedLevels.DEFAULT);
+        alarms.beforeAdvance = () -> alarms.pending.add(0L);
+        alarms.pending.add(0L);
+        apply("");
+
+        try (CapturedLog log = new CapturedLog()) {
+            pass(4000);
+            assertThat(log.containing("is still due")).isEmpty();
+            pass(2000);
+            assertThat(log.containing("WARN The state machine's deadline 0 is still due"))
+                    .hasSize(1);
+        }
+    }
+
+    @Test
     void onlyOneEntryForADeadlineIsOutstanding() {
         server = new SteppedNode(3, storage, SupportedLevels.DEFAULT, alarms)
                 .start()
