@@ -207,7 +207,7 @@ public final class RunningNode implements Transport.Receiver {
         localSnapshots = localSnapshots();
         apply = applyAgent(state, budgets);
         readSlots = new ReadSlots(config.maxPendingReads(), apply::onReadCancelled);
-        watchSlots = new WatchSlots(readSlots, apply::onWatchChanged);
+        watchSlots = new WatchSlots(readSlots, apply::onWatchCancelled);
         publisher.whenPublished(this::wakeRestorer);
         snapshotService = snapshotService();
         peers = new Peers(parts.self(), parts.transport(), parts.founding(), state, parts::withOverride);

@@ -174,8 +174,8 @@ public final class ApplyAgent extends AbstractAgent {
         requestFullCycle();
     }
 
-    /** A caller has cancelled a watch that this agent holds, or ended its wait. */
-    public void onWatchChanged(Watch<?> watch) {
+    /** A caller has cancelled a watch that this agent holds. */
+    public void onWatchCancelled(Watch<?> watch) {
         watches.notice(watch);
         requestFullCycle();
     }

@@ -88,24 +88,18 @@ final class ParkedReads {
         joined.add(topic);
     }
 
-    /** The caller has cancelled a watch or ended its wait. Called by any thread. */
+    /** The caller has cancelled a watch. Called by any thread. */
     void notice(Watch<?> watch) {
         notices.put(watch);
     }
 
-    /** Drops the cancelled watches, and brings the deadlines of ended waits forward. */
+    /** Drops the cancelled watches. */
     void collect() {
         for (Watch<?> watch : notices.takeAll()) {
             Waiter waiter = waiters.get(watch);
-            if (waiter == null) {
-                continue;
-            }
-            if (watch.isDone()) {
+            if (waiter != null) {
                 watch.release();
                 remove(waiter);
-            } else if (deadlines.remove(waiter)) {
-                waiter.deadlineNanos = pace.nowNanos();
-                deadlines.add(waiter);
             }
         }
     }
@@ -146,20 +140,20 @@ final class ParkedReads {
 
     /** Does a little of both kinds of work, so that neither starves the other. */
     private boolean step(long index, long nowNanos) {
-        boolean advanced = !stopped && advance(index, nowNanos);
+        boolean advanced = !stopped && advance(index);
         boolean expired = !stopped && expire(nowNanos);
         onProgress.run();
         return advanced || expired;
     }
 
-    private boolean advance(long index, long nowNanos) {
+    private boolean advance(long index) {
         Evaluation current = evaluation;
         if (current == null) {
             Topic topic = index == NO_STATE ? null : nextTopic(index);
             evaluation = topic == null ? null : evaluate(topic, index);
             return topic != null;
         }
-        settle(current.next(), current, nowNanos);
+        settle(current.next(), current);
         if (current.isFinished()) {
             evaluation = null;
         }
@@ -205,7 +199,7 @@ final class ParkedReads {
         }
     }
 
-    private void settle(Waiter waiter, Evaluation result, long nowNanos) {
+    private void settle(Waiter waiter, Evaluation result) {
         if (waiter.removed) {
             return;
         }
@@ -219,7 +213,6 @@ final class ParkedReads {
             remove(waiter);
         } else {
             watch.onParked();
-            waiter.deadlineNanos = watch.hasWaitEnded() ? nowNanos : watch.deadlineNanos();
             waiter.topic.parked.add(waiter);
             deadlines.add(waiter);
         }
@@ -295,13 +288,14 @@ final class ParkedReads {
         final Watch<?> watch;
         final Topic topic;
         final long number;
-        long deadlineNanos;
+        final long deadlineNanos;
         boolean removed;
 
         Waiter(Watch<?> watch, Topic topic, long number) {
             this.watch = watch;
             this.topic = topic;
             this.number = number;
+            deadlineNanos = watch.deadlineNanos();
         }
 
         @Override

@@ -45,7 +45,6 @@ public final class Watch<T> extends ReadSlots.Slot<T> {
     private final Request<T> request;
     private volatile boolean taken;
     private volatile boolean parked;
-    private volatile boolean waitEnded;
 
     Watch(ReadSlots readSlots, WatchSlots slots, Request<T> request) {
         readSlots.super();
@@ -76,13 +75,6 @@ public final class Watch<T> extends ReadSlots.Slot<T> {
         return parked;
     }
 
-    /** Acts as if the longest wait were over. The query is still evaluated once. */
-    public void endWait() {
-        waitEnded = true;
-        if (taken) {
-            slots.notifyApply(this);
-        }
-    }
 
     /** The read that precedes the first evaluation. The apply agent recognises its future, and does not run its query. */
     public PendingRead<T> asRead() {
@@ -122,9 +114,6 @@ public final class Watch<T> extends ReadSlots.Slot<T> {
         return request.deadlineNanos;
     }
 
-    public boolean hasWaitEnded() {
-        return waitEnded;
-    }
 
     public boolean knows(byte[] digest) {
         return Arrays.equals(request.knownDigest, digest);

@@ -14,7 +14,7 @@ public final class WatchSlots {
     private int count;
     private int queryBytes;
 
-    /** @param notifyApply receives a watch of the apply agent when its caller cancels it or ends its wait */
+    /** @param notifyApply receives a watch of the apply agent when its caller cancels it */
     public WatchSlots(ReadSlots readSlots, Consumer<Watch<?>> notifyApply) {
         this.readSlots = readSlots;
         this.notifyApply = notifyApply;

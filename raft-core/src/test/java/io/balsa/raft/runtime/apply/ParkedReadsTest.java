@@ -52,7 +52,7 @@ class ParkedReadsTest {
             StateHome.MEMORY,
             new WatchPace(() -> nowNanos, new TimeBudget()));
     private final ReadSlots readSlots = new ReadSlots(1000, agent::onReadCancelled);
-    private final WatchSlots watchSlots = new WatchSlots(readSlots, agent::onWatchChanged);
+    private final WatchSlots watchSlots = new WatchSlots(readSlots, agent::onWatchCancelled);
 
     private byte[] answer(byte[] query) {
         String key = new String(query, UTF_8);
@@ -175,12 +175,12 @@ class ParkedReadsTest {
 
     @Test
     @DisplayName("are evaluated once even if their wait has ended")
-    void endWait() {
+    void expiredOnArrival() {
         Watch<String> parked = parked("a");
         Watch<String> same = watch("b", "0");
         Watch<String> stale = watch("c", "old");
 
-        List.of(parked, same, stale).forEach(Watch::endWait);
+        nowNanos += MINUTE;
         work();
 
         assertThat(parked).isCompletedWithValue(UNCHANGED);

@@ -98,7 +98,7 @@ class QuarantineTest {
         ReadSlots slots = new ReadSlots(2, agent::onReadCancelled);
         byte[] known = {1};
         WatchedQuery query = new WatchedQuery(bytes -> known, new byte[0]);
-        Watch<byte[]> watch = new WatchSlots(slots, agent::onWatchChanged)
+        Watch<byte[]> watch = new WatchSlots(slots, agent::onWatchCancelled)
                 .acquire(new Watch.Request<>(query, Watch.digest(known), 1, answer -> answer, known));
         agent.readAt(0, watch.asRead());
         work();
