@@ -114,6 +114,24 @@ final class LogTimeTest {
     }
 
     @Test
+    void aSoleVoterAppendsNoTimeBeforeTheLevelIsCommitted() {
+        server = new SteppedNode(1, storage, SupportedLevels.DEFAULT, alarms);
+        server.node.start();
+        server.pause(Duration.ofSeconds(3));
+        server.agents.step("consensus");
+        server.agents.step("log"); // its vote
+        server.agents.step("consensus");
+        CompletableFuture<Applied> first = server.propose("");
+        server.agents.step("consensus");
+        assertThat(server.status().lastIndex()).isEqualTo(1);
+
+        server.agents.runAll();
+
+        assertThat(first).isCompleted();
+        assertThat(number(first.join().result())).isEqualTo(1);
+    }
+
+    @Test
     void commandsWithinTenMillisecondsShareATimeEntry() {
         start(SupportedLevels.DEFAULT);
         long start = apply("");

@@ -59,6 +59,11 @@ public final class Timekeeper {
         });
     }
 
+    /** Whether commands must wait for the first commit. A sole voter would append them, and their time entry, before it. */
+    boolean holdsCommands() {
+        return core.role() == RaftRole.LEADER && core.commitIndex() == 0;
+    }
+
     /** Starts to count once this node leads and the level is committed, so that an outage expires nothing. */
     private boolean counts() {
         if (core.role() != RaftRole.LEADER) {

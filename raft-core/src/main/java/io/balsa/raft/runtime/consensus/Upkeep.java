@@ -164,7 +164,11 @@ public final class Upkeep {
 
     /** Whether these proposals, and all that were held before, must wait for a new cluster's history or levels. */
     boolean holds(List<Proposal> routed) {
-        return features.holds(routed);
+        return features.holds(routed) || holdsForTime();
+    }
+
+    private boolean holdsForTime() {
+        return timekeeper != null && timekeeper.holdsCommands();
     }
 
     boolean hasAdminRequests() {
@@ -276,6 +280,7 @@ public final class Upkeep {
                 && reads.isEmpty()
                 && inquiry.isIdle()
                 && features.isSteady()
+                && !holdsForTime()
                 && router.isSteady()
                 && removal.isSteady()
                 && monitor.isSteady()
