@@ -4,12 +4,15 @@ import static io.balsa.raft.runtime.LocalCluster.PATIENCE;
 import static io.balsa.raft.runtime.LocalCluster.applied;
 import static io.balsa.raft.runtime.LocalCluster.bytes;
 import static io.balsa.raft.runtime.LocalCluster.get;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.NodeStoppedException;
+import io.balsa.raft.NotLeaderException;
+import io.balsa.raft.OutcomeUnknownException;
 import io.balsa.raft.ProposalRefusedException;
 import io.balsa.raft.QueryHandler;
 import io.balsa.raft.RaftConfig;
@@ -31,6 +34,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Flow;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -122,17 +126,28 @@ class WatchesTest {
         List<Integer> seen = new CopyOnWriteArrayList<>();
         var error = subscribe(cluster.node(leader % 3 + 1), "q", value -> seen.add(Integer.valueOf(value)));
 
-        for (int i = 0; i < 100; i++) {
-            if (i == 50) {
-                cluster.stop(leader);
-                leader = cluster.awaitServingLeader();
-            }
-            applied(cluster.node(leader), "c");
-        }
+        write(50);
+        cluster.stop(leader);
+        int last = write(50);
 
-        await().atMost(PATIENCE).until(() -> seen.contains(100));
+        await().atMost(PATIENCE).until(() -> seen.contains(last));
         assertThat(seen).isSorted().doesNotHaveDuplicates();
         assertThat(error).isNotDone();
+    }
+
+    /** Returns the number of commands afterwards. On a busy machine the leader may change, and a command is then repeated. */
+    private int write(int commands) throws Exception {
+        int count = 0;
+        for (int left = commands; left > 0; ) {
+            RaftNode leader = cluster.node(cluster.leader().orElseGet(cluster::awaitServingLeader));
+            try {
+                count = Integer.parseInt(new String(applied(leader, "c").result(), UTF_8));
+                left--;
+            } catch (ExecutionException e) {
+                assertThat(e).cause().isInstanceOfAny(NotLeaderException.class, OutcomeUnknownException.class);
+            }
+        }
+        return count;
     }
 
     @Test

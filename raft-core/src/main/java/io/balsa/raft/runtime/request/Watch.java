@@ -75,7 +75,6 @@ public final class Watch<T> extends ReadSlots.Slot<T> {
         return parked;
     }
 
-
     /** The read that precedes the first evaluation. The apply agent recognises its future, and does not run its query. */
     public PendingRead<T> asRead() {
         return new PendingRead<>(index -> request.unchanged, this, this::release, 0, false);
@@ -113,7 +112,6 @@ public final class Watch<T> extends ReadSlots.Slot<T> {
     public long deadlineNanos() {
         return request.deadlineNanos;
     }
-
 
     public boolean knows(byte[] digest) {
         return Arrays.equals(request.knownDigest, digest);
