@@ -181,6 +181,7 @@ final class LogTimeTest {
     @Test
     void idleEntriesDoubleTheirDistanceAndEndWithTheDeadline() {
         start(SupportedLevels.DEFAULT);
+        pass(1_000);
         long start = apply("10000");
 
         for (int i = 0; i < 600; i++) {
@@ -189,6 +190,23 @@ final class LogTimeTest {
 
         assertThat(alarms.advances.stream().map(time -> time - start))
                 .containsExactly(0L, 1_000L, 2_000L, 4_000L, 8_000L, 10_000L);
+    }
+
+    @Test
+    void timePassesInTermsShorterThanASecond() {
+        start(SupportedLevels.DEFAULT);
+        apply("2000");
+
+        for (int term = 0; term < 4; term++) {
+            server.close();
+            alarms = new Alarms();
+            server = new SteppedNode(1, storage, SupportedLevels.DEFAULT, alarms).start();
+            assertThat(server.status().isLeader()).isTrue();
+            assertThat(alarms.pending).hasSize(1);
+            pass(600);
+        }
+
+        assertThat(alarms.pending).isEmpty();
     }
 
     @Test

@@ -30,6 +30,9 @@ public final class Timekeeper {
 
     private static final long MIN_IDLE_MILLIS = 1000;
 
+    /** A term's first idle entries come sooner, so that time also passes while no leader lasts a second. */
+    private static final long FIRST_IDLE_MILLIS = 125;
+
     private final RaftCore core;
     private final GroupLog log;
     private final LogTime time;
@@ -125,11 +128,15 @@ public final class Timekeeper {
             return;
         }
         // Doubling keeps an idle group quiet, and an election loses at most half of the idle time.
-        long idleMillis = Math.max(MIN_IDLE_MILLIS, (countedUntilNanos - busyNanos) / MILLI_NANOS);
+        long idleMillis = Math.max(minIdleMillis(), (countedUntilNanos - busyNanos) / MILLI_NANOS);
         long waitMillis = Math.max(1, Math.min(idleMillis, deadline.millis() - countedMillis));
         dueNanos = countedUntilNanos + waitMillis * MILLI_NANOS;
         dueNanos = dueNanos - retryNanos < 0 ? retryNanos : dueNanos;
         scheduled = true;
+    }
+
+    private long minIdleMillis() {
+        return Math.max(FIRST_IDLE_MILLIS, Math.min(MIN_IDLE_MILLIS, countedMillis));
     }
 
     private boolean append(long nowNanos, Consumer<Input> step) {
