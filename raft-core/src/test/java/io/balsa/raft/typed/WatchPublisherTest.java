@@ -29,7 +29,8 @@ class WatchPublisherTest {
 
     private static final Protocol<String, String, String, String> TEXT =
             new Protocol<>(Codec.utf8(), Codec.utf8(), Codec.utf8(), Codec.utf8());
-    private static final NotLeaderException NO_LEADER = new NotLeaderException(Optional.empty());
+
+    private final NotLeaderException noLeader = new NotLeaderException(Optional.empty());
 
     private record Alarm(Duration time, CompletableFuture<Void> elapsed) {}
 
@@ -219,8 +220,8 @@ class WatchPublisherTest {
         subscribeAndRequest(5);
 
         for (String answer : List.of("a", "a", "b")) {
-            server = future -> future.completeExceptionally(NO_LEADER);
-            call.completeExceptionally(NO_LEADER);
+            server = future -> future.completeExceptionally(noLeader);
+            call.completeExceptionally(noLeader);
             advance(28);
             server = future -> {};
             advance(1);
@@ -234,14 +235,14 @@ class WatchPublisherTest {
     @Test
     @DisplayName("gives up after 30 seconds of failures, and names the last")
     void givesUp() {
-        server = future -> future.completeExceptionally(NO_LEADER);
+        server = future -> future.completeExceptionally(noLeader);
         subscribeAndRequest(1);
 
         advance(33);
 
         assertThat(errors).singleElement().isInstanceOfSatisfying(ProposalRefusedException.class, error -> {
             assertThat(error.reason()).isEqualTo(ProposalRefusedException.Reason.TIMED_OUT);
-            assertThat(error).hasCause(NO_LEADER);
+            assertThat(error).hasCause(noLeader);
         });
         assertThat(calls).hasSizeLessThan(120);
     }

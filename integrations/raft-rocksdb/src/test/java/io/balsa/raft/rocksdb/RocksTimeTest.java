@@ -117,6 +117,7 @@ final class RocksTimeTest implements DatabaseUnderTest<RocksStateMachine> {
     }
 
     @Test
+    @SuppressWarnings("UnnecessaryMethodReference") // it hides that the commands are timed
     void commandsWithoutTimeAreToldTheRemedy() {
         try (RocksStateMachine machine = open(new Timer()::apply)) {
             assertThat(machine.usesTime()).isFalse();

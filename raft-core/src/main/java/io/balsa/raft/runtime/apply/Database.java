@@ -175,7 +175,11 @@ public final class Database {
         return snapshot.filter(stored -> phase == Phase.REBUILD);
     }
 
-    /** @param currentTerm the node's term, published no later than the commit index */
+    /**
+     * The apply agent's view of this database.
+     *
+     * @param currentTerm the node's term, published no later than the commit index
+     */
     public StateHome homeOf(ApplyAgent.State state, CommittedEntries committed, LongSupplier currentTerm) {
         return new Home(state, committed, currentTerm);
     }

@@ -41,7 +41,10 @@ final class AgentPool {
             : Long.compare(one.timerNanos, other.timerNanos));
     private final AtomicLong numbers = new AtomicLong();
     private final Set<Batch> allBatches = Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
+
+    @SuppressWarnings("ThreadLocalUsage") // a thread has one batch for each pool
     private final ThreadLocal<@Nullable Batch> batches = new ThreadLocal<>();
+
     private volatile long firstTimerNanos = Long.MAX_VALUE;
     private volatile long lastSampleNanos; // a coarse clock
     private Consumer<Runnable> aroundPass = Runnable::run;

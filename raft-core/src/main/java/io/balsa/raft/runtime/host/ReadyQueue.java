@@ -21,6 +21,7 @@ final class ReadyQueue {
     }
 
     /** Batches are used up in order, so a thread that takes the last agent of any batch may remove the first batch. */
+    @SuppressWarnings("ModifyCollectionInEnhancedForLoop") // the queue is concurrent
     @Nullable
     PooledAgent poll() {
         for (Batch batch : batches) {

@@ -34,7 +34,7 @@ final class SimulatedEndpoints implements Environment {
     private final LifecycleCluster cluster;
     private final Random random;
     private final Consumer<String> seen;
-    private final Map<LifecycleCluster.Instance, WatchDispatcher> watchDispatchers = new IdentityHashMap<>();
+    private final IdentityHashMap<LifecycleCluster.Instance, WatchDispatcher> watchDispatchers = new IdentityHashMap<>();
     double faultRate = 0;
 
     SimulatedEndpoints(LifecycleCluster cluster, Random random, Consumer<String> seen) {

@@ -3,11 +3,11 @@ package io.balsa.raft.testkit.workload;
 import java.util.Comparator;
 
 /**
- * How far a state machine has come. It does not learn the index of a time entry, so its calls of {@code advance} are
+ * How far a state machine has come. It does not learn the index of a time entry, so its calls of {@code advance(now)} are
  * counted instead.
  *
  * @param index the index of its last command
- * @param advances the calls of {@code advance} since that command
+ * @param advances the number of those calls since that command
  */
 record Position(long index, long advances) implements Comparable<Position> {
 
