@@ -283,7 +283,8 @@ public final class RunningNode implements Transport.Receiver {
                 ? new Timekeeper(
                         core, group, replicated.time(), seams.clock(), requests, () -> consensus.requestUpkeep())
                 : null;
-        Upkeep upkeep = new Upkeep(core, dispatcher, requests, router, features, timekeeper, host, droppedFrames);
+        Upkeep upkeep = new Upkeep(
+                dispatcher, requests, router, features, timekeeper, host, droppedFrames, watchSlots::isInUse);
         return new ConsensusAgent(core, seams, parts.config(), dispatcher, requests, upkeep);
     }
 

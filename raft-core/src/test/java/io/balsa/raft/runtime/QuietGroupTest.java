@@ -3,12 +3,17 @@ package io.balsa.raft.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.Applied;
+import io.balsa.raft.QueryHandler;
 import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.SnapshotConfig;
 import io.balsa.raft.cluster.Membership;
+import io.balsa.raft.message.AppendEntriesAccepted;
 import io.balsa.raft.message.InstallSnapshot;
 import io.balsa.raft.message.ReadRequest;
+import io.balsa.raft.runtime.request.Watch;
+import io.balsa.raft.runtime.request.Watchable;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -93,6 +98,51 @@ final class QuietGroupTest {
         assertThat(first).isNotDone();
         assertThat(second).isNotDone();
         assertThat(cluster.sent(ReadRequest.class)).hasSize(1);
+    }
+
+    @Test
+    void aWatchOnAFollowerSeesAChange() {
+        CompletableFuture<Optional<byte[]>> watch = watchOnFollower();
+
+        assertThat(cluster.propose(leader, "x")).isCompleted();
+        passInquiryDelay();
+
+        assertThat(watch).isCompletedWithValueMatching(answer -> answer.orElseThrow().length == 1);
+    }
+
+    @Test
+    void aWatchOnAFollowerAsksLessOftenUntilItsEntryCommits() {
+        CompletableFuture<Optional<byte[]>> watch = watchOnFollower();
+        cluster.loses = message -> message instanceof AppendEntriesAccepted;
+        CompletableFuture<Applied> command = cluster.propose(leader, "x");
+
+        for (int i = 0; i < 16; i++) {
+            passInquiryDelay();
+        }
+
+        assertThat(command).isNotDone();
+        assertThat(watch).isNotDone();
+        assertThat(cluster.sent(ReadRequest.class)).hasSize(4); // after 2, 6, 14 and 30 ms
+    }
+
+    @Test
+    void aFollowerWithoutWatchesAsksNothing() {
+        assertThat(cluster.propose(leader, "x")).isCompleted();
+
+        passInquiryDelay();
+
+        assertThat(cluster.sent(ReadRequest.class)).isEmpty();
+    }
+
+    /** Its answer has one byte per applied command. */
+    private CompletableFuture<Optional<byte[]>> watchOnFollower() {
+        QueryHandler count = query -> new byte[cluster.applied(follower).size()];
+        CompletableFuture<Optional<byte[]>> watch = ((Watchable) cluster.node(follower))
+                .awaitDigestChange(Optional.of(count), new byte[0], Watch.digest(new byte[0]), Duration.ofHours(1));
+        cluster.settle();
+        assertThat(watch).isNotDone();
+        cluster.sent.clear();
+        return watch;
     }
 
     private CompletableFuture<Boolean> readOnFollower(long minIndex) {

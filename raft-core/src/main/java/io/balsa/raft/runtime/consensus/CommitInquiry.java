@@ -7,11 +7,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 
 /**
- * Asks the leader for a read index when a local read waits for an index that this follower does not know to be committed. The
- * reply advances the commit index, which a quiet group would announce only with the next heartbeat. No read depends on the
- * reply, so none fails with it. Runs on the consensus thread; any thread may call {@link #await}.
+ * Asks the leader for a read index when a local read waits for an index that this follower does not know to be committed, or when
+ * it has watches and such entries. The reply advances the commit index, which a quiet group would announce only with the next
+ * heartbeat. No read depends on the reply, so none fails with it. Runs on the consensus thread; any thread may call {@link #await}.
  */
 final class CommitInquiry {
 
@@ -20,12 +21,16 @@ final class CommitInquiry {
 
     private final RaftCore core;
     private final Requests requests;
+    private final BooleanSupplier watched;
     private final AtomicLong queuedIndex = new AtomicLong(); // the highest that is not timed yet; 0 if none
     private long timedIndex; // 0 if none
     private long dueNanos;
     private long lastRead; // at most one is outstanding
+    private long watchedCommitIndex = -1; // when an inquiry for the watches was last timed,
+    private long watchedDelayNanos; // and its delay
 
-    CommitInquiry(RaftCore core, Requests requests) {
+    CommitInquiry(RaftCore core, Requests requests, BooleanSupplier watched) {
+        this.watched = watched;
         this.core = core;
         this.requests = requests;
     }
@@ -50,7 +55,20 @@ final class CommitInquiry {
             timedIndex = isWorthAsking(index) ? index : 0;
             dueNanos = nowNanos + DELAY_NANOS;
         }
+        if (timedIndex == 0 && isWorthAsking(core.lastIndex()) && watched.getAsBoolean()) {
+            timeForWatches(nowNanos);
+        }
         return request;
+    }
+
+    /** The entries may commit only after the reply, so this asks again, at doubling intervals while nothing commits. */
+    private void timeForWatches(long nowNanos) {
+        watchedDelayNanos = core.commitIndex() == watchedCommitIndex
+                ? Math.min(2 * watchedDelayNanos, core.heartbeatIntervalNanos())
+                : DELAY_NANOS;
+        watchedCommitIndex = core.commitIndex();
+        timedIndex = core.lastIndex();
+        dueNanos = nowNanos + watchedDelayNanos;
     }
 
     private boolean isWorthAsking(long index) {
@@ -59,8 +77,9 @@ final class CommitInquiry {
                 && core.leader().isPresent();
     }
 
+    /** False on a follower with watches, where any new entry may need an inquiry. */
     boolean isIdle() {
-        return timedIndex == 0;
+        return timedIndex == 0 && (core.role() == RaftRole.LEADER || !watched.getAsBoolean());
     }
 
     boolean hasWork() {

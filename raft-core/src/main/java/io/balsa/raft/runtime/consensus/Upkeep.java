@@ -18,6 +18,7 @@ import io.balsa.raft.runtime.telemetry.DroppedFrameLog;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,15 +51,14 @@ public final class Upkeep {
     private volatile List<AdminRequest> takenAdminRequests = List.of();
 
     public Upkeep(
-            RaftCore core,
             ReadyDispatcher dispatcher,
             Requests requests,
             NodeMessageRouter router,
             FeatureCoordinator features,
             @Nullable Timekeeper timekeeper,
             HostLink host,
-            DroppedFrameLog droppedFrames) {
-        this.core = core;
+            DroppedFrameLog droppedFrames,
+            BooleanSupplier watched) {
         this.dispatcher = dispatcher;
         this.requests = requests;
         this.router = router;
@@ -67,9 +67,10 @@ public final class Upkeep {
         this.host = host;
         this.droppedFrames = droppedFrames;
         monitor = dispatcher.monitor();
+        core = monitor.core();
         removal = router.removal();
         reads = new ReadBatcher(requests.callbacks());
-        inquiry = new CommitInquiry(core, requests);
+        inquiry = new CommitInquiry(core, requests, watched);
         inputs.put(new Input.Started());
     }
 

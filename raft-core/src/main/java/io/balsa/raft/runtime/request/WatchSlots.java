@@ -11,7 +11,7 @@ public final class WatchSlots {
 
     private final ReadSlots readSlots;
     private final Consumer<Watch<?>> notifyApply;
-    private int count;
+    private volatile int count;
     private int queryBytes;
 
     /** @param notifyApply receives a watch of the apply agent when its caller cancels it */
@@ -45,6 +45,10 @@ public final class WatchSlots {
         count++;
         queryBytes += sizeBytes;
         return watch;
+    }
+
+    public boolean isInUse() {
+        return count > 0;
     }
 
     private static ProposalRefusedException overloaded(String message) {

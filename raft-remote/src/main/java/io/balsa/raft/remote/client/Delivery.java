@@ -191,7 +191,7 @@ final class Delivery {
         }
     }
 
-    /** A follower learns of the last commit only with the next heartbeat, so the group's later watches prefer the leader. */
+    /** A follower must ask the leader for the last commit, so the group's later watches prefer the leader. */
     private void onLeader(Link link, Target target, Reply reply) {
         Optional<Link> leader = directory.learn(reply.text(), link, environment.nanoTime());
         if (leader.isPresent() && !leader.get().equals(link) && target.link.equals(link)) {

@@ -20,7 +20,6 @@ import java.net.URI;
 import java.nio.ByteBuffer;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
@@ -34,7 +33,8 @@ final class SimulatedEndpoints implements Environment {
     private final LifecycleCluster cluster;
     private final Random random;
     private final Consumer<String> seen;
-    private final IdentityHashMap<LifecycleCluster.Instance, WatchDispatcher> watchDispatchers = new IdentityHashMap<>();
+    private final IdentityHashMap<LifecycleCluster.Instance, WatchDispatcher> watchDispatchers =
+            new IdentityHashMap<>();
     double faultRate = 0;
 
     SimulatedEndpoints(LifecycleCluster cluster, Random random, Consumer<String> seen) {
