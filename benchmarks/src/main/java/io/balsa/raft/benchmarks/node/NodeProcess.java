@@ -5,6 +5,7 @@ import io.balsa.raft.PipelineConfig;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.SnapshotConfig;
 import io.balsa.raft.benchmarks.measure.SyncMeter;
+import io.balsa.raft.benchmarks.support.TimedMachine;
 import io.balsa.raft.event.EventLevel;
 import io.balsa.raft.event.EventLoggers;
 import io.balsa.raft.event.FileRotation;

@@ -1,6 +1,6 @@
 package io.balsa.raft.benchmarks.round;
 
-import io.balsa.raft.benchmarks.node.TimedMachine;
+import io.balsa.raft.benchmarks.support.TimedMachine;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;

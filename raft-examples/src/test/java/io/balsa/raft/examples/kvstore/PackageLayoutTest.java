@@ -1,5 +1,6 @@
 package io.balsa.raft.examples.kvstore;
 
+import static java.util.Map.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -35,27 +36,20 @@ final class PackageLayoutTest {
         assertLayout(
                 "benchmarks",
                 "io.balsa.raft.benchmarks",
-                Map.of(
-                        "support",
-                        List.of(),
-                        "measure",
-                        List.of(),
-                        "load",
-                        List.of("support"),
-                        "report",
-                        List.of("measure"),
-                        "node",
-                        List.of("support", "measure", "load"),
-                        "database",
-                        List.of("support", "measure", "load", "report", "node"),
-                        "cluster",
-                        List.of("support", "measure", "load", "report", "node", "database"),
-                        "page",
-                        List.of("report"),
-                        "round",
-                        List.of("measure"),
-                        "transport",
-                        List.of("support", "measure", "report")));
+                Map.ofEntries(
+                        entry("support", List.of()),
+                        entry("measure", List.of()),
+                        entry("load", List.of("support")),
+                        entry("report", List.of("measure")),
+                        entry("coordination", List.of("support", "load")),
+                        entry("node", List.of("support", "measure", "load", "coordination")),
+                        entry("database", List.of("support", "measure", "load", "report", "node")),
+                        entry(
+                                "cluster",
+                                List.of("support", "measure", "load", "report", "coordination", "node", "database")),
+                        entry("page", List.of("report")),
+                        entry("round", List.of("support", "measure")),
+                        entry("transport", List.of("support", "measure", "report"))));
     }
 
     private static void assertLayout(String module, String base, Map<String, List<String>> allowed) throws IOException {

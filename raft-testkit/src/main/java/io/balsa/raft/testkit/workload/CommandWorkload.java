@@ -49,6 +49,7 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
     private final Map<Integer, Integer> incarnations = new TreeMap<>(); // by server
     private final List<Read<M>> reads = new ArrayList<>();
     private Optional<MachineState> lastState = Optional.empty();
+    private Optional<CheckedMachine<M>> lastStateOwner = Optional.empty();
 
     /**
      * Creates the workload of one run.
@@ -182,6 +183,7 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
                     .filter(other -> other.position.equals(current.position))
                     .ifPresent(other -> requireSameState(other, current));
             lastState = Optional.of(current);
+            lastStateOwner = Optional.of(checked);
         });
         return "";
     }
@@ -365,6 +367,8 @@ public final class CommandWorkload<M extends StateMachine> implements Workload {
         int nextRead = checkReads(replayed, firstRead, position);
         lastState
                 .filter(last -> last.position.equals(position))
+                // The state need not be a copy, so it is outdated once its state machine has moved on.
+                .filter(last -> lastStateOwner.orElseThrow().position().equals(position))
                 .ifPresent(last -> requireSameState(
                         last,
                         new MachineState(

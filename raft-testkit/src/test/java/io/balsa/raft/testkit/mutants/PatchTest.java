@@ -114,6 +114,7 @@ class PatchTest {
     private Path directory(String packageName) throws IOException {
         Files.createDirectories(root.resolve("raft-storage-file/src/main/java"));
         Files.createDirectories(root.resolve("raft-remote/src/main/java"));
+        Files.createDirectories(root.resolve("integrations/raft-coordination/src/main/java"));
         return Files.createDirectories(root.resolve("raft-core/src/main/java/" + packageName.replace('.', '/')));
     }
 }

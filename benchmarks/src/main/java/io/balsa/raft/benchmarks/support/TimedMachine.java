@@ -1,4 +1,4 @@
-package io.balsa.raft.benchmarks.node;
+package io.balsa.raft.benchmarks.support;
 
 import io.balsa.raft.Command;
 import io.balsa.raft.SnapshotWriter;
