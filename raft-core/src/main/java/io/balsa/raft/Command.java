@@ -53,8 +53,8 @@ public final class Command {
     }
 
     /**
-     * The log time at this command, in milliseconds: the same on every server, and never decreasing. It is 0 unless the state
-     * machine is a {@link TimedStateMachine} and the cluster runs at library level 3.
+     * The log time at this command, in milliseconds: the same on every server, and never decreasing. It stays 0 until the cluster runs at library
+     * level 3 and has had a leader with a {@link TimedStateMachine}, and stands still under a leader without one.
      */
     public long time() {
         return time;

@@ -232,11 +232,13 @@ public final class RunningNode implements Transport.Receiver {
     }
 
     private ReplicatedState replicatedState(SupportedLevels levels) {
-        return new ReplicatedState(
+        ReplicatedState state = new ReplicatedState(
                 parts.stateMachine(),
                 new ResultHashes(parts.config().divergenceInterval(), quarantine, this::onCheckpoint),
                 levels,
                 parts.options().sessionLimits());
+        state.time().warnTo(warning -> parts.log().warn("{}", warning));
+        return state;
     }
 
     private RaftCore core(StoredState state, SupportedLevels levels, Levels lowest) {

@@ -45,6 +45,7 @@ final class LogTimeTest {
         final PriorityQueue<Long> pending = new PriorityQueue<>();
         final List<Long> advances = new ArrayList<>();
         boolean usesTime = true;
+        boolean alwaysDue;
         Runnable beforeAdvance = () -> {};
 
         @Override
@@ -57,6 +58,9 @@ final class LogTimeTest {
 
         @Override
         public long nextDeadline() {
+            if (alwaysDue) {
+                return advances.isEmpty() ? 0 : advances.get(advances.size() - 1);
+            }
             return pending.isEmpty() ? NO_DEADLINE : pending.peek();
         }
 
@@ -64,7 +68,7 @@ final class LogTimeTest {
         public void advance(long now) {
             beforeAdvance.run();
             advances.add(now);
-            if (nextDeadline() <= now) {
+            if (!alwaysDue && nextDeadline() <= now) {
                 pending.remove();
             }
         }
@@ -231,8 +235,22 @@ final class LogTimeTest {
             pass(4000);
             assertThat(log.containing("is still due")).isEmpty();
             pass(2000);
-            assertThat(log.containing("WARN The state machine's deadline 0 is still due"))
-                    .hasSize(1);
+            assertThat(log.containing("the state machine's deadline 0 is still due"))
+                    .singleElement()
+                    .asString()
+                    .contains("WARN node=1 cluster=");
+        }
+    }
+
+    @Test
+    void aDeadlineThatMovesWithTheClockIsReported() {
+        start(SupportedLevels.DEFAULT);
+        alarms.alwaysDue = true;
+        apply("");
+
+        try (CapturedLog log = new CapturedLog()) {
+            pass(6000);
+            assertThat(log.containing("is still due")).hasSize(1);
         }
     }
 

@@ -5,10 +5,9 @@ import io.balsa.raft.StateMachine;
 import io.balsa.raft.TimedStateMachine;
 import java.nio.ByteBuffer;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The replicated clock (ADR 108), and the deadline that the leader must serve. Owned by the apply thread unless noted. */
 public final class LogTime {
@@ -29,19 +28,17 @@ public final class LogTime {
         }
     }
 
-    private static final Logger LOG = LoggerFactory.getLogger("io.balsa.raft");
-
-    /** How many calls in a row may leave the same deadline due before a warning. They take at least as many milliseconds. */
+    /** How many calls in a row may leave a deadline due before a warning. They take at least as many milliseconds. */
     private static final int STUCK_CALLS = 5000;
 
     private final @Nullable TimedStateMachine machine; // null if the state machine does not use time
+    private Consumer<String> warnings = warning -> {};
     private LongConsumer listener = term -> {};
     private long now;
     private long term;
     private long termStart; // inexact in the term of a snapshot or a resume, which this node cannot lead
     private long timeIndex;
-    private long leftDue; // the deadline that the last calls of advance left due
-    private long leftDueCalls;
+    private long leftDueCalls; // of advance, in a row
     private boolean changed = true; // since the deadline was published
     private volatile Deadline deadline = Deadline.NONE;
     private volatile boolean inactive;
@@ -58,6 +55,11 @@ public final class LogTime {
     /** Sets the listener that is told the term when its leader may have to append sooner. Called before the agents start. */
     public void whenSooner(LongConsumer onSooner) {
         listener = onSooner;
+    }
+
+    /** Sets where warnings about the state machine go. Called before the agents start. */
+    public void warnTo(Consumer<String> log) {
+        warnings = log;
     }
 
     /** Called by any thread. */
@@ -98,18 +100,15 @@ public final class LogTime {
         return ByteBuffer.allocate(Long.BYTES).putLong(next).array();
     }
 
-    /** Only a warning, because very many timers that share a deadline look the same. */
+    /** Only a warning, because a very long backlog of timers looks the same. */
     private void warnIfStuck(long next) {
-        leftDueCalls = next <= now && next == leftDue ? leftDueCalls + 1 : 0;
-        leftDue = next;
+        leftDueCalls = next <= now ? leftDueCalls + 1 : 0;
         if (leftDueCalls == STUCK_CALLS) {
-            LOG.warn(
-                    "The state machine's deadline {} is still due at log time {}, after {} calls of advance, and each call costs"
-                            + " a log entry. Unless advance is working off a backlog, nextDeadline is wrong: it must return"
-                            + " NO_DEADLINE, not 0, if nothing is scheduled",
-                    next,
-                    now,
-                    STUCK_CALLS);
+            warnings.accept(
+                    "the state machine's deadline " + next + " is still due at log time " + now + ", after "
+                            + STUCK_CALLS
+                            + " calls of advance, and each call costs a log entry. Unless advance is working off a backlog,"
+                            + " nextDeadline is wrong: it must return NO_DEADLINE, not 0 or the current time, if nothing is scheduled");
         }
     }
 
