@@ -1,23 +1,35 @@
 package io.balsa.raft.runtime.host;
 
+import io.balsa.raft.runtime.agent.AtomicFields;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.util.Arrays;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The agents that wait for a worker. They arrive in batches, but leave one at a time, because each may block. Lock-free. */
 final class ReadyQueue {
 
-    @SuppressWarnings("ArrayRecordComponent") // never compared
-    private record Batch(PooledAgent[] agents, AtomicInteger taken, long queuedNanos) {}
+    private static final class Batch {
+        static final VarHandle TAKEN = AtomicFields.of(MethodHandles.lookup(), "taken", int.class);
+
+        final PooledAgent[] agents;
+        final long queuedNanos;
+        volatile int taken;
+
+        Batch(PooledAgent[] agents, long queuedNanos) {
+            this.agents = agents;
+            this.queuedNanos = queuedNanos;
+        }
+    }
 
     private final Queue<Batch> batches = new ConcurrentLinkedQueue<>();
 
     /** Keeps the array, which must not be empty. */
     void add(PooledAgent[] agents, long nowNanos) {
-        batches.add(new Batch(agents, new AtomicInteger(), nowNanos));
+        batches.add(new Batch(agents, nowNanos));
     }
 
     /** Batches are used up in order, so a thread that takes the last agent of any batch may remove the first batch. */
@@ -26,7 +38,7 @@ final class ReadyQueue {
     PooledAgent poll() {
         for (Batch batch : batches) {
             int size = batch.agents.length;
-            int index = batch.taken.get() < size ? batch.taken.getAndIncrement() : size; // so that it cannot overflow
+            int index = batch.taken < size ? (int) Batch.TAKEN.getAndAdd(batch, 1) : size; // so that it cannot overflow
             if (index == size - 1) {
                 batches.remove();
             }
@@ -48,6 +60,6 @@ final class ReadyQueue {
     }
 
     Stream<PooledAgent> stream() {
-        return batches.stream().flatMap(batch -> Arrays.stream(batch.agents).skip(batch.taken.get()));
+        return batches.stream().flatMap(batch -> Arrays.stream(batch.agents).skip(batch.taken));
     }
 }
