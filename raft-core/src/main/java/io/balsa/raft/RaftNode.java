@@ -101,8 +101,9 @@ public interface RaftNode extends AutoCloseable {
      * for longer, use {@code TypedClient.watch}.
      *
      * <p>A node from {@link #builder} or a host evaluates the query again after it has applied entries, and spends at most a tenth of
-     * its apply thread on all watches. It holds up to half of {@link RaftConfig#maxPendingReads} watches, with queries of up to 64 KiB
-     * each and 16 MiB in total, and refuses more. The default implementation repeats {@link #query} every 100 ms.
+     * its apply thread on all watches, apart from short bursts. It holds up to half of {@link RaftConfig#maxPendingReads} watches, with
+     * queries of up to 64 KiB each and 16 MiB in total, and refuses more. The default implementation repeats {@link #query} every
+     * 100 ms.
      *
      * @param query owned by the node after the call; do not modify it
      * @param known an earlier answer; do not modify it before the future completes

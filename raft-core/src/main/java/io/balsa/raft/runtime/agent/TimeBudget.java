@@ -11,7 +11,10 @@ public final class TimeBudget {
 
     private static final int SHARE = 10;
 
-    /** Shorter rests are deferred, so that light work is never delayed. */
+    /** This much rest may stay owed. Light work then never rests, although the scheduler preempts some of its slices. */
+    private static final long CREDIT_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+    /** Shorter rests are deferred. */
     private static final long MIN_REST_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
     private static final long MAX_REST_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -41,6 +44,7 @@ public final class TimeBudget {
         if (isLong) {
             trustedFromNanos = restEndNanos + MAX_REST_NANOS;
         }
-        return restNanos < MIN_REST_NANOS ? 0 : restNanos;
+        long dueNanos = restNanos - CREDIT_NANOS;
+        return dueNanos < MIN_REST_NANOS ? 0 : dueNanos;
     }
 }

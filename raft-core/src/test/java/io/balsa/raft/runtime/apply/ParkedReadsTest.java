@@ -143,7 +143,7 @@ class ParkedReadsTest {
     @DisplayName("never get an answer that was evaluated before their read index")
     void joinsDuringSettling() {
         Watch<String> first = parked("a");
-        queryNanos = MILLISECOND; // ends the slice before its watch is settled
+        queryNanos = 10 * MILLISECOND; // ends the slice, and incurs a rest, before its watch is settled
         write("a", "1");
         work();
         assertThat(first).isNotDone();
@@ -208,11 +208,20 @@ class ParkedReadsTest {
     @DisplayName("take a tenth of the time, in turns, while every command is applied at once")
     void rationed() {
         IntStream.range(0, 400).forEach(i -> assertThat(parked("k" + i)).isNotDone());
-        evaluated.clear();
         queryNanos = MILLISECOND / 20;
-        long start = nowNanos;
+        writeFor(100 * MILLISECOND); // uses up the budget's credit
+        evaluated.clear();
 
-        while (nowNanos - start < 1000 * MILLISECOND) {
+        writeFor(1000 * MILLISECOND);
+
+        assertThat(evaluated.size() * queryNanos).isBetween(90 * MILLISECOND, 101 * MILLISECOND);
+        assertThat(evaluated.subList(0, 400)).doesNotHaveDuplicates();
+    }
+
+    /** Checks that each write is applied at once. */
+    private void writeFor(long nanos) {
+        long start = nowNanos;
+        while (nowNanos - start < nanos) {
             write("other", "1");
             long before = nowNanos;
             agent.doWork();
@@ -220,16 +229,13 @@ class ParkedReadsTest {
             assertThat(nowNanos - before).isLessThan(MILLISECOND / 3);
             nowNanos += MILLISECOND / 10;
         }
-
-        assertThat(evaluated.size() * queryNanos).isBetween(90 * MILLISECOND, 101 * MILLISECOND);
-        assertThat(evaluated.subList(0, 400)).doesNotHaveDuplicates();
     }
 
     @Test
     @DisplayName("see a change although new watches keep arriving")
     void notStarved() {
         Watch<String> old = parked("a");
-        queryNanos = MILLISECOND;
+        queryNanos = 10 * MILLISECOND;
         write("a", "1");
 
         for (int i = 0; i < 5; i++) {
