@@ -243,6 +243,25 @@ class WatchTest {
     }
 
     @Test
+    void changesThatCloselyFollowEachOtherAllArrive() throws Exception {
+        RaftEndpoint endpoint = own(RaftEndpoint.builder(node)
+                .queries((group, awaited) -> Arrays.equals(account.query(TOTAL), awaited) ? awaited : total(0))
+                .start());
+        RemoteGroup group = client(endpoint).group(0);
+        var watches = IntStream.rangeClosed(1, 1000)
+                .mapToObj(amount -> group.awaitChange(total(amount), total(0), LONG))
+                .toList();
+        awaitWatches(1000);
+
+        for (int amount = 1; amount <= 10; amount++) {
+            deposit(1);
+            assertThat(watches.get(amount - 1).get()).isEqualTo(total(amount));
+        }
+
+        assertThat(watches.subList(10, 1000)).noneMatch(CompletableFuture::isDone);
+    }
+
+    @Test
     void watchesThatStartOneByOneShareFewRequests() throws Exception {
         RaftEndpoint endpoint = own(RaftEndpoint.builder(node)
                 .limits(new Limits(1 << 20, 2 << 20, 16))

@@ -159,7 +159,7 @@ final class Delivery {
             long nowNanos = environment.nanoTime();
             if (!link.watches.accepts(nowNanos)) {
                 link.watches.removeQueued().forEach(this::poll);
-            } else if (link.watches.isCongested()) {
+            } else if (link.watches.isCongested() || link.watches.isGathering(nowNanos)) {
                 return;
             } else {
                 WatchRequests.Request request = link.watches.next(nowNanos);
@@ -207,6 +207,10 @@ final class Delivery {
                         link,
                         watch,
                         new Reply(reply.item(), Reply.Status.OK, Objects.requireNonNull(watch.parking).known));
+            case OK -> {
+                link.watches.onChange();
+                onReply(link, watch, reply);
+            }
             case BUSY -> poll(watch);
             default -> onReply(link, watch, reply);
         }

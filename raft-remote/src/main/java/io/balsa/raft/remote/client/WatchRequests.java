@@ -13,9 +13,10 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Packs the watches of all groups for one endpoint into few requests (ADR 110). New watches leave at once in a new request. Once
- * several small requests are open, it also takes over the watches of those that are not much larger than itself, and replaces
- * them. Sizes thus grow geometrically, and a watch that changes often resends few others. Confined to the client's thread.
+ * Packs the watches of all groups for one endpoint into few requests (ADR 110). New watches leave in a new request, at once
+ * unless many others are changing. Once several small requests are open, it also takes over the watches of those that are not much
+ * larger than itself, and replaces them. Sizes thus grow geometrically, and a watch that changes often resends few others. Confined
+ * to the client's thread.
  */
 final class WatchRequests {
 
@@ -27,6 +28,14 @@ final class WatchRequests {
     /** While this many replaced requests are still open, new watches wait and form a larger request. */
     private static final int MAX_ENDING = 8;
 
+    /** After this many changes since the last request, a client with many watches gathers the new ones. */
+    private static final int CHANGES_BEFORE_GATHERING = 16;
+
+    /** Less than a node takes to evaluate the watches once, given their share of its apply thread. */
+    private static final long GATHER_NANOS_PER_WATCH = TimeUnit.MICROSECONDS.toNanos(10);
+
+    private static final long MAX_GATHER_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
     private static final long GOLDEN_RATIO = 0x9E3779B97F4A7C15L;
 
     private final Deque<Operation> queue = new ArrayDeque<>();
@@ -35,6 +44,8 @@ final class WatchRequests {
     private final List<Long> unnamed = new ArrayList<>();
 
     private long created;
+    private long createdNanos;
+    private int changes; // since the last request
     private boolean wasRefused;
     private long retryNanos;
 
@@ -60,6 +71,23 @@ final class WatchRequests {
         return requests.stream().filter(request -> request.isReplaced).count() - unnamed.size() >= MAX_ENDING;
     }
 
+    void onChange() {
+        changes = Math.min(changes + 1, CHANGES_BEFORE_GATHERING);
+    }
+
+    /** Whether the queue should grow first. Small requests would soon be merged, which resends their watches. */
+    boolean isGathering(long nowNanos) {
+        if (changes < CHANGES_BEFORE_GATHERING || queue.size() >= Batch.MAX_CLIENT_ITEMS || !unnamed.isEmpty()) {
+            return false;
+        }
+        int waiting = 0;
+        for (Request request : requests) {
+            waiting += request.isWaiting() ? request.unanswered : 0;
+        }
+        return waiting > Batch.MAX_CLIENT_ITEMS
+                && nowNanos - createdNanos < Math.min(MAX_GATHER_NANOS, waiting * GATHER_NANOS_PER_WATCH);
+    }
+
     boolean isIdle() {
         return queue.isEmpty() && requests.isEmpty();
     }
@@ -75,6 +103,8 @@ final class WatchRequests {
     /** The next request. Its id differs from those of other clients with high probability; a collision costs a retry. */
     Request next(long nowNanos) {
         Request request = new Request((nowNanos + ++created) * GOLDEN_RATIO);
+        createdNanos = nowNanos;
+        changes = 0;
         while (!queue.isEmpty() && request.fits(1, sizeOf(queue.element()))) {
             request.add(queue.remove());
         }

@@ -151,18 +151,22 @@ public final class RunningBatch implements AutoCloseable {
         return answered.get(item);
     }
 
+    /** Waits for all replies. May return early. */
+    @SuppressWarnings("WaitNotInLoop") // an early return only makes a write smaller
+    synchronized void awaitAll(long millis) throws InterruptedException {
+        if (unanswered > 0) {
+            wait(millis);
+        }
+    }
+
     /** Waits briefly for all replies, then longer for any. May return early. */
     @SuppressWarnings("WaitNotInLoop") // the caller loops
     synchronized void await(long allMillis, long anyMillis) throws InterruptedException {
-        if (unanswered > 0) {
-            wait(allMillis);
-        }
+        awaitAll(allMillis);
         if (unanswered > 0 && ready.isEmpty()) {
             wakeOnAny = true;
             wait(anyMillis);
-            if (unanswered > 0) {
-                wait(allMillis); // the rest usually follow at once
-            }
+            awaitAll(allMillis); // the rest usually follow at once
         }
     }
 

@@ -40,6 +40,7 @@ final class WatchRequestsTest implements Environment {
     private boolean honoursReplacements = true;
     private int mostOpen;
     private int sent;
+    private int requestCount;
 
     @Test
     void aBusyWatchResendsNoneOfTenThousandOthers() {
@@ -64,6 +65,39 @@ final class WatchRequestsTest implements Environment {
 
         assertThat(sent - 10_000).isLessThan(15 * 1000);
         assertThat(mostOpen).isLessThanOrEqualTo(16);
+    }
+
+    @Test
+    void manyChangingWatchesAreRenewedInLargeRequests() {
+        watchAll(10_000);
+
+        for (int key = 0; key < 10_000; key++) {
+            change(key);
+            var unused = watch(key, 4);
+            if (key % 20 == 19) {
+                batches.pass(2);
+            }
+        }
+        batches.pass(120);
+
+        assertThat(requestCount - 10).isLessThanOrEqualTo(12);
+        assertThat(sent - 10_000).isLessThan(11_000);
+        assertThat(open.values().stream().flatMap(request -> request.itemOfKey.keySet().stream()))
+                .hasSize(10_000)
+                .doesNotHaveDuplicates();
+    }
+
+    @Test
+    void fewWatchesAreRenewedAtOnceHoweverOftenTheyChange() {
+        watchAll(1000);
+
+        for (int key = 0; key < 100; key++) {
+            change(key);
+            var unused = watch(key, 4);
+        }
+        batches.pass(1);
+
+        assertThat(sent).isEqualTo(1100);
     }
 
     @Test
@@ -109,6 +143,12 @@ final class WatchRequestsTest implements Environment {
 
     /** Fails unless the endpoint holds a watch of the key, which must therefore have left without delay. */
     private void changeAndRenew(int key) {
+        change(key);
+        var unused = watch(key, 4);
+        batches.pass(1);
+    }
+
+    private void change(int key) {
         Map.Entry<Long, Open> holder = open.entrySet().stream()
                 .filter(entry -> entry.getValue().itemOfKey.containsKey(key))
                 .findFirst()
@@ -118,8 +158,6 @@ final class WatchRequestsTest implements Environment {
         if (request.itemOfKey.isEmpty()) {
             end(holder.getKey(), Ending.Kind.COMPLETE);
         }
-        var unused = watch(key, 4);
-        batches.pass(1);
     }
 
     private void end(long id, Ending.Kind kind) {
@@ -140,6 +178,7 @@ final class WatchRequestsTest implements Environment {
         for (Item item : watches.batch().items()) {
             itemOfKey.put(ByteBuffer.wrap(item.payload()).getInt(), itemOfKey.size());
         }
+        requestCount++;
         sent += itemOfKey.size();
         open.put(watches.id(), new Open(itemOfKey, onReplies, onEnd));
         if (itemOfKey.isEmpty()) {
