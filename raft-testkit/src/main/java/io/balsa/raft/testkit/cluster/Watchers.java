@@ -65,12 +65,12 @@ final class Watchers {
         return reachable.get(draws.nextInt(reachable.size()));
     }
 
-    /** A slow query ends its slice, so that entries and new watches arrive before its watches are settled. */
+    /** A slow query exceeds the budget's credit, so that entries and new watches arrive before its watches are settled. */
     private void beforeQuery(int server) {
         evaluations++;
         if (!recovered && draws.chance(0.05)) {
             run.coverage().count(Counter.SLOW_WATCHED_QUERIES);
-            run.servers().get(server - 1).blockApply(draws.logUniform(300_000, 20_000_000));
+            run.servers().get(server - 1).blockApply(draws.logUniform(6_000_000, 20_000_000));
         }
     }
 
