@@ -10,7 +10,9 @@ import java.net.URI;
 import java.nio.ByteBuffer;
 import java.security.cert.CertificateException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -19,12 +21,14 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLHandshakeException;
-import org.eclipse.jetty.client.BytesRequestContent;
+import org.eclipse.jetty.client.ByteBufferRequestContent;
 import org.eclipse.jetty.client.HttpClient;
 import org.eclipse.jetty.client.Request;
 import org.eclipse.jetty.client.Response;
 import org.eclipse.jetty.client.Result;
 import org.eclipse.jetty.http.HttpCookieStore;
+import org.eclipse.jetty.http.HttpField;
+import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.util.component.LifeCycle;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
 import org.eclipse.jetty.util.thread.Invocable.InvocationType;
@@ -41,8 +45,10 @@ public final class HttpEnvironment implements Environment, AutoCloseable {
             "the token would be sent unencrypted; use TLS or choose plaintext explicitly";
 
     private static final int MAX_ERROR_BYTES = 4096;
+    private static final int MAX_RESOURCES = 256;
 
     private final HttpClient http = new HttpClient();
+    private final Map<String, Resource> resources = new ConcurrentHashMap<>();
     private final ScheduledThreadPoolExecutor executor;
     private final Optional<String> token;
     private final Predicate<URI> permitted;
@@ -115,10 +121,14 @@ public final class HttpEnvironment implements Environment, AutoCloseable {
             return () -> {};
         }
         try {
-            Request request = http.newRequest(endpoint + attempt.exchange.path)
+            Resource resource = resourceAt(endpoint + attempt.exchange.path);
+            Request request = http.newRequest(resource.uri)
                     .method("POST")
-                    .headers(headers -> token.ifPresent(value -> headers.put("Authorization", "Bearer " + value)))
-                    .body(new BytesRequestContent(Batch.CONTENT_TYPE, body))
+                    .headers(headers -> {
+                        headers.add(resource.host);
+                        token.ifPresent(value -> headers.put("Authorization", "Bearer " + value));
+                    })
+                    .body(new ByteBufferRequestContent(Batch.CONTENT_TYPE, ByteBuffer.wrap(body)))
                     .timeout(
                             timeoutNanos + requestNanos + TimeUnit.MILLISECONDS.toNanos(attempt.exchange.extraMillis),
                             TimeUnit.NANOSECONDS)
@@ -135,11 +145,28 @@ public final class HttpEnvironment implements Environment, AutoCloseable {
         }
     }
 
+    /** Jetty would parse the URL for each request, and build and parse it again for the Host header. */
+    private Resource resourceAt(String url) {
+        Resource resource = resources.get(url);
+        if (resource == null) {
+            URI uri = URI.create(url);
+            String authority = http.newRequest(uri).getURI().getAuthority(); // without a default port
+            resource = new Resource(uri, new HttpField(HttpHeader.HOST, authority));
+            if (resources.size() >= MAX_RESOURCES) {
+                resources.clear();
+            }
+            resources.put(url, resource);
+        }
+        return resource;
+    }
+
     @Override
     public void close() {
         executor.shutdown();
         LifeCycle.stop(http);
     }
+
+    private record Resource(URI uri, HttpField host) {}
 
     private enum Exchange {
         BATCH(Batch.PATH, 0, Batch.MAX_ITEMS + 1),
