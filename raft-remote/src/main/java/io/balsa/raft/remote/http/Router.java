@@ -152,6 +152,9 @@ public final class Router implements HttpHandler {
 
     private static Map<String, String> parameters(String query) {
         Map<String, String> parameters = new LinkedHashMap<>();
+        if (query.isEmpty()) {
+            return parameters;
+        }
         try {
             for (String pair : query.split("&", -1)) {
                 String[] parts = pair.split("=", 2);
@@ -167,7 +170,10 @@ public final class Router implements HttpHandler {
     }
 
     private static long number(String name, String text, long max) {
-        boolean digits = !text.isEmpty() && text.length() < 19 && text.chars().allMatch(c -> c >= '0' && c <= '9');
+        boolean digits = !text.isEmpty() && text.length() < 19;
+        for (int i = 0; digits && i < text.length(); i++) {
+            digits = text.charAt(i) >= '0' && text.charAt(i) <= '9';
+        }
         if (!digits || Long.parseLong(text) > max) {
             throw new HttpProblem(400, name + " must be a number from 0 to " + max + ", not '" + text + "'");
         }

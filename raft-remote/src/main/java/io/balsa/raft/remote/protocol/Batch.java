@@ -30,10 +30,11 @@ public record Batch(String cluster, int waitMillis, int directoryChecksum, List<
     public byte[] encode() {
         byte[] name = cluster.getBytes(UTF_8);
         List<Item> sent = HistoryTrailer.append(items);
-        ByteBuffer out = ByteBuffer.allocate(1
-                + 4 * Integer.BYTES
-                + name.length
-                + sent.stream().mapToInt(Item::sizeBytes).sum());
+        int sizeBytes = 1 + 4 * Integer.BYTES + name.length;
+        for (Item item : sent) {
+            sizeBytes += item.sizeBytes();
+        }
+        ByteBuffer out = ByteBuffer.allocate(sizeBytes);
         out.put(VERSION).putInt(name.length).put(name);
         out.putInt(waitMillis).putInt(directoryChecksum).putInt(sent.size());
         for (Item item : sent) {

@@ -62,9 +62,11 @@ public record Reply(int item, Status status, byte[] payload) {
     }
 
     public static byte[] encode(List<Reply> replies) {
-        ByteBuffer out = ByteBuffer.allocate(replies.stream()
-                .mapToInt(reply -> HEADER_BYTES + reply.payload.length)
-                .sum());
+        int sizeBytes = 0;
+        for (Reply reply : replies) {
+            sizeBytes += HEADER_BYTES + reply.payload.length;
+        }
+        ByteBuffer out = ByteBuffer.allocate(sizeBytes);
         for (Reply reply : replies) {
             out.putShort((short) reply.item).put((byte) STATUSES.indexOf(reply.status));
             out.putInt(reply.payload.length).put(reply.payload);

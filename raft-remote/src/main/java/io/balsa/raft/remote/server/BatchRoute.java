@@ -81,10 +81,13 @@ public final class BatchRoute {
      * cannot serve it, and only a new connection gets the client another node.
      */
     private static boolean isMisrouted(Dispatcher dispatcher, Request request, Batch batch, List<Reply> replies) {
-        List<Reply> unserved = replies.stream()
-                .filter(reply -> reply.status() == Reply.Status.REDIRECT || reply.status() == Reply.Status.UNAVAILABLE)
-                .toList();
-        if (unserved.isEmpty() || unserved.size() < batch.items().size()) {
+        int unserved = 0;
+        for (Reply reply : replies) {
+            if (reply.status() == Reply.Status.REDIRECT || reply.status() == Reply.Status.UNAVAILABLE) {
+                unserved++;
+            }
+        }
+        if (unserved == 0 || unserved < batch.items().size()) {
             return false;
         }
         String own = dispatcher.ownAddress().orElse("");

@@ -86,6 +86,9 @@ public final class RunningBatch implements AutoCloseable {
 
     /** Returns the budget of results that have been written, and drops the futures that hold them. */
     synchronized void release(List<Reply> written) {
+        if (written.isEmpty()) {
+            return;
+        }
         int bytes = written.stream()
                 .filter(reply -> reply.status() == Reply.Status.OK && reply.payload().length > PREPAID_BYTES)
                 .mapToInt(reply -> reply.payload().length)
@@ -115,7 +118,7 @@ public final class RunningBatch implements AutoCloseable {
     }
 
     boolean hasPendingReads() {
-        return reads.stream().anyMatch(read -> !read.future.isDone());
+        return !reads.isEmpty() && reads.stream().anyMatch(read -> !read.future.isDone());
     }
 
     Reply directory() {
@@ -228,6 +231,10 @@ public final class RunningBatch implements AutoCloseable {
     }
 
     private void withdrawReads() {
-        reads.stream().map(Read::future).filter(read -> !read.isDone()).forEach(read -> read.cancel(false));
+        for (Read read : reads) {
+            if (!read.future.isDone()) {
+                read.future.cancel(false);
+            }
+        }
     }
 }
