@@ -19,6 +19,8 @@ import io.balsa.raft.remote.protocol.Reply;
 import io.balsa.raft.remote.protocol.Reply.Status;
 import io.balsa.raft.runtime.request.DeferredWakeups;
 import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
@@ -36,10 +38,19 @@ public final class Dispatcher {
         void submit(RunningBatch running, int index, Item item, RaftNode node);
     }
 
+    /** The endpoints' addresses with their encoding, which every batch needs and which seldom changes. */
+    private record Listing(Map<NodeId, String> addresses, Reply reply) {
+        static Listing of(Map<NodeId, String> known) {
+            Map<NodeId, String> copy = new LinkedHashMap<>(known);
+            return new Listing(copy, Reply.of(0, Status.DIRECTORY, String.join("\n", copy.values())));
+        }
+    }
+
     private final Groups groups;
     private final Optional<GroupQueries> queries;
     private final Semaphore replyBytes;
     private final int maxResultBytes;
+    private volatile Listing listing = Listing.of(Map.of());
 
     public Dispatcher(Groups groups, Optional<GroupQueries> queries, Limits limits) {
         this.groups = groups;
@@ -59,13 +70,19 @@ public final class Dispatcher {
             throw new HttpProblem(
                     421, "this node belongs to cluster '" + groups.cluster() + "', not '" + batch.cluster() + "'");
         }
-        Reply directory = Reply.of(
-                0,
-                Status.DIRECTORY,
-                String.join("\n", groups.clientAddresses().known().values()));
-        RunningBatch running = new RunningBatch(batch, replyBytes, directory);
+        RunningBatch running = new RunningBatch(batch, replyBytes, directory());
         DeferredWakeups.during(() -> submitAll(running, batch, caller, submitter));
         return running;
+    }
+
+    private Reply directory() {
+        Map<NodeId, String> known = groups.clientAddresses().known();
+        Listing last = listing;
+        if (!last.addresses.equals(known)) {
+            last = Listing.of(known);
+            listing = last;
+        }
+        return last.reply;
     }
 
     private void submitAll(RunningBatch running, Batch batch, Caller caller, Submitter submitter) {
