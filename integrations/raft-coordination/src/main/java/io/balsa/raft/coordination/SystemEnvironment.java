@@ -21,14 +21,14 @@ final class SystemEnvironment implements Environment {
     private final ScheduledThreadPoolExecutor timers =
             new ScheduledThreadPoolExecutor(1, daemons("balsa-coordination-timer"));
 
-    // The pool has no queue, so the news of a lost lease never waits behind a callback that blocks.
-    private final Executor callbacks = new Relay(new ThreadPoolExecutor(
+    // There is no queue, so the news of a lost lease never waits behind a callback that blocks.
+    private final Executor callbacks = new ThreadPoolExecutor(
             0,
             Integer.MAX_VALUE,
             IDLE_SECONDS,
             TimeUnit.SECONDS,
             new SynchronousQueue<>(),
-            daemons("balsa-coordination-callback")));
+            daemons("balsa-coordination-callback"));
 
     private SystemEnvironment() {
         timers.setRemoveOnCancelPolicy(true);

@@ -31,7 +31,6 @@ import org.eclipse.jetty.http.HttpField;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.util.component.LifeCycle;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
-import org.eclipse.jetty.util.thread.Invocable.InvocationType;
 import org.eclipse.jetty.util.thread.QueuedThreadPool;
 import org.eclipse.jetty.util.thread.ScheduledExecutorScheduler;
 import org.jspecify.annotations.Nullable;
@@ -66,8 +65,6 @@ public final class HttpEnvironment implements Environment, AutoCloseable {
         threads.setName("raft-client-io");
         threads.setDaemon(true);
         http.setExecutor(threads);
-        // The listeners only decode replies and queue them, so the selector runs them without waking another thread.
-        http.getHttpClientTransport().setInvocationType(InvocationType.NON_BLOCKING);
         http.setScheduler(new ScheduledExecutorScheduler("raft-client-timer", true));
         SslContextFactory.Client factory = new SslContextFactory.Client();
         tls.ifPresent(factory::setSslContext);
