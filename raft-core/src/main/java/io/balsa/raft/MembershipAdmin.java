@@ -71,4 +71,24 @@ public interface MembershipAdmin {
     default CompletableFuture<Membership> ensure(MembershipChange change) {
         return change(change);
     }
+
+    /**
+     * Pauses the {@link MembershipPolicy} for maintenance: no node is added, promoted, replaced or removed unless an operator asks. The
+     * pause is replicated, and lasts until {@link #resumePolicy}, across elections and restarts. It needs library level 3, and waits up to
+     * an election timeout for a change that is being committed. Safe to repeat.
+     *
+     * @throws UnsupportedOperationException if this node is not {@linkplain RaftNode.Builder#selfManaged self-managed}
+     */
+    default CompletableFuture<Void> pausePolicy() {
+        throw new UnsupportedOperationException(getClass().getName() + " has no membership policy");
+    }
+
+    /**
+     * Ends a {@linkplain #pausePolicy pause}. Silence during the pause counts, so start the stopped nodes first. Safe to repeat.
+     *
+     * @throws UnsupportedOperationException as for {@link #pausePolicy}
+     */
+    default CompletableFuture<Void> resumePolicy() {
+        throw new UnsupportedOperationException(getClass().getName() + " has no membership policy");
+    }
 }

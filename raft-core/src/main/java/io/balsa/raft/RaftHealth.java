@@ -55,7 +55,13 @@ public record RaftHealth(boolean live, boolean ready, List<Problem> problems) {
         /** The stored log or snapshot is corrupt, and no new snapshot has replaced it yet. */
         STORE_CORRUPT,
         /** The {@link TimedStateMachine} has a deadline that cannot pass until library level 3 is activated. */
-        TIME_INACTIVE
+        TIME_INACTIVE,
+        /** An empty self-managed node does not bootstrap, because some initial members have not said whether they have data. */
+        AWAITS_MEMBERS,
+        /** The {@link MembershipPolicy} is going to change the membership, or lacks what it needs to. Reported by the leader. */
+        POLICY_PENDING,
+        /** The {@link MembershipPolicy} is {@linkplain MembershipAdmin#pausePolicy paused}. */
+        POLICY_PAUSED
     }
 
     /**

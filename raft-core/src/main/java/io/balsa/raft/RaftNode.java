@@ -12,8 +12,10 @@ import io.balsa.raft.metrics.RaftMetrics;
 import io.balsa.raft.runtime.NodeRuntime;
 import io.balsa.raft.runtime.agent.NodeParts;
 import io.balsa.raft.runtime.agent.Seams;
+import io.balsa.raft.runtime.health.AddressReport;
 import io.balsa.raft.runtime.health.TransportChecks;
 import io.balsa.raft.runtime.request.Completer;
+import io.balsa.raft.session.SessionLimits;
 import io.balsa.raft.storage.Storage;
 import io.balsa.raft.transport.Transport;
 import java.time.Duration;
@@ -331,6 +333,9 @@ public interface RaftNode extends AutoCloseable {
     /** Builds a node. Not thread-safe. */
     final class Builder {
 
+        /** Of a self-managed cluster. Only an initial member with data can object to a second bootstrap. */
+        private static final int MIN_INITIAL_VOTERS = 3;
+
         private final List<Member> voters = new ArrayList<>();
         private final List<Member> learners = new ArrayList<>();
         private final Map<NodeId, String> addressOverrides = new TreeMap<>();
@@ -344,6 +349,7 @@ public interface RaftNode extends AutoCloseable {
         private final List<EventLogger> eventLoggers = new ArrayList<>();
         private boolean metrics = true;
         private boolean joins;
+        private Optional<NodeParts.SelfManaged> selfManaged = Optional.empty();
         private boolean rebuildState;
         private final List<CommandValidator> validators = new ArrayList<>();
         private SupportedLevels levels = SupportedLevels.DEFAULT;
@@ -389,6 +395,22 @@ public interface RaftNode extends AutoCloseable {
          */
         public Builder join() {
             joins = true;
+            return this;
+        }
+
+        /**
+         * Lets the node find out by itself whether to bootstrap, join or rejoin, and lets its policy maintain the membership while it
+         * leads. Give every node the same {@link #member members}, at least three, whether or not it is among them.
+         *
+         * <p>An empty initial member bootstraps only when all the others report that they have no data. A node that is not a member asks
+         * to join, from its start until it follows a leader. Whoever can connect to the transport can therefore become a voter, so
+         * authenticate the peers. {@link RaftNode#health} says what a node is waiting for. Not available on a {@link RaftHost}.
+         *
+         * @param ownAddress where peers reach this node; the address among the members, if it is one of them
+         */
+        public Builder selfManaged(String ownAddress, MembershipPolicy policy) {
+            selfManaged = Optional.of(new NodeParts.SelfManaged(
+                    Objects.requireNonNull(ownAddress, "ownAddress"), Objects.requireNonNull(policy, "policy")));
             return this;
         }
 
@@ -504,6 +526,7 @@ public interface RaftNode extends AutoCloseable {
             checkPresent(problems, "storage", storage);
             checkPresent(problems, "transport", transport);
             checkMembers(problems);
+            selfManaged.ifPresent(settings -> checkSelfManaged(problems, settings));
             RaftConfig fitted = transport == null ? config : fitToTransport(problems, transport);
             if (cluster != null && id != null) {
                 checkIdentity(problems, cluster, id);
@@ -531,7 +554,12 @@ public interface RaftNode extends AutoCloseable {
                         callbackExecutor,
                         events,
                         new NodeParts.Options(
-                                metrics, Map.copyOf(addressOverrides), List.copyOf(validators), rebuildState));
+                                metrics,
+                                Map.copyOf(addressOverrides),
+                                List.copyOf(validators),
+                                rebuildState,
+                                SessionLimits.STANDARD,
+                                selfManaged));
                 TransportChecks.warnOfLoweredSizes(parts, config);
                 return new NodeRuntime(parts, seams.apply(id), levels);
             } catch (Throwable e) {
@@ -542,6 +570,10 @@ public interface RaftNode extends AutoCloseable {
 
         /** Makes a replica of a {@link RaftHost}, which joins unless it is among the initial members. */
         NodeRuntime buildHosted(Membership initial, Seams seams) {
+            if (selfManaged.isPresent()) {
+                throw new IllegalArgumentException(
+                        "selfManaged is not available on a RaftHost; place its groups with the host's tools");
+            }
             voters.clear();
             learners.clear();
             initial.members().forEach((member, details) -> (initial.isVoter(member) ? voters : learners).add(details));
@@ -566,11 +598,37 @@ public interface RaftNode extends AutoCloseable {
                     .toList();
             if (members.isEmpty()) {
                 problems.add("members are missing");
-            } else if (id != null && joins == members.contains(id)) {
+            } else if (id != null && selfManaged.isEmpty() && joins == members.contains(id)) {
                 problems.add("id " + id.value() + (joins ? " joins, but is" : " is not") + " among the members "
                         + members.stream().map(NodeId::value).toList());
             }
             check(problems, () -> Membership.of(voters, learners));
+        }
+
+        private void checkSelfManaged(List<String> problems, NodeParts.SelfManaged settings) {
+            settings.policy().check(problems, config);
+            if (joins) {
+                problems.add("selfManaged and join exclude each other: a self-managed node joins by itself");
+            }
+            if (voters.size() < MIN_INITIAL_VOTERS) {
+                problems.add("selfManaged needs at least " + MIN_INITIAL_VOTERS + " initial voters, but there are "
+                        + voters.size());
+            }
+            NodeId self = id;
+            if (self != null) {
+                check(problems, () -> checkOwnAddress(problems, new Member(self, settings.ownAddress())));
+            }
+        }
+
+        private void checkOwnAddress(List<String> problems, Member own) {
+            if (transport != null) {
+                new TransportChecks(transport, config).addressProblem(own).ifPresent(problems::add);
+            }
+            Stream.concat(voters.stream(), learners.stream())
+                    .filter(member ->
+                            member.id().equals(own.id()) != AddressReport.isSame(member.address(), own.address()))
+                    .forEach(member -> problems.add("node " + own.id().value() + " has the own address " + own.address()
+                            + ", but the members list node " + member.id().value() + " at " + member.address()));
         }
 
         /** Rejects a cluster name that cannot be stored. */

@@ -86,7 +86,10 @@ public enum EventType {
     ERROR(EventLevel.ERROR),
 
     /** See {@link CustomEvent}, which has a level of its own. */
-    CUSTOM(EventLevel.INFO);
+    CUSTOM(EventLevel.INFO),
+
+    /** See {@link MemberEvent.Decided}. */
+    MEMBER_DECISION(EventLevel.INFO);
 
     private final EventLevel level;
     private final String label = name().toLowerCase(Locale.ROOT);

@@ -50,4 +50,27 @@ public sealed interface MemberEvent extends RaftEvent {
                     .toMap();
         }
     }
+
+    /**
+     * This leader's membership policy has appended a change. A change of several members has an event for each.
+     *
+     * @param action {@code add}, {@code promote}, {@code demote} or {@code remove}
+     * @param reason a description for operators
+     */
+    record Decided(Origin origin, Member member, String action, String reason) implements MemberEvent {
+        @Override
+        public EventType type() {
+            return EventType.MEMBER_DECISION;
+        }
+
+        @Override
+        public Map<String, Object> fields() {
+            return new Fields()
+                    .with("member_id", member.id())
+                    .with("address", member.address())
+                    .with("action", action)
+                    .with("reason", reason)
+                    .toMap();
+        }
+    }
 }

@@ -19,9 +19,12 @@ import java.util.function.UnaryOperator;
  *
  * @param changes submits a change, and returns its future or a failed one
  * @param check throws if added or altered members are unusable
+ * @param pause pauses or resumes the policy
  */
 record NodeMembership(
-        Function<AdminRequest.Change, CompletableFuture<Membership>> changes, Consumer<List<Member>> check)
+        Function<AdminRequest.Change, CompletableFuture<Membership>> changes,
+        Consumer<List<Member>> check,
+        Function<Boolean, CompletableFuture<Void>> pause)
         implements MembershipAdmin {
 
     /** The placeholder address of a non-member, whose change the core refuses. */
@@ -86,6 +89,16 @@ record NodeMembership(
     public CompletableFuture<Membership> ensure(MembershipChange change) {
         check(change);
         return changes.apply(AdminRequest.Change.repeatable(change));
+    }
+
+    @Override
+    public CompletableFuture<Void> pausePolicy() {
+        return pause.apply(true);
+    }
+
+    @Override
+    public CompletableFuture<Void> resumePolicy() {
+        return pause.apply(false);
     }
 
     private void check(MembershipChange change) {

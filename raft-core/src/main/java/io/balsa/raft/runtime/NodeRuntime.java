@@ -356,14 +356,15 @@ public final class NodeRuntime implements RaftNode, Watchable {
 
     @Override
     public SessionChannel sessions() {
-        return request -> resultOf(propose(new Proposal(EntryKind.SESSION, request)));
+        return request -> map(propose(new Proposal(EntryKind.SESSION, request)), Applied::result);
     }
 
     /** Unlike {@code thenApply}, does not wrap a failure in a {@code CompletionException}. */
-    private static CompletableFuture<byte[]> resultOf(CompletableFuture<Applied> proposal) {
-        CompletableFuture<byte[]> result = new CompletableFuture<>();
-        var unused = proposal.handle((applied, cause) ->
-                cause == null ? result.complete(applied.result()) : result.completeExceptionally(cause));
+    private static <T, R extends @Nullable Object> CompletableFuture<R> map(
+            CompletableFuture<T> source, Function<T, R> mapping) {
+        CompletableFuture<R> result = new CompletableFuture<>();
+        var unused = source.handle((value, cause) ->
+                cause == null ? result.complete(mapping.apply(value)) : result.completeExceptionally(cause));
         return result;
     }
 
@@ -483,7 +484,16 @@ public final class NodeRuntime implements RaftNode, Watchable {
         TransportChecks checks = new TransportChecks(parts.transport(), parts.config());
         return new NodeMembership(
                 change -> ask(node -> node.change(change)),
-                members -> checks.checkChange(status().membership(), members, parts::withOverride));
+                members -> checks.checkChange(status().membership(), members, parts::withOverride),
+                this::pausePolicy);
+    }
+
+    private CompletableFuture<Void> pausePolicy(boolean paused) {
+        if (parts.options().selfManaged().isEmpty()) {
+            throw new UnsupportedOperationException(
+                    "node " + parts.self().value() + " is not self-managed, so it has no membership policy");
+        }
+        return map(ask(node -> node.askFeatures(features -> features.pausePolicy(paused))), active -> null);
     }
 
     /** Checks whether a hosted replica may be deleted: see {@link io.balsa.raft.runtime.consensus.RemovalWatch#retire}. */

@@ -18,6 +18,7 @@ import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.core.Input;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.message.AppendEntries;
+import io.balsa.raft.message.HashReply;
 import io.balsa.raft.message.MalformedMessageException;
 import io.balsa.raft.message.Message;
 import io.balsa.raft.message.MessageCodec;
@@ -48,7 +49,6 @@ import io.balsa.raft.runtime.consensus.FeatureCoordinator;
 import io.balsa.raft.runtime.consensus.FollowerLoader;
 import io.balsa.raft.runtime.consensus.ForwardedIntake;
 import io.balsa.raft.runtime.consensus.Forwarder;
-import io.balsa.raft.runtime.consensus.HostLink;
 import io.balsa.raft.runtime.consensus.HostUpkeep;
 import io.balsa.raft.runtime.consensus.LeaderWatch;
 import io.balsa.raft.runtime.consensus.MemberPublisher;
@@ -58,7 +58,9 @@ import io.balsa.raft.runtime.consensus.ReadinessCheck;
 import io.balsa.raft.runtime.consensus.ReadyDispatcher;
 import io.balsa.raft.runtime.consensus.RemovalWatch;
 import io.balsa.raft.runtime.consensus.Requests;
+import io.balsa.raft.runtime.consensus.SelfManagement;
 import io.balsa.raft.runtime.consensus.StatusPublisher;
+import io.balsa.raft.runtime.consensus.Supervisor;
 import io.balsa.raft.runtime.consensus.Timekeeper;
 import io.balsa.raft.runtime.consensus.Upkeep;
 import io.balsa.raft.runtime.divergence.Checkpoint;
@@ -73,6 +75,7 @@ import io.balsa.raft.runtime.history.HistoryGate;
 import io.balsa.raft.runtime.log.CorruptEntries;
 import io.balsa.raft.runtime.log.LoadAgent;
 import io.balsa.raft.runtime.log.LogAgent;
+import io.balsa.raft.runtime.membership.JoinMessage;
 import io.balsa.raft.runtime.request.CommandCheck;
 import io.balsa.raft.runtime.request.Completer;
 import io.balsa.raft.runtime.request.Leadership;
@@ -105,6 +108,7 @@ import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
 
 /** One replica of one Raft group: builds the agents and connects them to the transport and the storage. */
 public final class RunningNode implements Transport.Receiver {
@@ -147,6 +151,7 @@ public final class RunningNode implements Transport.Receiver {
     private final Watchdog watchdog;
     private final Optional<Database> database;
     private final Set<Agent> endedAgents = new CopyOnWriteArraySet<>();
+    private @Nullable SelfManagement selfManagement; // set once, while the agents are wired
     private volatile boolean agentsStarted;
 
     /** Opens the storage and any database, and wires the agents. {@code identity} has the store id for a new store. */
@@ -278,15 +283,19 @@ public final class RunningNode implements Transport.Receiver {
     private ConsensusAgent consensusAgent(
             RaftCore core, GroupLog group, Sender sender, ReadyDispatcher dispatcher, Requests requests) {
         NodeMessageRouter router = router(core, sender, requests);
-        HostLink host = seams.hosting()
-                .<HostLink>map(hosting -> new HostUpkeep(core, hosting, parts.config(), dispatcher, router))
-                .orElse(HostLink.NONE);
+        Supervisor supervisor = Supervisor.NONE;
+        if (seams.hosting().isPresent()) {
+            supervisor = new HostUpkeep(core, seams.hosting().get(), parts.config(), dispatcher, router);
+        } else if (parts.options().selfManaged().isPresent()) {
+            selfManagement = new SelfManagement(parts, seams, group, gate, dispatcher, requests, router);
+            supervisor = selfManagement;
+        }
         Timekeeper timekeeper = replicated.time().isUsed()
                 ? new Timekeeper(
                         core, group, replicated.time(), seams.clock(), requests, () -> consensus.requestUpkeep())
                 : null;
         Upkeep upkeep = new Upkeep(
-                dispatcher, requests, router, features, timekeeper, host, droppedFrames, watchSlots::isInUse);
+                dispatcher, requests, router, features, timekeeper, supervisor, droppedFrames, watchSlots::isInUse);
         return new ConsensusAgent(core, seams, parts.config(), dispatcher, requests, upkeep);
     }
 
@@ -547,7 +556,9 @@ public final class RunningNode implements Transport.Receiver {
         problems.addAll(replicated.problems());
         problems.addAll(members.problems(status.isUnderRepair(), identity.storeId()));
         problems.addAll(publisher.problems(status().commitIndex()));
-        if (removal.isObsolete()) {
+        if (selfManagement != null) {
+            problems.addAll(selfManagement.problems()); // an obsolete replica may be asking to join again
+        } else if (removal.isObsolete()) {
             problems.add(HealthCheck.OBSOLETE);
         }
         return problems;
@@ -570,6 +581,10 @@ public final class RunningNode implements Transport.Receiver {
             }
             if (group == Sender.GROUP && message.from().equals(from)) {
                 consensus.receive(message, payload);
+            } else if (group == JoinMessage.GROUP && selfManagement != null && message instanceof HashReply envelope) {
+                SelfManagement receiver = selfManagement;
+                JoinMessage.of(envelope).ifPresent(content -> receiver.receive(from, content));
+                consensus.requestUpkeep();
             } else {
                 NodeLog.LOG.debug("node={} dropped a message of group {} from {}", identity.node(), group, from);
             }

@@ -20,6 +20,7 @@
  *   <tr><td>snapshots being taken, received or exported</td><td>one of each</td><td>refused or retransmitted</td></tr>
  *   <tr><td>checkpoint hashes</td><td>8</td><td>the oldest is dropped</td></tr>
  *   <tr><td>membership changes and transfers</td><td>one, plus one cycle's arrivals</td><td>refused</td></tr>
+ *   <tr><td>greetings and their answers; requests to join</td><td>256; 64</td><td>dropped; the sender repeats</td></tr>
  *   <tr><td>results from other agents</td><td>one per request</td><td>never full</td></tr>
  * </table>
  */

@@ -101,6 +101,7 @@ final class ArchitectureTest {
             Map.entry("divergence", Set.of("snapshot")),
             Map.entry("state", Set.of("snapshot", "divergence")),
             Map.entry("history", Set.of("agent", "snapshot", "state")),
+            Map.entry("membership", Set.of("agent", "health", "state", "history")),
             Map.entry("apply", Set.of("agent", "request", "snapshot", "divergence", "state")),
             Map.entry(
                     "consensus",
@@ -114,6 +115,7 @@ final class ArchitectureTest {
                             "divergence",
                             "state",
                             "history",
+                            "membership",
                             "apply")));
 
     @ArchTest

@@ -1,6 +1,7 @@
 package io.balsa.raft.runtime.agent;
 
 import io.balsa.raft.CommandValidator;
+import io.balsa.raft.MembershipPolicy;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.cluster.Member;
@@ -12,6 +13,7 @@ import io.balsa.raft.storage.Storage;
 import io.balsa.raft.transport.Transport;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
@@ -41,13 +43,15 @@ public record NodeParts(
      * @param validators in addition to a state machine that is one
      * @param rebuildState whether to discard the state machine's stored data at startup
      * @param sessionLimits equal on all members; only simulations and tests change them
+     * @param selfManaged present if the node manages its membership
      */
     public record Options(
             boolean counts,
             Map<NodeId, String> addressOverrides,
             List<CommandValidator> validators,
             boolean rebuildState,
-            SessionLimits sessionLimits) {
+            SessionLimits sessionLimits,
+            Optional<SelfManaged> selfManaged) {
 
         public static final Options DEFAULT = new Options(true, Map.of(), List.of(), false);
 
@@ -58,7 +62,29 @@ public record NodeParts(
                 boolean rebuildState) {
             this(counts, addressOverrides, validators, rebuildState, SessionLimits.STANDARD);
         }
+
+        public Options(
+                boolean counts,
+                Map<NodeId, String> addressOverrides,
+                List<CommandValidator> validators,
+                boolean rebuildState,
+                SessionLimits sessionLimits) {
+            this(counts, addressOverrides, validators, rebuildState, sessionLimits, Optional.empty());
+        }
+
+        public Options selfManaged(String ownAddress, MembershipPolicy policy) {
+            return new Options(
+                    counts,
+                    addressOverrides,
+                    validators,
+                    rebuildState,
+                    sessionLimits,
+                    Optional.of(new SelfManaged(ownAddress, policy)));
+        }
     }
+
+    /** The settings of a node that manages its membership. */
+    public record SelfManaged(String ownAddress, MembershipPolicy policy) {}
 
     public NodeLog log() {
         return new NodeLog(self, cluster);

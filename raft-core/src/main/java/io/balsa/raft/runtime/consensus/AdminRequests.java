@@ -34,6 +34,11 @@ final class AdminRequests {
         return request.toInput(lastRequest, inEffect);
     }
 
+    /** Whether every request that the core took has its result. */
+    boolean isIdle() {
+        return waiting.isEmpty();
+    }
+
     /** Refuses a request without passing it to the core. */
     void refuse(AdminRequest request, ChangeRefusal reason) {
         apply.failLater(request.future(), new ChangeRefusedException(reason));

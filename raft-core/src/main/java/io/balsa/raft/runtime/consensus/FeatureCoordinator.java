@@ -34,7 +34,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves {@code FeatureAdmin} requests and raises the library level of a new cluster. An activation surveys the members, appends the
+ * Appends the entries that change the {@link GroupState}: it serves {@code FeatureAdmin} requests, pauses the membership policy and raises the library level of a new cluster. An activation surveys the members, appends the
  * new state, and appends it again once it is committed. Runs on the consensus thread; any thread may submit requests or stop it.
  */
 public final class FeatureCoordinator {
@@ -49,6 +49,14 @@ public final class FeatureCoordinator {
     }
 
     private static final class StatusRequest extends Request<FeatureStatus> {}
+
+    private static final class Pause extends Request<Levels> {
+        private final boolean paused;
+
+        Pause(boolean paused) {
+            this.paused = paused;
+        }
+    }
 
     private static final class Activation extends Request<Levels> {
         private Levels levels;
@@ -106,6 +114,11 @@ public final class FeatureCoordinator {
 
     public CompletableFuture<Levels> activate(Levels levels) {
         return submit(new Activation(levels));
+    }
+
+    /** Completes with the active levels once the pause or resumption is applied. */
+    public CompletableFuture<Levels> pausePolicy(boolean paused) {
+        return submit(new Pause(paused));
     }
 
     private synchronized boolean offer(Request<?> request) {
@@ -196,16 +209,19 @@ public final class FeatureCoordinator {
             LevelSurvey survey = request.survey == null ? newSurvey() : request.survey;
             request.survey = survey;
             survey.poll(nowNanos);
+            Optional<Proposal> entry = Optional.empty();
             if (request.future.isDone()) {
                 requests.remove(request);
             } else if (request instanceof Activation activation) {
-                Optional<Proposal> entry = advance(activation, survey);
-                if (entry.isPresent()) {
-                    hasWork = true;
-                    return entry;
-                }
+                entry = advance(activation, survey);
+            } else if (request instanceof Pause pause) {
+                entry = advance(pause, survey);
             } else if (request instanceof StatusRequest status && (survey.isComplete() || survey.isExpired())) {
                 complete(status, survey.status(log.committed()));
+            }
+            if (entry.isPresent()) {
+                hasWork = true;
+                return entry;
             }
         }
         return pollAutomatic(nowNanos);
@@ -240,6 +256,29 @@ public final class FeatureCoordinator {
             refuse(request, ChangeRefusal.LEVEL_NOT_SUPPORTED, "an application level above 1 needs library level 2");
         } else if (survey.isComplete() || survey.isExpired()) {
             return begin(request, survey);
+        }
+        return Optional.empty();
+    }
+
+    /** The survey only limits the wait, during which a new cluster may still raise its level. */
+    private Optional<Proposal> advance(Pause request, LevelSurvey survey) {
+        GroupState current = log.committed();
+        boolean supported = current.levels().library() >= GroupState.PAUSE_LEVEL;
+        if (core.role() != RaftRole.LEADER) {
+            fail(request, peers.notLeader());
+        } else if (supported && current.confirmed() && isSettled()) {
+            requests.remove(request);
+            return Optional.of(
+                    new StateEntry(current.withPolicyPaused(request.paused), request.future, "pause or resumption"));
+        } else if (survey.isExpired()) {
+            fail(
+                    request,
+                    supported
+                            ? new ChangeRefusedException(ChangeRefusal.CHANGE_IN_PROGRESS)
+                            : new ChangeRefusedException(
+                                    ChangeRefusal.LEVEL_NOT_SUPPORTED,
+                                    "pausing the membership policy needs library level " + GroupState.PAUSE_LEVEL
+                                            + " ('features activate')"));
         }
         return Optional.empty();
     }
@@ -384,13 +423,19 @@ public final class FeatureCoordinator {
         apply.completeLater(request.future, result);
     }
 
-    /** An activation or its confirmation. It takes no share of the budget for commands, so load cannot starve it. */
+    /** An activation, its confirmation or a pause. It takes no share of the budget for commands, so load cannot starve it. */
     private static final class StateEntry extends Proposal {
         private final GroupState state;
         private final CompletableFuture<Levels> caller;
+        private final String purpose;
 
         StateEntry(GroupState state, CompletableFuture<Levels> caller) {
+            this(state, caller, "activation");
+        }
+
+        StateEntry(GroupState state, CompletableFuture<Levels> caller, String purpose) {
             super(EntryKind.SESSION, state.encode());
+            this.purpose = purpose;
             this.state = state;
             this.caller = caller;
         }
@@ -413,7 +458,7 @@ public final class FeatureCoordinator {
                     caller,
                     state.confirmed()
                             ? new OutcomeUnknownException(
-                                    "the activation was not confirmed; repeat it: " + failure.getMessage())
+                                    "the " + purpose + " was not confirmed; repeat it: " + failure.getMessage())
                             : failure);
         }
     }

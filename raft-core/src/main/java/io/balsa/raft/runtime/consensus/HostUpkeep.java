@@ -6,7 +6,7 @@ import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.runtime.agent.Hosting;
 
 /** A hosted replica's quiescence, election turns, removal inquiries and snapshot slots. */
-public final class HostUpkeep implements HostLink {
+public final class HostUpkeep implements Supervisor {
 
     private final RaftCore core;
     private final Hosting host;
@@ -44,7 +44,7 @@ public final class HostUpkeep implements HostLink {
 
     @Override
     public void poll(long nowNanos) {
-        removal.pollHosted(nowNanos);
+        removal.pollInquiries(nowNanos);
         pollElectionTurn();
         dispatcher.loader().releaseSlots(core);
         quiescence.poll(router.divergence().isSettled());

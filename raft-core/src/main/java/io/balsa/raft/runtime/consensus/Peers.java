@@ -30,6 +30,8 @@ public final class Peers {
     private final NavigableMap<NodeId, Member> known = new TreeMap<>(); // current and recent peers
     private Membership membership;
     private Optional<Member> own; // from the latest membership that had this server
+    private Optional<Member> configured = Optional.empty(); // a self-managed server knows its own address
+    private boolean greeting;
     private Optional<String> advertised = Optional.empty();
     private Optional<NodeId> leader = Optional.empty();
     private List<NodeId> followers = List.of();
@@ -95,8 +97,22 @@ public final class Peers {
         }
     }
 
+    /** Advertises this address whatever the membership says, and keeps the seeds listed. Called before the first announcement. */
+    void greetAs(Member member) {
+        configured = Optional.of(member);
+        greeting = true;
+    }
+
+    /** The seeds that are no longer members need not be dialled any more. */
+    void stopGreeting() {
+        if (greeting) {
+            greeting = false;
+            announce();
+        }
+    }
+
     private void advertise() {
-        Optional<String> address = own.map(overrides).map(Member::address);
+        Optional<String> address = configured.or(() -> own).map(overrides).map(Member::address);
         if (!address.equals(advertised)) {
             advertised = address;
             address.ifPresent(transport::advertise);
@@ -107,7 +123,7 @@ public final class Peers {
     public void announce() {
         advertise();
         NavigableMap<NodeId, Member> named = new TreeMap<>();
-        if (!membership.contains(self)) {
+        if (greeting || !membership.contains(self)) {
             named.putAll(given.members());
         }
         leader.map(known::get).ifPresent(member -> named.put(member.id(), member));

@@ -120,8 +120,8 @@ public final class RemovalWatch {
         }
     }
 
-    /** Ends a cycle on a multi-group host, where replicas send inquiries and can be deleted. */
-    void pollHosted(long nowNanos) {
+    /** Ends a cycle of a hosted or self-managed replica. Only those send inquiries, and only hosted ones can be deleted. */
+    void pollInquiries(long nowNanos) {
         inquireIfSilent(nowNanos);
         if (hasWork()) {
             check = new Check(RemovalInquiry.nonce(nowNanos), nowNanos, nowNanos + CHECK_TIMEOUTS * timeoutNanos);

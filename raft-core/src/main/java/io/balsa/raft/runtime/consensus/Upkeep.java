@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Everything that the consensus agent does besides replicating commands: elections, heartbeats, reads, admin requests, feature
- * levels, log time, forwarding, divergence checks, status and a host's timers. It runs in full cycles only, on the consensus thread. Any
+ * levels, log time, forwarding, divergence checks, status, a host's timers and self-management. It runs in full cycles only, on the consensus thread. Any
  * thread may queue work, and must then ask the agent for a full cycle.
  */
 public final class Upkeep {
@@ -36,7 +36,7 @@ public final class Upkeep {
     private final FeatureCoordinator features;
     private final @Nullable Timekeeper timekeeper; // null if the state machine does not use time
     private final RemovalWatch removal;
-    private final HostLink host;
+    private final Supervisor supervisor;
     private final DroppedFrameLog droppedFrames;
     private final CatchUpWatch catchUp = new CatchUpWatch();
     private final Inbox<Input> inputs = new Inbox<>();
@@ -56,7 +56,7 @@ public final class Upkeep {
             NodeMessageRouter router,
             FeatureCoordinator features,
             @Nullable Timekeeper timekeeper,
-            HostLink host,
+            Supervisor supervisor,
             DroppedFrameLog droppedFrames,
             BooleanSupplier watched) {
         this.dispatcher = dispatcher;
@@ -64,7 +64,7 @@ public final class Upkeep {
         this.router = router;
         this.features = features;
         this.timekeeper = timekeeper;
-        this.host = host;
+        this.supervisor = supervisor;
         this.droppedFrames = droppedFrames;
         monitor = dispatcher.monitor();
         core = monitor.core();
@@ -107,7 +107,7 @@ public final class Upkeep {
 
     /** Call before taking the frames, so that the cycle sees the heartbeat that precedes a host's signal. */
     void takeInputs() {
-        host.takeSignals();
+        supervisor.takeSignals();
         takenInputs = inputs.takeAll();
         takenAdminRequests = adminRequests.takeAll();
     }
@@ -127,7 +127,7 @@ public final class Upkeep {
             }
         }
         for (int i = 0; i < arrived.size(); i++) {
-            stepFrame(arrived.get(i).message(), arrived.get(i).frame());
+            stepFrame(arrived.get(i).message(), arrived.get(i).frame(), nowNanos);
         }
         List<Message> votes = gate().bootstrap().takeVotes();
         for (int i = 0; i < votes.size(); i++) {
@@ -136,7 +136,7 @@ public final class Upkeep {
         return batch.size();
     }
 
-    private void stepFrame(Message message, ByteBuffer frame) {
+    private void stepFrame(Message message, ByteBuffer frame, long nowNanos) {
         Stamp stamp;
         try {
             stamp = Stamp.of(frame);
@@ -152,7 +152,8 @@ public final class Upkeep {
         }
         if (message instanceof NodeMessage nodeMessage) {
             router.receive(nodeMessage);
-        } else if (gate().bootstrap().admits(message)) {
+        } else if (supervisor.admits(stamp, message, nowNanos)
+                && gate().bootstrap().admits(message)) {
             catchUp.onMessage(message);
             step(new Input.Received(message, stamp.readiness()));
         }
@@ -178,7 +179,7 @@ public final class Upkeep {
 
     /** Also called in routine cycles. */
     void beforeProposals(long nowNanos) {
-        host.beforeProposals(nowNanos);
+        supervisor.beforeProposals(nowNanos);
         if (timekeeper != null) {
             timekeeper.beforeCommands(dispatcher::step);
         }
@@ -220,7 +221,7 @@ public final class Upkeep {
         int work = stepFeatures(nowNanos) + stepTime() + sendForwardedReplies();
         router.poll(nowNanos);
         removal.poll();
-        host.poll(nowNanos);
+        supervisor.poll(nowNanos);
         if (monitor.poll(nowNanos)) {
             dispatcher.loader().releaseSnapshots(core);
             monitor.watchdog().poll(core, nowNanos).ifPresent(inputs::put);
@@ -265,7 +266,7 @@ public final class Upkeep {
     }
 
     private void step(Input input) {
-        host.beforeStep(input);
+        supervisor.beforeStep(input);
         dispatcher.step(input);
     }
 
@@ -285,7 +286,7 @@ public final class Upkeep {
                 && router.isSteady()
                 && removal.isSteady()
                 && monitor.isSteady()
-                && host.isSteady();
+                && supervisor.isSteady();
     }
 
     boolean hasWork() {
@@ -296,13 +297,13 @@ public final class Upkeep {
                 || !adminRequests.isEmpty()
                 || features.hasWork()
                 || removal.hasWork()
-                || host.hasWork()
+                || supervisor.hasWork()
                 || router.hasWork();
     }
 
     long earlierDeadline(long deadlineNanos) {
         long earliest = inquiry.earlierDeadline(features.earlierDeadline(deadlineNanos));
-        return host.earlierDeadline(reads.earlierDeadline(router.earlierDeadline(earliest)));
+        return supervisor.earlierDeadline(reads.earlierDeadline(router.earlierDeadline(earliest)));
     }
 
     /** The earlier of this and the next time entry, which a steady or quiescent leader must also append. */

@@ -73,7 +73,7 @@ public final class AddressReport {
      * The tools store {@code host:port} as {@code http://host:port}. An {@code https} address is a different one, because a
      * transport without TLS refuses it.
      */
-    private static boolean isSame(String one, String other) {
+    public static boolean isSame(String one, String other) {
         return withoutHttp(one).equals(withoutHttp(other));
     }
 

@@ -85,6 +85,11 @@ public final class GroupLog {
         return (newer == null ? committed : newer.getValue()).levels().library();
     }
 
+    /** A pause counts from when it is appended, and a resumption from when it is committed. */
+    public boolean isPolicyPaused() {
+        return committed.policyPaused() || latest().policyPaused();
+    }
+
     public boolean hasPending() {
         return !pending.isEmpty();
     }

@@ -89,7 +89,8 @@ public final class LevelSurvey {
     /** The state that activating these levels leads to. A cluster without a history id gets one. */
     public GroupState activation(GroupState current, Levels levels) {
         if (current.isStrict()) {
-            return new GroupState(levels, current.history(), false, current.enrolled());
+            return new GroupState(levels, current.history(), false, current.enrolled())
+                    .withPolicyPaused(current.policyPaused());
         }
         History history = current.history().exists() ? current.history() : adoptOrCreateHistory();
         SortedMap<NodeId, Long> enrolled = new TreeMap<>();

@@ -25,9 +25,15 @@ import java.util.TreeMap;
  * @param enrolled the members' store ids when library level 2 was activated: those stores may hold data without a history id
  * @param initial whether this is the activation, not yet confirmed, by which a cluster's first leader raised it to
  *     {@link #BOOTSTRAP_LEVEL} or above
+ * @param policyPaused whether an operator has paused the membership policy; only from {@link #PAUSE_LEVEL}
  */
 public record GroupState(
-        Levels levels, History history, boolean confirmed, SortedMap<NodeId, Long> enrolled, boolean initial) {
+        Levels levels,
+        History history,
+        boolean confirmed,
+        SortedMap<NodeId, Long> enrolled,
+        boolean initial,
+        boolean policyPaused) {
 
     public static final GroupState BASELINE =
             new GroupState(Levels.BASELINE, History.NONE, true, Collections.emptySortedMap());
@@ -38,14 +44,18 @@ public record GroupState(
     /** The library level from which the log records that a cluster is new. */
     private static final int BOOTSTRAP_LEVEL = 3;
 
+    /** The library level from which the log can record a pause of the membership policy. */
+    public static final int PAUSE_LEVEL = 3;
+
     private static final byte CONFIRMED = 1;
     private static final byte INITIAL = 2;
+    private static final byte PAUSED = 4;
 
     /** Releases without feature levels stop at a session entry with this version. */
     private static final byte VERSION = 2;
 
     public GroupState(Levels levels, History history, boolean confirmed, SortedMap<NodeId, Long> enrolled) {
-        this(levels, history, confirmed, enrolled, false);
+        this(levels, history, confirmed, enrolled, false, false);
     }
 
     /**
@@ -98,13 +108,17 @@ public record GroupState(
     }
 
     public GroupState confirm() {
-        return new GroupState(levels, history, true, enrolled);
+        return new GroupState(levels, history, true, enrolled, false, policyPaused);
+    }
+
+    public GroupState withPolicyPaused(boolean paused) {
+        return new GroupState(levels, history, confirmed, enrolled, initial, paused);
     }
 
     /** This activation as the cluster's first leader appends it, on top of {@code current}. */
     public GroupState byFirstLeader(GroupState current) {
         boolean crosses = current.levels.library() < BOOTSTRAP_LEVEL && levels.library() >= BOOTSTRAP_LEVEL;
-        return new GroupState(levels, history, confirmed, enrolled, crosses);
+        return new GroupState(levels, history, confirmed, enrolled, crosses, policyPaused);
     }
 
     /** Whether the entry at {@code index}, which holds this state, shows that no earlier release has ever run the cluster. */
@@ -129,7 +143,7 @@ public record GroupState(
         // A leader starts its term with a no-op, so a membership that starts a term was forced offline.
         if (run.kind() == EntryKind.MEMBERSHIP && run.term() > previousTerm && history.exists()) {
             History fork = history.forkAt(new LogPosition(index, run.term()), previousTerm, run.copyOfPayload(index));
-            return Optional.of(new GroupState(levels, fork, true, enrolled));
+            return Optional.of(new GroupState(levels, fork, true, enrolled, false, policyPaused));
         }
         return Optional.empty();
     }
@@ -138,7 +152,7 @@ public record GroupState(
         ByteBuffer out =
                 ByteBuffer.allocate(2 + 3 * Integer.BYTES + history.sizeBytes() + enrolled.size() * 2 * Long.BYTES);
         out.put(VERSION)
-                .put(initial ? INITIAL : confirmed ? CONFIRMED : 0)
+                .put((byte) ((initial ? INITIAL : confirmed ? CONFIRMED : 0) | (policyPaused ? PAUSED : 0)))
                 .putInt(levels.library())
                 .putInt(levels.application());
         history.writeTo(out);
@@ -152,14 +166,16 @@ public record GroupState(
         ByteBuffer in = bytes.slice();
         try {
             byte version = in.get();
-            byte stage = in.get();
+            byte flags = in.get();
+            int stage = flags & ~PAUSED;
             Levels levels = new Levels(in.getInt(), in.getInt());
             History history = History.readFrom(in);
             SortedMap<NodeId, Long> enrolled = new TreeMap<>();
             for (int left = in.getInt(); left > 0; left--) {
                 enrolled.put(NodeId.of(in.getLong()), in.getLong());
             }
-            GroupState state = new GroupState(levels, history, stage == CONFIRMED, enrolled, stage == INITIAL);
+            GroupState state =
+                    new GroupState(levels, history, stage == CONFIRMED, enrolled, stage == INITIAL, stage != flags);
             if (!ByteBuffer.wrap(state.encode()).equals(bytes)) {
                 throw new IllegalArgumentException("unknown encoding of feature levels, version " + version);
             }

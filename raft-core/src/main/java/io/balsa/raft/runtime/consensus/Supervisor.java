@@ -1,15 +1,22 @@
 package io.balsa.raft.runtime.consensus;
 
 import io.balsa.raft.core.Input;
+import io.balsa.raft.message.Message;
+import io.balsa.raft.runtime.history.Stamp;
 
-/** The part of the {@link Upkeep} that only the replicas of a multi-group host have. Consensus thread only. */
-public interface HostLink {
+/** The part of the {@link Upkeep} that only the replicas of a multi-group host have, or only self-managed nodes. Consensus thread only. */
+public interface Supervisor {
 
-    /** For a standalone node. */
-    HostLink NONE = new HostLink() {};
+    /** For any other node. */
+    Supervisor NONE = new Supervisor() {};
 
     /** Takes the signals of peers and of the host, for {@link #poll}. */
     default void takeSignals() {}
+
+    /** Whether the core may see this message. */
+    default boolean admits(Stamp peer, Message message, long nowNanos) {
+        return true;
+    }
 
     /** Called before the core steps this input in a full cycle. */
     default void beforeStep(Input input) {}

@@ -1,0 +1,138 @@
+package io.balsa.raft.runtime.consensus;
+
+import io.balsa.raft.Divergence;
+import io.balsa.raft.MembershipPolicy;
+import io.balsa.raft.cluster.Member;
+import io.balsa.raft.cluster.MembershipChange;
+import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.cluster.RaftRole;
+import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.core.Ready;
+import io.balsa.raft.event.MemberEvent;
+import io.balsa.raft.runtime.agent.NodeParts;
+import io.balsa.raft.runtime.history.GroupLog;
+import io.balsa.raft.runtime.membership.Admission;
+import io.balsa.raft.runtime.membership.Decision;
+import io.balsa.raft.runtime.membership.Observer;
+import io.balsa.raft.runtime.membership.Planner;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Carries out the membership policy while this node leads. Runs on the consensus thread. */
+final class PolicyRunner {
+
+    private final RaftCore core;
+    private final GroupLog log;
+    private final NodeParts parts;
+    private final MembershipPolicy policy;
+    private final Admission admission;
+    private final Observer observer;
+    private final ReadyDispatcher dispatcher;
+    private final AdminRequests admin;
+    private final NodeMessageRouter router;
+    private final Duration notableSilence;
+    private List<String> pending = List.of();
+    private long nextNanos;
+    private boolean ownChange; // whether the admin request under way is the policy's
+
+    PolicyRunner(
+            GroupLog log,
+            NodeParts parts,
+            Admission admission,
+            ReadyDispatcher dispatcher,
+            AdminRequests admin,
+            NodeMessageRouter router,
+            long nowNanos) {
+        this.log = log;
+        this.parts = parts;
+        this.admission = admission;
+        this.dispatcher = dispatcher;
+        this.admin = admin;
+        this.router = router;
+        core = router.core();
+        policy = parts.options().selfManaged().orElseThrow().policy();
+        observer = new Observer(core, parts.config().electionTimeout().toNanos());
+        Duration threshold = parts.config().silenceThreshold();
+        Duration early = policy.replaceAfter().dividedBy(2);
+        notableSilence = threshold.compareTo(early) < 0 ? threshold : early;
+        nextNanos = nowNanos;
+    }
+
+    /** The pending decisions, as of the last evaluation. */
+    List<String> pending() {
+        return pending;
+    }
+
+    /** Needs no timer, because a leader has a full cycle for each heartbeat. The core must have no Ready pending. */
+    void poll(long nowNanos) {
+        if (core.role() != RaftRole.LEADER) {
+            pending = List.of();
+            ownChange = false;
+        } else if (nowNanos - nextNanos >= 0) {
+            nextNanos = nowNanos + core.heartbeatIntervalNanos() / 2;
+            evaluate(nowNanos);
+        }
+    }
+
+    private void evaluate(long nowNanos) {
+        Set<NodeId> diverged = router.divergence().divergences().stream()
+                .map(Divergence::server)
+                .collect(Collectors.toSet());
+        Planner planner = new Planner(policy, core.membership(), observer.observe(diverged, nowNanos));
+        Optional<Member> joiner = admission.next(nowNanos);
+        ownChange &= !admin.isIdle();
+        List<String> sentences = planner.pending(notableSilence);
+        if (!log.latest().history().exists()) {
+            sentences = List.of(
+                    "the membership policy needs a history id; activate library level 2 or higher ('features activate')");
+        } else if (!admin.isIdle() && !ownChange && !sentences.isEmpty()) {
+            sentences.add("the membership policy waits for an operator's change or transfer to end");
+        }
+        pending = sentences;
+        if (isSettled() && admin.isIdle() && !log.isPolicyPaused()) {
+            carryOut(planner.decide(joiner));
+        }
+    }
+
+    private boolean isSettled() {
+        return log.isEstablished()
+                && !log.hasPending()
+                && core.termAt(core.commitIndex()) == core.currentTerm()
+                && core.membershipIndex() <= core.commitIndex()
+                && !core.membership().isJoint();
+    }
+
+    /** The core appends such a change at once or refuses it. A refused one is planned again, and has no event. */
+    private void carryOut(List<Decision> decisions) {
+        if (decisions.isEmpty()) {
+            return;
+        }
+        long index = core.membershipIndex();
+        MembershipChange change = Decision.changeOf(decisions, index);
+        dispatcher.step(admin.ask(AdminRequest.Change.once(inEffect -> change), core.membership()));
+        if (core.membershipIndex() != index) {
+            ownChange = true;
+            decisions.forEach(this::announce);
+        }
+        Ready ready = dispatcher.takeReady();
+        if (ready != null) {
+            dispatcher.dispatch(ready);
+        }
+    }
+
+    private void announce(Decision decision) {
+        String action = decision.action().label();
+        parts.log()
+                .info(
+                        "term={} the membership policy decided to {} node {}: {}",
+                        core.currentTerm(),
+                        action,
+                        decision.member().id().value(),
+                        decision.reason());
+        parts.events()
+                .emit(new MemberEvent.Decided(parts.events().origin(), decision.member(), action, decision.reason()));
+    }
+}

@@ -1,0 +1,204 @@
+package io.balsa.raft.runtime.consensus;
+
+import io.balsa.raft.RaftHealth.Kind;
+import io.balsa.raft.RaftHealth.Problem;
+import io.balsa.raft.cluster.Member;
+import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.cluster.RaftRole;
+import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.message.Message;
+import io.balsa.raft.runtime.agent.Inbox;
+import io.balsa.raft.runtime.agent.NodeParts;
+import io.balsa.raft.runtime.agent.Seams;
+import io.balsa.raft.runtime.history.GroupLog;
+import io.balsa.raft.runtime.history.HistoryGate;
+import io.balsa.raft.runtime.history.Stamp;
+import io.balsa.raft.runtime.membership.Admission;
+import io.balsa.raft.runtime.membership.BootstrapSurvey;
+import io.balsa.raft.runtime.membership.JoinMessage;
+import io.balsa.raft.runtime.membership.Joiner;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * A self-managed node's part of the upkeep (ADR 112): it greets the others until it is a member, answers their greetings, and runs the
+ * policy. Runs on the consensus thread, except where noted.
+ */
+public final class SelfManagement implements Supervisor {
+
+    /** More messages are dropped, and their senders repeat them. */
+    private static final int MAX_QUEUED = 256;
+
+    private static final int GREETINGS_PER_TIMEOUT = 4;
+
+    private static final Problem PAUSED = new Problem(
+            Kind.POLICY_PAUSED,
+            "the membership policy is paused, so no node is added, replaced or removed until it is resumed");
+
+    private record Received(NodeId from, JoinMessage message) {}
+
+    private final RaftCore core;
+    private final GroupLog log;
+    private final HistoryGate gate;
+    private final NodeParts parts;
+    private final Peers peers;
+    private final RemovalWatch removal;
+    private final Member self;
+    private final long incarnation;
+    private final long intervalNanos;
+    private final BootstrapSurvey survey;
+    private final Joiner joiner;
+    private final Admission admission;
+    private final PolicyRunner policy;
+    private final Inbox<Received> inbox = new Inbox<>();
+    private final AtomicInteger queued = new AtomicInteger();
+    private long nextGreetingNanos;
+    private volatile List<Problem> problems = List.of();
+
+    public SelfManagement(
+            NodeParts parts,
+            Seams seams,
+            GroupLog log,
+            HistoryGate gate,
+            ReadyDispatcher dispatcher,
+            Requests requests,
+            NodeMessageRouter router) {
+        this.parts = parts;
+        this.log = log;
+        this.gate = gate;
+        core = router.core();
+        removal = router.removal();
+        peers = dispatcher.monitor().peers();
+        self = new Member(
+                parts.self(), parts.options().selfManaged().orElseThrow().ownAddress());
+        incarnation = seams.random().nextLong();
+        long timeoutNanos = parts.config().electionTimeout().toNanos();
+        intervalNanos = timeoutNanos / GREETINGS_PER_TIMEOUT;
+        nextGreetingNanos = seams.clock().nanoTime();
+        survey = new BootstrapSurvey(core, log, parts.founding(), timeoutNanos);
+        joiner = new Joiner(core, self.address(), timeoutNanos);
+        admission = new Admission(core, log, parts);
+        policy = new PolicyRunner(log, parts, admission, dispatcher, requests.admin(), router, nextGreetingNanos);
+        peers.greetAs(self);
+    }
+
+    /** Called by any thread, which must then ask the consensus agent for a full cycle. */
+    public void receive(NodeId from, JoinMessage message) {
+        if (queued.incrementAndGet() <= MAX_QUEUED) {
+            inbox.put(new Received(from, message));
+        } else {
+            queued.decrementAndGet();
+        }
+    }
+
+    /** Called by any thread. */
+    public List<Problem> problems() {
+        return problems;
+    }
+
+    @Override
+    public boolean admits(Stamp peer, Message message, long nowNanos) {
+        return survey.admits(peer, message, nowNanos);
+    }
+
+    @Override
+    public void poll(long nowNanos) {
+        joiner.update();
+        List<Received> arrived = inbox.takeAll();
+        queued.addAndGet(-arrived.size());
+        arrived.forEach(received -> handle(received.from, received.message, nowNanos));
+        boolean greets = greets() && nowNanos - nextGreetingNanos >= 0;
+        if (greets) {
+            greet(nowNanos);
+        } else if (!greets()) {
+            peers.stopGreeting();
+        }
+        if (greets || !arrived.isEmpty()) {
+            parts.transport().flush();
+        }
+        removal.pollInquiries(nowNanos); // a learner that was removed while it was cut off learns of it in no other way
+        policy.poll(nowNanos);
+        publishProblems(nowNanos);
+    }
+
+    private boolean greets() {
+        return joiner.isAsking() || survey.isActive();
+    }
+
+    private void greet(long nowNanos) {
+        nextGreetingNanos = nowNanos + intervalNanos;
+        Set<NodeId> others = new TreeSet<>(parts.founding().members().keySet());
+        others.addAll(core.membership().members().keySet());
+        others.remove(self.id());
+        for (NodeId peer : others) {
+            send(peer, new JoinMessage.Greeting(self, incarnation, nowNanos, joiner.isAsking(), gate.stamp(peer)));
+        }
+    }
+
+    private void handle(NodeId from, JoinMessage message, long nowNanos) {
+        if (message instanceof JoinMessage.Answer answer && answer.incarnation() == incarnation) {
+            survey.onAnswer(from, answer);
+            joiner.onAnswer(answer);
+        } else if (message instanceof JoinMessage.Greeting greeting) {
+            boolean direct = greeting.sender().id().equals(from);
+            if (direct) {
+                answer(greeting);
+            }
+            if ((direct || core.membership().contains(from))
+                    && core.leader().isPresent()
+                    && admission.accepts(greeting)) {
+                if (core.role() == RaftRole.LEADER) {
+                    admission.add(greeting, nowNanos);
+                } else if (direct) {
+                    send(core.leader().get(), greeting);
+                }
+            }
+        }
+    }
+
+    /** A node without a leader refuses nothing, because its membership may be outdated. */
+    private void answer(JoinMessage.Greeting greeting) {
+        boolean hasData = survey.hasData();
+        long historyId = log.isEstablished() ? log.committed().history().id() : 0;
+        String refusal = greeting.joins() && hasData && core.leader().isPresent()
+                ? admission.refusal(greeting).orElse("")
+                : "";
+        send(
+                greeting.sender().id(),
+                new JoinMessage.Answer(greeting.incarnation(), greeting.sentNanos(), hasData, historyId, refusal));
+    }
+
+    private void send(NodeId peer, JoinMessage message) {
+        parts.transport().send(peer, message.toFrame(self.id(), peer));
+    }
+
+    private void publishProblems(long nowNanos) {
+        List<Problem> found = new ArrayList<>();
+        survey.problem(nowNanos).ifPresent(found::add);
+        joiner.problem(removal.isObsolete(), nowNanos).ifPresent(found::add);
+        if (log.isPolicyPaused()) {
+            found.add(PAUSED);
+        }
+        policy.pending().forEach(sentence -> found.add(new Problem(Kind.POLICY_PENDING, sentence)));
+        problems = found;
+    }
+
+    @Override
+    public boolean isSteady() {
+        return !greets();
+    }
+
+    @Override
+    public boolean hasWork() {
+        return !inbox.isEmpty();
+    }
+
+    @Override
+    public long earlierDeadline(long deadlineNanos) {
+        long earliest = removal.earlierDeadline(deadlineNanos);
+        return greets() && nextGreetingNanos - earliest < 0 ? nextGreetingNanos : earliest;
+    }
+}

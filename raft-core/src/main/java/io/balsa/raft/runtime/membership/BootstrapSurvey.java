@@ -1,0 +1,143 @@
+package io.balsa.raft.runtime.membership;
+
+import io.balsa.raft.RaftHealth.Kind;
+import io.balsa.raft.RaftHealth.Problem;
+import io.balsa.raft.cluster.Membership;
+import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.message.AppendEntries;
+import io.balsa.raft.message.Heartbeat;
+import io.balsa.raft.message.InstallSnapshot;
+import io.balsa.raft.message.Message;
+import io.balsa.raft.message.PreVote;
+import io.balsa.raft.message.PreVoteReply;
+import io.balsa.raft.message.RequestVote;
+import io.balsa.raft.message.RequestVoteReply;
+import io.balsa.raft.runtime.history.GroupLog;
+import io.balsa.raft.runtime.history.Stamp;
+import io.balsa.raft.runtime.state.History;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps an initial member out of a bootstrap until all the others have recently told this process that they have no data. A majority
+ * would not do, because two wiped disks are a majority of three. Voters and followers check as well as candidates: a candidate that was
+ * paused may hold outdated answers, but it needs a wiped node, and that node has asked afresh. Only drops messages. Runs on the
+ * consensus thread.
+ */
+public final class BootstrapSurvey {
+
+    /** An answer counts for this many election timeouts from the greeting. */
+    private static final int VALID_TIMEOUTS = 4;
+
+    private final RaftCore core;
+    private final GroupLog log;
+    private final Membership initial;
+    private final long validNanos;
+    private final Map<NodeId, JoinMessage.Answer> answers = new TreeMap<>(); // the latest of each initial member
+
+    public BootstrapSurvey(RaftCore core, GroupLog log, Membership initial, long timeoutNanos) {
+        this.core = core;
+        this.log = log;
+        this.initial = initial;
+        validNanos = VALID_TIMEOUTS * timeoutNanos;
+    }
+
+    /** Whether this node has a committed history, or entries from before history ids. */
+    public boolean hasData() {
+        return log.isEstablished() || (core.lastIndex() > 0 && !log.isBootstrapping());
+    }
+
+    /** Whether this node could take part in a bootstrap. */
+    public boolean isActive() {
+        return !hasData()
+                && initial.contains(core.self())
+                && !isCommitted(log.latest().history());
+    }
+
+    /** The answer must be to a greeting of this process. */
+    public void onAnswer(NodeId from, JoinMessage.Answer answer) {
+        if (initial.contains(from)) {
+            answers.merge(from, answer, (old, next) -> next.sentNanos() - old.sentNanos() > 0 ? next : old);
+        }
+    }
+
+    /** A node may hold the first entry of a history without knowing that it is committed. */
+    private boolean isCommitted(History history) {
+        return history.exists() && answers.values().stream().anyMatch(answer -> answer.historyId() == history.id());
+    }
+
+    /** Whether the core may see the message. */
+    public boolean admits(Stamp peer, Message message, long nowNanos) {
+        return !isActive()
+                || peer.established()
+                || isCommitted(peer.history())
+                || !advancesBootstrap(peer, message)
+                || (survivors().isEmpty() && unheard(nowNanos).isEmpty());
+    }
+
+    /** A peer with entries but no history id belongs to a cluster of an earlier release. */
+    private static boolean advancesBootstrap(Stamp peer, Message message) {
+        boolean hasFirstEntry = peer.history().exists();
+        if (message instanceof RequestVote request) {
+            return hasFirstEntry || request.last().index() == 0;
+        } else if (message instanceof PreVote request) {
+            return hasFirstEntry || request.last().index() == 0;
+        } else if (message instanceof AppendEntries
+                || message instanceof Heartbeat
+                || message instanceof InstallSnapshot) {
+            return hasFirstEntry;
+        }
+        return (message instanceof RequestVoteReply vote && vote.granted())
+                || (message instanceof PreVoteReply preVote && preVote.granted());
+    }
+
+    private List<NodeId> survivors() {
+        return answers.entrySet().stream()
+                .filter(entry -> entry.getValue().hasData())
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    private List<NodeId> unheard(long nowNanos) {
+        return initial.members().keySet().stream()
+                .filter(id -> !id.equals(core.self()) && !isRecent(answers.get(id), nowNanos))
+                .toList();
+    }
+
+    private boolean isRecent(JoinMessage.@Nullable Answer answer, long nowNanos) {
+        return answer != null && nowNanos - answer.sentNanos() < validNanos;
+    }
+
+    /** What this node is waiting for, if anything. */
+    public Optional<Problem> problem(long nowNanos) {
+        if (!isActive() || core.leader().isPresent()) {
+            return Optional.empty();
+        }
+        if (!survivors().isEmpty()) {
+            return Optional.of(new Problem(
+                    Kind.CANNOT_VOTE,
+                    "this server is empty, but the cluster's data is on " + named(survivors())
+                            + ", so it waits for a leader and does not bootstrap again; start the other voters, or follow 'Quorum loss' in the"
+                            + " operations guide if a majority lost their disks"));
+        }
+        return Optional.of(unheard(nowNanos))
+                .filter(unheard -> !unheard.isEmpty())
+                .map(unheard -> new Problem(
+                        Kind.AWAITS_MEMBERS,
+                        "this server is empty, and bootstraps only when all initial members"
+                                + " report that they have no data; it waits for " + named(unheard)
+                                + ". Each must be running, reachable in both directions and self-managed"));
+    }
+
+    private String named(List<NodeId> ids) {
+        return ids.stream()
+                .map(id -> "node " + id.value() + " at "
+                        + initial.member(id).orElseThrow().address())
+                .collect(Collectors.joining(" and "));
+    }
+}

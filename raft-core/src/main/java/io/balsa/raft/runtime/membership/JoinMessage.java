@@ -1,0 +1,122 @@
+package io.balsa.raft.runtime.membership;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.balsa.raft.cluster.Member;
+import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.message.HashReply;
+import io.balsa.raft.message.MalformedMessageException;
+import io.balsa.raft.message.MessageCodec;
+import io.balsa.raft.runtime.history.Stamp;
+import io.balsa.raft.transport.Frame;
+import io.balsa.raft.transport.Lane;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+
+/**
+ * What self-managed nodes tell each other outside the Raft protocol, in frames of a reserved group. Other nodes ignore that group, but
+ * first decode every frame, so a {@link HashReply} serves as the envelope. Later releases may append fields, which this one ignores.
+ */
+public sealed interface JoinMessage {
+
+    /** The reserved group. */
+    int GROUP = -101;
+
+    /** The kind of a {@link Greeting}, in the envelope's incarnation. */
+    long GREETING = 1;
+
+    /** The kind of an {@link Answer}. */
+    long ANSWER = 2;
+
+    /**
+     * Asks whether the receiver has data. A follower relays a request to join to its leader.
+     *
+     * @param incarnation random for each start of the sender
+     * @param sentNanos by the sender's clock
+     * @param joins whether the sender asks to become a member, in case it is none
+     */
+    record Greeting(Member sender, long incarnation, long sentNanos, boolean joins, Stamp stamp)
+            implements JoinMessage {}
+
+    /**
+     * The reply to a greeting, whose incarnation and time it repeats.
+     *
+     * @param historyId of the data; 0 if there is no data, or it has no history id
+     * @param refusal why the sender of the greeting cannot join; empty if nothing is known against it
+     */
+    record Answer(long incarnation, long sentNanos, boolean hasData, long historyId, String refusal)
+            implements JoinMessage {}
+
+    default Frame toFrame(NodeId from, NodeId to) {
+        ByteBuffer out;
+        if (this instanceof Greeting greeting) {
+            ByteBuffer stamp = greeting.stamp.encode();
+            out = begin(
+                    greeting.incarnation,
+                    greeting.sentNanos,
+                    greeting.joins,
+                    greeting.sender.id().value(),
+                    greeting.sender.address(),
+                    stamp.remaining());
+            out.put(stamp);
+        } else {
+            Answer answer = (Answer) this;
+            out = begin(answer.incarnation, answer.sentNanos, answer.hasData, answer.historyId, answer.refusal, 0);
+        }
+        HashReply envelope = new HashReply(0, from, to, this instanceof Greeting ? GREETING : ANSWER, out.array());
+        return new Frame(GROUP, Lane.URGENT, MessageCodec.encode(envelope));
+    }
+
+    /** Writes the fields that both kinds have. */
+    private static ByteBuffer begin(
+            long incarnation, long sentNanos, boolean flag, long id, String text, int moreBytes) {
+        byte[] bytes = text.getBytes(UTF_8);
+        return ByteBuffer.allocate(3 * Long.BYTES + 1 + Integer.BYTES + bytes.length + moreBytes)
+                .putLong(incarnation)
+                .putLong(sentNanos)
+                .put((byte) (flag ? 1 : 0))
+                .putLong(id)
+                .putInt(bytes.length)
+                .put(bytes);
+    }
+
+    /**
+     * The message in the envelope; empty if its kind is of a later release.
+     *
+     * @throws MalformedMessageException if it is invalid
+     */
+    static Optional<JoinMessage> of(HashReply envelope) {
+        long kind = envelope.incarnation();
+        if (kind != GREETING && kind != ANSWER) {
+            return Optional.empty();
+        }
+        ByteBuffer in = ByteBuffer.wrap(envelope.span());
+        try {
+            long incarnation = in.getLong();
+            long sentNanos = in.getLong();
+            boolean flag = in.get() != 0;
+            long id = in.getLong();
+            String text = readText(in);
+            if (kind == ANSWER) {
+                return Optional.of(new Answer(incarnation, sentNanos, flag, id, text));
+            }
+            if (MessageCodec.stampBytes(in) == 0) {
+                throw new IllegalArgumentException("a greeting without a stamp");
+            }
+            return Optional.of(new Greeting(Member.of(id, text), incarnation, sentNanos, flag, Stamp.of(in)));
+        } catch (BufferUnderflowException | IllegalArgumentException e) {
+            throw new MalformedMessageException("invalid join message of " + envelope.span().length + " bytes", e);
+        }
+    }
+
+    private static String readText(ByteBuffer in) {
+        int length = in.getInt();
+        if (length < 0 || length > Math.min(in.remaining(), Short.MAX_VALUE)) {
+            throw new IllegalArgumentException("a text of " + length + " bytes");
+        }
+        byte[] bytes = new byte[length];
+        in.get(bytes);
+        return new String(bytes, UTF_8);
+    }
+}

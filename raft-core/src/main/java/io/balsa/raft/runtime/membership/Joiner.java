@@ -1,0 +1,78 @@
+package io.balsa.raft.runtime.membership;
+
+import io.balsa.raft.RaftHealth.Kind;
+import io.balsa.raft.RaftHealth.Problem;
+import io.balsa.raft.cluster.Member;
+import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.runtime.health.AddressReport;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides for how long a node asks to join: from its start until it first follows a leader as a member. A node that is removed later
+ * stays out until it restarts. Runs on the consensus thread.
+ */
+public final class Joiner {
+
+    /** A refusal is reported for this many election timeouts after it was last given. */
+    private static final int REFUSAL_TIMEOUTS = 4;
+
+    private final RaftCore core;
+    private final String ownAddress;
+    private final long refusalNanos;
+    private boolean asking = true;
+    private JoinMessage.@Nullable Answer refused;
+
+    public Joiner(RaftCore core, String ownAddress, long timeoutNanos) {
+        this.core = core;
+        this.ownAddress = ownAddress;
+        refusalNanos = REFUSAL_TIMEOUTS * timeoutNanos;
+    }
+
+    public boolean isAsking() {
+        return asking;
+    }
+
+    /** Without a commit in this term, the membership may be one that the node's removal has long replaced. */
+    public void update() {
+        if (asking
+                && core.leader().isPresent()
+                && isMember()
+                && core.termAt(core.commitIndex()) == core.currentTerm()) {
+            asking = false;
+        }
+    }
+
+    private boolean isMember() {
+        return core.membership().contains(core.self());
+    }
+
+    /** The answer must be to a greeting of this process. */
+    public void onAnswer(JoinMessage.Answer answer) {
+        if (!answer.refusal().isEmpty()) {
+            refused = answer;
+        }
+    }
+
+    /** Why this node is outside the cluster or at another address, given whether a peer has reported its removal. */
+    public Optional<Problem> problem(boolean reportedRemoved, long nowNanos) {
+        if (asking && refused != null && nowNanos - refused.sentNanos() < refusalNanos) {
+            return Optional.of(new Problem(Kind.NO_MEMBER, "this server asks to join, but " + refused.refusal()));
+        }
+        if (reportedRemoved || !isMember()) {
+            return Optional.of(new Problem(
+                    Kind.NO_MEMBER,
+                    asking
+                            ? "this server asks to join, and waits for a self-managed leader to add it"
+                            : "this server was removed, and asks to join again only if it is restarted"));
+        }
+        return core.membership()
+                .member(core.self())
+                .map(Member::address)
+                .filter(stored -> !AddressReport.isSame(stored, ownAddress))
+                .map(stored -> new Problem(
+                        Kind.ADDRESS,
+                        "this server is at " + ownAddress + ", but the membership lists it at " + stored
+                                + "; change its address in the membership"));
+    }
+}

@@ -1,0 +1,68 @@
+package io.balsa.raft.runtime.membership;
+
+import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.core.PeerProgress;
+import io.balsa.raft.core.RaftCore;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** Follows a leader's followers through one term: how long each has been silent, and which could vote. Consensus thread only. */
+public final class Observer {
+
+    /** A learner must keep up for this many election timeouts before it is a spare, so that a flapping one gets no vote. */
+    private static final int STABLE_TIMEOUTS = 3;
+
+    private final RaftCore core;
+    private final long timeoutNanos;
+    private final Map<NodeId, Long> currentSinceNanos = new TreeMap<>();
+    private long term;
+    private long sinceNanos;
+    private long lastNanos;
+    private long goalIndex; // the last index one to two election timeouts ago
+    private long nextGoalIndex;
+    private long nextGoalNanos;
+
+    public Observer(RaftCore core, long timeoutNanos) {
+        this.core = core;
+        this.timeoutNanos = timeoutNanos;
+    }
+
+    /** Called about once per heartbeat interval while this node leads. */
+    public Map<NodeId, Planner.Peer> observe(Set<NodeId> diverged, long nowNanos) {
+        if (term != core.currentTerm() || nowNanos - lastNanos > timeoutNanos) {
+            restart(nowNanos); // a leader that was paused has heard nobody, through no fault of theirs
+        }
+        lastNanos = nowNanos;
+        if (nowNanos - nextGoalNanos >= 0) {
+            goalIndex = nextGoalIndex;
+            nextGoalIndex = core.lastIndex();
+            nextGoalNanos = nowNanos + timeoutNanos;
+        }
+        Map<NodeId, Planner.Peer> peers = new TreeMap<>();
+        for (PeerProgress follower : core.followers()) {
+            boolean responds = follower.storeId() != 0 && follower.silentNanos() < timeoutNanos;
+            boolean stable = false;
+            if (responds && follower.matchIndex() >= goalIndex && !diverged.contains(follower.id())) {
+                stable = nowNanos - currentSinceNanos.computeIfAbsent(follower.id(), id -> nowNanos)
+                        >= STABLE_TIMEOUTS * timeoutNanos;
+            } else {
+                currentSinceNanos.remove(follower.id());
+            }
+            Duration silence = Duration.ofNanos(Math.min(follower.silentNanos(), nowNanos - sinceNanos));
+            peers.put(follower.id(), new Planner.Peer(silence, responds, stable));
+        }
+        currentSinceNanos.keySet().retainAll(peers.keySet());
+        peers.put(core.self(), new Planner.Peer(Duration.ZERO, true, true));
+        return peers;
+    }
+
+    private void restart(long nowNanos) {
+        term = core.currentTerm();
+        sinceNanos = nowNanos;
+        currentSinceNanos.clear();
+        nextGoalIndex = core.lastIndex();
+        nextGoalNanos = nowNanos;
+    }
+}
