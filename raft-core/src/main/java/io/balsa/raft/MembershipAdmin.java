@@ -2,6 +2,7 @@ package io.balsa.raft;
 
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.MembershipChange;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -70,6 +71,11 @@ public interface MembershipAdmin {
      */
     default CompletableFuture<Membership> ensure(MembershipChange change) {
         return change(change);
+    }
+
+    /** The policy that this node applies while it leads; empty if it is not {@linkplain RaftNode.Builder#selfManaged self-managed}. */
+    default Optional<MembershipPolicy> policy() {
+        return Optional.empty();
     }
 
     /**

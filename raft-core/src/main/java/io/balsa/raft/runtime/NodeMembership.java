@@ -1,6 +1,7 @@
 package io.balsa.raft.runtime;
 
 import io.balsa.raft.MembershipAdmin;
+import io.balsa.raft.MembershipPolicy;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.MembershipChange;
@@ -9,6 +10,7 @@ import io.balsa.raft.runtime.consensus.AdminRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -24,6 +26,7 @@ import java.util.function.UnaryOperator;
 record NodeMembership(
         Function<AdminRequest.Change, CompletableFuture<Membership>> changes,
         Consumer<List<Member>> check,
+        Optional<MembershipPolicy> policy,
         Function<Boolean, CompletableFuture<Void>> pause)
         implements MembershipAdmin {
 

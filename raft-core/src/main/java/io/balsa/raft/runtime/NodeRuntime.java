@@ -485,6 +485,7 @@ public final class NodeRuntime implements RaftNode, Watchable {
         return new NodeMembership(
                 change -> ask(node -> node.change(change)),
                 members -> checks.checkChange(status().membership(), members, parts::withOverride),
+                parts.options().selfManaged().map(NodeParts.SelfManaged::policy),
                 this::pausePolicy);
     }
 

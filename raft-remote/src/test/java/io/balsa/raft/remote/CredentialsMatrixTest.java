@@ -56,6 +56,8 @@ class CredentialsMatrixTest {
             "POST /admin/members/9/demote",
             "POST /admin/members/9/address",
             "POST /admin/members/9/priority",
+            "POST /admin/policy/pause",
+            "POST /admin/policy/resume",
             "POST /admin/transfer",
             "POST /admin/features",
             "POST /admin/snapshot",

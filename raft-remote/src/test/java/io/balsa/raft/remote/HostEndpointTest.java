@@ -104,6 +104,8 @@ class HostEndpointTest {
         "POST /admin/group/restart?group=9, 404, admin",
         "POST /admin/group/delete?group=7, 409, tenant admin",
         "POST /admin/group/destroy?group=8, 410, admin",
+        "POST /admin/policy/pause?group=7, 409, tenant admin",
+        "POST /admin/policy/resume?group=0, 409, admin",
         "POST /admin/host/balance, 200, admin",
         "POST /admin/host/drain, 200, admin",
         "POST /admin/host/drain?group=7, 400, admin",

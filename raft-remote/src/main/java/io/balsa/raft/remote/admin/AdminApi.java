@@ -16,7 +16,7 @@ import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 
 /**
- * The routes below {@code /admin/}: membership, leadership, feature levels, snapshots and digests. Thread-safe.
+ * The routes below {@code /admin/}: membership and its policy, leadership, feature levels, snapshots and digests. Thread-safe.
  *
  * <p>200 means that the operation completed; 409 that it was refused; 307 and 503 that it had no effect; 504 that the
  * outcome is unknown. Changes, exports and digests need {@link Right#ADMIN}; {@link Right#READ} suffices for the rest.

@@ -2,6 +2,7 @@ package io.balsa.raft.remote.admin;
 
 import io.balsa.raft.ChangeRefusedException;
 import io.balsa.raft.Levels;
+import io.balsa.raft.MembershipAdmin;
 import io.balsa.raft.NotLeaderException;
 import io.balsa.raft.Outcome;
 import io.balsa.raft.RaftException;
@@ -66,6 +67,7 @@ record AdminCall(RaftNode node, AddressBook addresses, Downloads downloads, Dige
                 case FEATURES -> reads ? features() : activate();
                 case EXPORT -> export();
                 case DIGEST -> digests.serve(node, request);
+                case PAUSE, RESUME -> pauseOrResume(route.kind());
                 case TRANSFER -> transfer();
                 case MEMBER, PROMOTE, DEMOTE, ADDRESS, PRIORITY -> changeMember(route, ifIndex);
             };
@@ -153,6 +155,17 @@ record AdminCall(RaftNode node, AddressBook addresses, Downloads downloads, Dige
         Map<String, @Nullable Object> json = AdminJson.changed(after, node.status());
         json.put("changed", !after.equals(before));
         return Reply.json(200, json);
+    }
+
+    private Response pauseOrResume(AdminRoute.Kind kind) throws IOException {
+        AdminJson.readNothing(request.body());
+        MembershipAdmin admin = node.membership();
+        if (admin.policy().isEmpty()) {
+            return Refusals.notSelfManaged(node.identity().node());
+        }
+        boolean pause = kind == AdminRoute.Kind.PAUSE;
+        return await(
+                pause ? admin.pausePolicy() : admin.resumePolicy(), done -> Reply.json(200, Map.of("paused", pause)));
     }
 
     private Response transfer() throws IOException {

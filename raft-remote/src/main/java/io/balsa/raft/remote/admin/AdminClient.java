@@ -159,6 +159,19 @@ public final class AdminClient {
         return change("POST", "/" + id + "/priority", Map.of("priority", priority));
     }
 
+    /**
+     * Pauses the membership policy of a self-managed cluster; see {@link io.balsa.raft.MembershipAdmin#pausePolicy}. It can be
+     * repeated. Fails with status 409 if the server is not self-managed, and with 404 if its release has no policy.
+     */
+    public JsonNode pausePolicy() {
+        return askLeader("POST", "/admin/policy/pause", Map.of());
+    }
+
+    /** Resumes the membership policy. It can be repeated, and fails like {@link #pausePolicy}. */
+    public JsonNode resumePolicy() {
+        return askLeader("POST", "/admin/policy/resume", Map.of());
+    }
+
     /** Transfers leadership to a voter that the leader chooses, and returns its {@code leaderId}. */
     public JsonNode transferLeadership() {
         return askLeader("POST", "/admin/transfer", Map.of());

@@ -26,6 +26,8 @@ record AdminRoute(Kind kind, long id) {
         DEMOTE("members/{id}/demote", "POST"),
         ADDRESS("members/{id}/address", "POST"),
         PRIORITY("members/{id}/priority", "POST"),
+        PAUSE("policy/pause", "POST"),
+        RESUME("policy/resume", "POST"),
         TRANSFER("transfer", "POST"),
         FEATURES("features", "GET, POST"),
         SNAPSHOT("snapshot", "GET, POST"),
@@ -56,7 +58,7 @@ record AdminRoute(Kind kind, long id) {
                 case MEMBER, PROMOTE, DEMOTE, ADDRESS, PRIORITY -> List.of(IF_INDEX);
                 case EXPORT -> List.of(CONSISTENCY);
                 case DIGEST -> List.of(JOB);
-                case TRANSFER, FEATURES, SNAPSHOT -> List.of();
+                case PAUSE, RESUME, TRANSFER, FEATURES, SNAPSHOT -> List.of();
             };
         }
     }
@@ -72,7 +74,8 @@ record AdminRoute(Kind kind, long id) {
         throw new HttpProblem(
                 404,
                 "unknown route; /admin/ has members, members/{id}, members/{id}/promote, demote, address"
-                        + " and priority, transfer, features, digest, snapshot and snapshot/export");
+                        + " and priority, policy/pause and resume, transfer, features, digest, snapshot and"
+                        + " snapshot/export");
     }
 
     private static long parseId(String text) {

@@ -86,6 +86,7 @@ public final class HealthApi {
         json.put("problems", StatusJson.problems(health));
         json.put("members", AdminJson.memberList(node.members(), status.membership(), addresses::clientAddress));
         json.put("links", links.get().stream().map(StatusJson::link).toList());
+        node.membership().policy().ifPresent(policy -> json.put("policy", StatusJson.policy(policy, health)));
         return Reply.json(200, json);
     }
 }

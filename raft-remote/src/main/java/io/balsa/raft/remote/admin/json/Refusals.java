@@ -2,6 +2,7 @@ package io.balsa.raft.remote.admin.json;
 
 import io.balsa.raft.ChangeRefusedException;
 import io.balsa.raft.cluster.ChangeRefusal;
+import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.remote.http.Response;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -18,6 +19,17 @@ public final class Refusals {
         Throwable cause = refused.getCause();
         String more = cause == null || cause.getMessage() == null ? "" : ": " + cause.getMessage();
         json.put("error", sentence(refused.reason()) + more);
+        return Reply.json(409, json);
+    }
+
+    /** 409 for a request that needs a membership policy, on a node without one. */
+    public static Response notSelfManaged(NodeId node) {
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("reason", "NOT_SELF_MANAGED");
+        json.put(
+                "error",
+                "server " + node.value() + " has no membership policy: it was not started as self-managed, or it is a"
+                        + " host of many groups, which cannot be");
         return Reply.json(409, json);
     }
 

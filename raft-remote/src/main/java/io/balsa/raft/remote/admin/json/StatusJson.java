@@ -1,5 +1,6 @@
 package io.balsa.raft.remote.admin.json;
 
+import io.balsa.raft.MembershipPolicy;
 import io.balsa.raft.RaftHealth;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.RaftStatus;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -48,6 +50,23 @@ public final class StatusJson {
         json.put("configuration", configuration(status));
         json.put("members", AdminJson.memberList(node.members(), status.membership(), clientAddresses));
         json.put("performance", performance(node.metrics()));
+        node.membership().policy().ifPresent(policy -> json.put("policy", policy(policy, node.health())));
+        return json;
+    }
+
+    /** The {@code policy} object of a self-managed node. Only the leader knows the pending decisions. */
+    public static Map<String, Object> policy(MembershipPolicy policy, RaftHealth health) {
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("voters", policy.voters());
+        json.put("replaceAfterMillis", TimeUnit.MILLISECONDS.convert(policy.replaceAfter()));
+        json.put("removeAfterMillis", TimeUnit.MILLISECONDS.convert(policy.removeAfter()));
+        json.put("paused", health.has(RaftHealth.Kind.POLICY_PAUSED));
+        json.put(
+                "pending",
+                health.problems().stream()
+                        .filter(problem -> problem.kind() == RaftHealth.Kind.POLICY_PENDING)
+                        .map(RaftHealth.Problem::sentence)
+                        .toList());
         return json;
     }
 
