@@ -2,6 +2,7 @@ package io.balsa.raft.cli;
 
 import io.balsa.raft.cli.admin.AdminCommands;
 import io.balsa.raft.cli.admin.MembersCommand;
+import io.balsa.raft.cli.admin.PolicyCommand;
 import io.balsa.raft.cli.admin.StatusCommand;
 import io.balsa.raft.cli.common.CommandLines;
 import io.balsa.raft.cli.common.CompletionCommand;
@@ -37,6 +38,7 @@ public abstract class MainCommand implements Runnable {
             AdminCommands.Replace.class,
             AdminCommands.Readdress.class,
             AdminCommands.Prioritize.class,
+            PolicyCommand.class,
             AdminCommands.Transfer.class,
             AdminCommands.Features.class,
             AdminCommands.Upgrade.class,

@@ -116,6 +116,8 @@ class BalsaMainTest {
             {"demote", 1},
             {"readdress", 1, peer},
             {"prioritize", 1, 5},
+            {"policy", "pause"},
+            {"policy", "resume"},
             {"transfer"},
             {"upgrade"},
             {"snapshot"},

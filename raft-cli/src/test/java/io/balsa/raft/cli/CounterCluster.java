@@ -4,6 +4,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpServer;
 import io.balsa.raft.Command;
+import io.balsa.raft.MembershipPolicy;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.SnapshotWriter;
@@ -72,6 +73,16 @@ final class CounterCluster implements AutoCloseable {
 
     /** Starts a node, which joins if it is not among the members. */
     void start(long id, long... members) throws IOException {
+        RaftNode.Builder builder = builder(id, members);
+        start(Arrays.stream(members).anyMatch(member -> member == id) ? builder : builder.join());
+    }
+
+    /** Starts a self-managed node whose initial members are 1, 2 and 3. */
+    void start(long id, MembershipPolicy policy) throws IOException {
+        start(builder(id, 1, 2, 3).selfManaged(peer(id), policy));
+    }
+
+    private RaftNode.Builder builder(long id, long... members) {
         RaftNode.Builder builder = RaftNode.builder()
                 .cluster(name)
                 .id(id)
@@ -84,9 +95,13 @@ final class CounterCluster implements AutoCloseable {
                         .heartbeatInterval(Duration.ofMillis(50))
                         .build());
         Arrays.stream(members).forEach(member -> builder.member(member, peer(member)));
-        RaftNode node = (Arrays.stream(members).anyMatch(member -> member == id) ? builder : builder.join()).build();
+        return builder;
+    }
+
+    private void start(RaftNode.Builder builder) throws IOException {
+        RaftNode node = builder.build();
         node.start();
-        running.put(id, serve(node));
+        running.put(node.identity().node().value(), serve(node));
     }
 
     private Server serve(RaftNode node) throws IOException {

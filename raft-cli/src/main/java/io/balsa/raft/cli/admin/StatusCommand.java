@@ -3,6 +3,7 @@ package io.balsa.raft.cli.admin;
 import io.balsa.raft.cli.common.ClusterOptions;
 import io.balsa.raft.cli.common.ExitCode;
 import io.balsa.raft.cli.common.LevelText;
+import io.balsa.raft.cli.common.PolicyReport;
 import io.balsa.raft.cli.common.Subcommand;
 import io.balsa.raft.cli.common.Survey;
 import io.balsa.raft.remote.admin.AdminClient;
@@ -32,8 +33,8 @@ public final class StatusCommand extends Subcommand {
 
     @Override
     public Integer call() {
-        List<Survey.Response> responses =
-                options.surveyHosts(AdminClient::status).responses();
+        Survey survey = options.surveyHosts(AdminClient::status);
+        List<Survey.Response> responses = survey.responses();
         PrintWriter out = out();
         if (json) {
             out.println(
@@ -67,6 +68,10 @@ public final class StatusCommand extends Subcommand {
                     "snapshot",
                     "levels"));
             responses.forEach(response -> out.println(Ansi.AUTO.string(line(response))));
+            PolicyReport.inForce(survey.reports()).ifPresent(policy -> {
+                out.println(policy.summary());
+                policy.pendingLines().forEach(line -> out.println("  " + line));
+            });
         }
         return responses.stream().allMatch(response -> response.report().isPresent()) ? ExitCode.OK : ExitCode.FAILED;
     }

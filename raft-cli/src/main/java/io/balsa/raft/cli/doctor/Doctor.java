@@ -46,6 +46,10 @@ public final class Doctor {
         FOREIGN_HISTORY(23),
         /** A server runs, but no other has ever reached it at its address. */
         WRONG_ADDRESS(24),
+        /** Empty self-managed servers wait for an initial member before they bootstrap. */
+        AWAITS_MEMBERS(26),
+        /** A self-managed cluster has fewer voters than its policy wants. */
+        TOO_FEW_VOTERS(27),
         /** The answers to {@code --may-stop}. */
         SAFE_TO_STOP(0),
         UNSAFE_TO_STOP(25);
@@ -76,9 +80,11 @@ public final class Doctor {
     private final Set<Long> voters;
     private final Set<Long> answering;
     private final GroupFindings groups;
+    private final Optional<PolicyFindings> policy;
 
     /** From the reports of all servers that answer, and how many were asked and do not. */
-    Doctor(Collection<ServerReport> reports, int silent, Census census) {
+    Doctor(Collection<ServerReport> reports, int silent, Census census, Optional<PolicyFindings> policy) {
+        this.policy = policy;
         this.reports = reports;
         this.hosts = reports.stream().flatMap(report -> report.host().stream()).toList();
         this.silent = silent;
@@ -99,7 +105,9 @@ public final class Doctor {
                 .or(groups::split)
                 .or(() -> ownProblem("FOREIGN_HISTORY", Finding.FOREIGN_HISTORY, "the foreign data is untouched"))
                 .or(() -> ownProblem("STOPPED", Finding.SERVER_DOWN, restartAdvice()))
+                .or(() -> policy.flatMap(PolicyFindings::lostQuorum))
                 .or(groups::lostQuorum)
+                .or(() -> policy.flatMap(findings -> findings.awaitedServers(unasked())))
                 .or(hosts.isEmpty() ? this::tooFewVoters : () -> groups.withoutQuorum(unasked()))
                 .or(() ->
                         ownProblem("DISK_FULL", Finding.DISK_FULL, "free disk space; the server resumes automatically"))
@@ -113,12 +121,21 @@ public final class Doctor {
                 .or(hosts.isEmpty() ? this::lag : () -> ownProblem("PEER_LAGS", Finding.LAGGING, "check that host"))
                 .or(() -> ownProblem("STALLED", Finding.UNHEALTHY, "see the log of that server"))
                 .or(groups::lag)
+                .or(() -> policy.flatMap(PolicyFindings::unansweredGreetings))
                 .or(hosts.isEmpty() ? this::noLeader : groups::withoutLeader)
                 .or(this::missingServers)
+                .or(() -> policy.flatMap(PolicyFindings::outsider))
                 .or(groups::outsider)
                 .or(this::anyProblem)
+                .or(() -> policy.flatMap(PolicyFindings::belowTarget))
                 .or(this::unaskedVoters)
-                .orElseGet(() -> new Diagnosis(Finding.HEALTHY, "all " + answering.size() + " servers are healthy"));
+                .orElseGet(() -> new Diagnosis(Finding.HEALTHY, healthy()));
+    }
+
+    private String healthy() {
+        return policy.isPresent() && silent > 0
+                ? "all " + voters.size() + " voters are healthy"
+                : "all " + answering.size() + " servers are healthy";
     }
 
     /** Every problem that any server reports, including kinds that this version does not know. */
@@ -266,8 +283,8 @@ public final class Doctor {
                 ? Optional.empty()
                 : found(
                         Finding.SERVER_DOWN,
-                        "the cluster works, but " + missing() + " of the voters " + voters
-                                + " do not answer: start them" + unasked());
+                        "the cluster works, but " + missing() + " of the voters " + voters + " do not answer: "
+                                + policy.map(PolicyFindings::downAdvice).orElse("start them") + unasked());
     }
 
     private Optional<Diagnosis> noLeader() {

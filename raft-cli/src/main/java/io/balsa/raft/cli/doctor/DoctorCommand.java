@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
@@ -53,7 +54,9 @@ import tools.jackson.databind.JsonNode;
             "22:a server reports another problem",
             "23:a server holds data of another cluster with the same name",
             "24:a server has never been reached at its address",
-            "25:--may-stop: a group would lose its quorum"
+            "25:--may-stop: a group would lose its quorum",
+            "26:empty self-managed servers wait for an initial member",
+            "27:a self-managed cluster has fewer voters than its policy wants"
         })
 public final class DoctorCommand extends Subcommand {
 
@@ -115,8 +118,8 @@ public final class DoctorCommand extends Subcommand {
         Map<URI, ServerReport> reports = new LinkedHashMap<>();
         List<String> failures = new ArrayList<>();
         Map<String, Object> answers = new LinkedHashMap<>();
-        for (Survey.Response response :
-                options.surveyHosts(DoctorCommand::health).responses()) {
+        Survey survey = options.surveyHosts(DoctorCommand::health);
+        for (Survey.Response response : survey.responses()) {
             String server = response.server().toString();
             if (response.report().isPresent()) {
                 reports.put(response.server(), ServerReport.of(response.report().get()));
@@ -127,15 +130,19 @@ public final class DoctorCommand extends Subcommand {
             }
         }
         Census census = Census.take(() -> replicas(reports, failures));
-        Doctor doctor = new Doctor(reports.values(), failures.size(), census);
+        Optional<PolicyFindings> policy = PolicyFindings.of(survey.reports(), census);
+        List<String> notes = new ArrayList<>(census.notes());
+        policy.map(PolicyFindings::notes).ifPresent(notes::addAll);
+        Doctor doctor = new Doctor(reports.values(), failures.size(), census, policy);
         Doctor.Diagnosis diagnosis = doctor.diagnose();
         if (!stopping.isEmpty() && !BLIND.contains(diagnosis.finding())) {
             diagnosis = new StopCheck(stopping, reports.values(), census).diagnose();
+            policy.flatMap(PolicyFindings::stopAdvice).ifPresent(notes::add);
         }
         return new Examination(
                 diagnosis,
                 Stream.concat(doctor.problems().stream(), failures.stream()).toList(),
-                census.notes(),
+                notes,
                 answers);
     }
 

@@ -37,6 +37,7 @@ final class EventLogAnalysis {
             "leader_changed",
             "member_added",
             "member_removed",
+            "member_decision",
             "snapshot_completed",
             "warning",
             "error");

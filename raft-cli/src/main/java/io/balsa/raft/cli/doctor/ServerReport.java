@@ -15,7 +15,7 @@ import tools.jackson.databind.JsonNode;
  *
  * @param leader whom it follows, or itself
  * @param voters ids of those who vote, as it has them in its log
- * @param problems what it finds wrong, by kind
+ * @param problems what it finds wrong, by kind, without what {@link PolicyFindings} reports as a note
  * @param broken why it cannot send to another server, by that one's id
  * @param lags how many entries other servers lack; only a leader knows
  * @param host present if the report covers all groups of a host
@@ -55,10 +55,12 @@ record ServerReport(
         }
         Map<String, String> problems = new TreeMap<>();
         for (JsonNode problem : json.path("problems")) {
-            problems.merge(
-                    problem.path("kind").asString(),
-                    problem.path("sentence").asString(),
-                    (first, next) -> first + "; " + next);
+            if (!PolicyFindings.isNote(json, problem)) {
+                problems.merge(
+                        problem.path("kind").asString(),
+                        problem.path("sentence").asString(),
+                        (first, next) -> first + "; " + next);
+            }
         }
         if (problems.isEmpty() && !json.path("ready").asBoolean(false)) {
             problems.put("NOT_READY", "it is not ready to serve");

@@ -2,6 +2,7 @@ package io.balsa.raft.cli.host;
 
 import io.balsa.raft.Levels;
 import io.balsa.raft.cli.common.LevelText;
+import io.balsa.raft.cli.common.PolicyReport;
 import io.balsa.raft.cluster.Member;
 import java.util.Comparator;
 import java.util.List;
@@ -50,7 +51,15 @@ public record Replica(JsonNode json) {
                         .valueStream()
                         .map(problem -> problem.path("kind"))
                         .toList());
-        row.put("problem", report.path("problems").path(0).path("sentence").asString(""));
+        row.put(
+                "problem",
+                report.path("problems")
+                        .valueStream()
+                        .filter(problem -> !PolicyReport.KINDS.contains(
+                                problem.path("kind").asString("")))
+                        .findFirst()
+                        .map(problem -> problem.path("sentence").asString(""))
+                        .orElse(""));
         return new Replica(row);
     }
 

@@ -38,8 +38,12 @@ class DiagnosisTest {
     @Test
     @DisplayName("names the missing majority before the full disk of who is left")
     void noQuorum() {
-        Diagnosis diagnosis =
-                new Doctor(List.of(report(3, 0, Map.of("DISK_FULL", "the disk is full"))), 2, NO_REPLICAS).diagnose();
+        Diagnosis diagnosis = new Doctor(
+                        List.of(report(3, 0, Map.of("DISK_FULL", "the disk is full"))),
+                        2,
+                        NO_REPLICAS,
+                        Optional.empty())
+                .diagnose();
 
         assertThat(diagnosis.finding()).isEqualTo(Finding.NO_QUORUM);
     }
@@ -47,16 +51,16 @@ class DiagnosisTest {
     @Test
     @DisplayName("does not say that a cluster works while it looks for a new leader")
     void election() {
-        assertThat(new Doctor(List.of(report(2, 0), report(3, 0)), 1, NO_REPLICAS)
+        assertThat(new Doctor(List.of(report(2, 0), report(3, 0)), 1, NO_REPLICAS, Optional.empty())
                         .diagnose()
                         .finding())
                 .isEqualTo(Finding.ELECTION);
-        assertThat(new Doctor(List.of(report(2, 1), report(3, 1)), 1, NO_REPLICAS)
+        assertThat(new Doctor(List.of(report(2, 1), report(3, 1)), 1, NO_REPLICAS, Optional.empty())
                         .diagnose()
                         .finding())
                 .as("they have not noticed yet that 1 is gone")
                 .isEqualTo(Finding.ELECTION);
-        assertThat(new Doctor(List.of(report(2, 2), report(3, 2)), 1, NO_REPLICAS)
+        assertThat(new Doctor(List.of(report(2, 2), report(3, 2)), 1, NO_REPLICAS, Optional.empty())
                         .diagnose()
                         .finding())
                 .isEqualTo(Finding.SERVER_DOWN);
@@ -65,7 +69,7 @@ class DiagnosisTest {
     @Test
     @DisplayName("does not call a cluster healthy unless every voter answered")
     void unasked() {
-        Diagnosis diagnosis = new Doctor(List.of(report(2, 1)), 0, NO_REPLICAS).diagnose();
+        Diagnosis diagnosis = new Doctor(List.of(report(2, 1)), 0, NO_REPLICAS, Optional.empty()).diagnose();
 
         assertThat(diagnosis.finding()).isEqualTo(Finding.INCOMPLETE);
         assertThat(diagnosis.sentence()).contains("not all of the voters [1, 2, 3] were asked");
@@ -75,8 +79,9 @@ class DiagnosisTest {
     @DisplayName("names a state machine that is not like the others")
     void diverged() {
         Map<String, String> problem = Map.of("DIVERGED", "the state machine of n3 is not like the others");
-        Diagnosis diagnosis =
-                new Doctor(List.of(report(1, 1, problem), report(2, 1), report(3, 1)), 0, NO_REPLICAS).diagnose();
+        Diagnosis diagnosis = new Doctor(
+                        List.of(report(1, 1, problem), report(2, 1), report(3, 1)), 0, NO_REPLICAS, Optional.empty())
+                .diagnose();
 
         assertThat(diagnosis.finding()).isEqualTo(Finding.DIVERGED);
         assertThat(diagnosis.sentence()).contains("n3");
@@ -87,7 +92,10 @@ class DiagnosisTest {
     @DisplayName("shows every kind of problem, and never exits with 0 for one")
     void everyKind(RaftHealth.Kind kind) {
         Doctor doctor = new Doctor(
-                List.of(report(1, 1), report(2, 1, Map.of(kind.name(), "cause")), report(3, 1)), 0, NO_REPLICAS);
+                List.of(report(1, 1), report(2, 1, Map.of(kind.name(), "cause")), report(3, 1)),
+                0,
+                NO_REPLICAS,
+                Optional.empty());
 
         assertThat(doctor.diagnose().finding().exitCode()).isNotZero();
         assertThat(doctor.diagnose().sentence()).contains("server 2", "cause");
@@ -101,7 +109,7 @@ class DiagnosisTest {
                 {"id": 1, "leaderId": 1, "members": [{"id": 1, "voter": true}],
                  "problems": [{"kind": "NEW", "sentence": "a"}, {"kind": "NEW", "sentence": "b"}]}""".getBytes(StandardCharsets.UTF_8)));
 
-        assertThat(new Doctor(List.of(report), 0, NO_REPLICAS).diagnose())
+        assertThat(new Doctor(List.of(report), 0, NO_REPLICAS, Optional.empty()).diagnose())
                 .isEqualTo(new Diagnosis(Finding.UNHEALTHY, "server 1: NEW: a; b"));
     }
 }

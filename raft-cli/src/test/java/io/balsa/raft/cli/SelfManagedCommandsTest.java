@@ -1,0 +1,194 @@
+package io.balsa.raft.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.sun.net.httpserver.HttpServer;
+import io.balsa.raft.MembershipPolicy;
+import io.balsa.raft.RaftHealth;
+import io.balsa.raft.cli.common.ExitCode;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+@DisplayName("balsa.jar, for self-managed membership,")
+@Timeout(120)
+class SelfManagedCommandsTest {
+
+    private static final MembershipPolicy POLICY = MembershipPolicy.voters(3);
+
+    private record Run(int exitCode, String out, String err) {}
+
+    @TempDir
+    private Path directory;
+
+    @AutoClose
+    private CounterCluster cluster;
+
+    private Path token;
+
+    @BeforeEach
+    void create() throws IOException {
+        cluster = new CounterCluster("counter", directory);
+        token = Files.writeString(directory.resolve("token"), CounterCluster.token("admin"));
+    }
+
+    @Test
+    @Tag("long")
+    @DisplayName(
+            "pauses and resumes the policy through a follower, and takes neither a pause nor a dead spare for a fault")
+    void pauses() throws IOException {
+        startThree();
+        long follower = follower();
+
+        assertThat(admin(follower, "policy", "pause").out()).contains("is paused");
+        assertThat(admin(follower, "policy", "pause", "--json").out()).contains("\"paused\":true");
+        awaitDoctor(follower, 0, "HEALTHY", "note: the membership policy is paused");
+        assertThat(admin(follower, "status").out()).contains("membership policy: paused; keeps 3 voters", "5m", "24h");
+        cluster.start(4, POLICY);
+        awaitDoctor(4, 22, "it asks to join by itself, but is admitted only after 'policy resume'");
+
+        assertThat(admin(follower, "policy", "resume").exitCode()).isZero();
+        awaitDoctor(follower, 0, "all 4 servers are healthy");
+        assertThat(admin(follower, "doctor", "--may-stop", follower).out()).contains("SAFE_TO_STOP", "'policy pause'");
+        cluster.stop(4);
+        awaitDoctor(follower, 0, "all 3 voters are healthy", "note: pending: ");
+    }
+
+    @Test
+    @Tag("soak")
+    @DisplayName("leaves a dead voter to the policy, and shows the pending decision")
+    void deadVoter() throws IOException {
+        startThree();
+        long dead = follower();
+        long leader = cluster.leader().identity().node().value();
+
+        cluster.stop(dead);
+
+        awaitDoctor(leader, 19, "the membership policy replaces them after 5m", "note: pending: ");
+        assertThat(admin(leader, "status").out()).contains("membership policy: active", "  pending: ");
+    }
+
+    @Test
+    @Tag("long")
+    @DisplayName("names the member that two wiped nodes wait for, and then a recovery that works")
+    void twoDisksWiped() throws IOException {
+        startThree();
+        cluster.increment();
+        long committed = cluster.leader().status().commitIndex();
+        await().until(() -> cluster.node(3).status().appliedIndex() >= committed);
+        cluster.stopAll();
+        for (long id = 1; id <= 2; id++) {
+            Files.move(cluster.data(id), directory.resolve("lost-" + id));
+            cluster.start(id, POLICY);
+        }
+
+        awaitDoctor(1, 26, "AWAITS_MEMBERS", "start [3]");
+        cluster.start(3, POLICY);
+        awaitDoctor(
+                1,
+                12,
+                "[1, 2] of the voters",
+                "'force-membership --data DIR --id 3 --address " + CounterCluster.peer(3) + " --yes'");
+        await().until(() -> cluster.node(1).health().has(RaftHealth.Kind.CANNOT_VOTE));
+
+        cluster.stop(3);
+        Run forced = run(
+                "force-membership", "--data", cluster.data(3), "--id", 3, "--address", CounterCluster.peer(3), "--yes");
+        cluster.start(3, POLICY);
+
+        assertThat(forced.exitCode()).isZero();
+        awaitDoctor(3, 0, "all 3 servers are healthy");
+        assertThat(cluster.node(3).status().membership().voters()).hasSize(3);
+        assertThat(cluster.increment()).isEqualTo(2);
+    }
+
+    @Test
+    @DisplayName("says so if the cluster is not self-managed, or the action is mistyped")
+    void notSelfManaged() throws IOException {
+        cluster.start(1, 1);
+
+        Run paused = admin(1, "policy", "pause");
+
+        assertThat(paused.err()).contains("NOT_SELF_MANAGED", "server 1 has no membership policy");
+        assertThat(paused.exitCode()).isEqualTo(ExitCode.FAILED);
+        assertThat(admin(1, "policy", "stop").exitCode()).isEqualTo(2);
+        assertThat(admin(1, "status").out()).doesNotContain("policy");
+    }
+
+    @Test
+    @DisplayName("says so if the server's release lacks the route")
+    void olderServer() throws IOException {
+        HttpServer older = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        older.createContext("/", exchange -> {
+            byte[] body = "{\"error\":\"unknown route\"}".getBytes(StandardCharsets.UTF_8);
+            exchange.sendResponseHeaders(404, body.length);
+            exchange.getResponseBody().write(body);
+            exchange.close();
+        });
+        older.start();
+        try {
+            Run paused = run(
+                    "policy",
+                    "pause",
+                    "--cluster",
+                    "127.0.0.1:" + older.getAddress().getPort());
+
+            assertThat(paused.err()).contains("older release");
+            assertThat(paused.exitCode()).isEqualTo(ExitCode.FAILED);
+        } finally {
+            older.stop(0);
+        }
+    }
+
+    private void startThree() throws IOException {
+        for (long id = 1; id <= 3; id++) {
+            cluster.start(id, POLICY);
+        }
+        awaitDoctor(1, 0, "all 3 servers are healthy");
+    }
+
+    private long follower() {
+        return cluster.leader().identity().node().value() % 3 + 1;
+    }
+
+    private void awaitDoctor(long server, int exitCode, String... phrases) {
+        await().atMost(Duration.ofSeconds(30)).untilAsserted(() -> {
+            Run doctor = admin(server, "doctor");
+            assertThat(doctor.out()).contains(phrases).doesNotContain("'add'");
+            assertThat(doctor.exitCode()).as(doctor.out()).isEqualTo(exitCode);
+        });
+    }
+
+    private Run admin(long server, Object... command) {
+        List<Object> line = new ArrayList<>(List.of(command));
+        line.addAll(List.of("--cluster", cluster.url(server), "--group", CounterCluster.GROUP, "--token-file", token));
+        return run(line.toArray());
+    }
+
+    private static Run run(Object... line) {
+        StringWriter out = new StringWriter();
+        StringWriter err = new StringWriter();
+        int exitCode = BalsaMain.commandLine()
+                .setOut(new PrintWriter(out, true))
+                .setErr(new PrintWriter(err, true))
+                .execute(Stream.of(line).map(String::valueOf).toArray(String[]::new));
+        return new Run(exitCode, out.toString(), err.toString());
+    }
+}
