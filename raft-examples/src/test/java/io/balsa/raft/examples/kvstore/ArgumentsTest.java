@@ -2,12 +2,14 @@ package io.balsa.raft.examples.kvstore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.MembershipPolicy;
 import io.balsa.raft.cli.common.ExitCode;
 import io.balsa.raft.event.EventLogConfig;
 import io.balsa.raft.examples.kvstore.demo.LocalCluster;
 import io.balsa.raft.examples.kvstore.http.ClientSecurity;
 import io.balsa.raft.examples.kvstore.server.PeerSecurity;
 import io.balsa.raft.examples.kvstore.server.Peers;
+import io.balsa.raft.examples.kvstore.server.SelfManaged;
 import io.balsa.raft.examples.kvstore.server.ServerSettings;
 import io.balsa.raft.remote.admin.ServerUrls;
 import io.balsa.raft.text.Endpoint;
@@ -30,6 +32,9 @@ class ArgumentsTest {
 
     private static final String SERVER = "server --id 1 --listen localhost:7001 --http localhost:8081";
     private static final String PEERS = " --peers 1=http://localhost:7001";
+    private static final String SELF_MANAGED =
+            "server --self-managed --data DIR --listen localhost:0 --http localhost:0"
+                    + " --peers 1=localhost:1,2=localhost:2,3=localhost:3";
 
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();
@@ -63,6 +68,19 @@ class ArgumentsTest {
                 "server --id 1 --listen 0.0.0.0:1 --http [::]:2 --peers 2=http://a:1 --data DIR --join"
                         + "                                     | needs a reachable host",
                 SERVER + PEERS + " --data DIR --snapshot-every -1 | everyEntries is -1 but must be",
+                SELF_MANAGED + " --id 4 --join                  | --self-managed and --join exclude each other",
+                SELF_MANAGED + " --id 4                         | give a reachable host and port in --advertise",
+                SELF_MANAGED + " --id 4 --advertise 0.0.0.0:4   | give a reachable host and port in --advertise",
+                SELF_MANAGED + " --id 4 --advertise localhost:2 | which --peers gives to server 2",
+                SELF_MANAGED + " --id 1 --advertise localhost:4 | --peers lists server 1 at http://localhost:1",
+                SELF_MANAGED + " --id 1 --voters 4              | voters",
+                SELF_MANAGED + " --id 1 --replace-after 1s      | replaceAfter",
+                SELF_MANAGED + " --id 1 --remove-after 1m       | removeAfter",
+                SERVER + PEERS + " --data DIR --self-managed    | at least 3 initial members in --peers",
+                SERVER + PEERS + " --data DIR --voters 3        | --voters needs --self-managed",
+                SERVER + PEERS + " --data DIR --advertise a:1   | --advertise needs --self-managed",
+                SERVER + PEERS + " --data DIR --replace-after 1m | --replace-after needs --self-managed",
+                SERVER + PEERS + " --data DIR --remove-after 1h | --remove-after needs --self-managed",
                 "put --cluster http://a:1 k                     | a put needs VALUE or --file",
                 "put --cluster a k v                            | 'a' is not an address",
                 "put --cluster a:0 k v                          | its port is 0",
@@ -209,12 +227,42 @@ class ArgumentsTest {
                 .hasToString("http://example.org:8081");
     }
 
+    @ParameterizedTest(name = "server {0} on {1}, advertising {2}")
+    @CsvSource({
+        "1, 0.0.0.0:7001, , https://a.test:7001, http://a.test:8081",
+        "1, 0.0.0.0:7001, A.test:7001, https://a.test:7001, http://a.test:8081",
+        "4, 0.0.0.0:7001, https://127.0.0.4:7004, https://127.0.0.4:7004, http://127.0.0.4:8081",
+        "4, [::1]:7004, , http://[::1]:7004, http://[::1]:8081"
+    })
+    @DisplayName("finds a self-managed server's address, and sends clients to that host")
+    void selfManagedAddress(long id, String listen, String advertised, URI forPeers, URI forClients) {
+        Peers peers = Peers.parse("1=https://a.test:7001,2=https://b.test:7001,3=https://c.test:7001");
+
+        SelfManaged own = SelfManaged.of(
+                id,
+                peers,
+                Endpoint.parse(listen),
+                Optional.ofNullable(advertised).map(Endpoint::parse),
+                MembershipPolicy.voters(3));
+
+        assertThat(own.address()).isEqualTo(forPeers);
+        assertThat(settings(id, false, Optional.of(own), peers, listen, "0.0.0.0:8081")
+                        .clientAddress(8081))
+                .isEqualTo(forClients);
+    }
+
     private ServerSettings settings(boolean joins, Peers peers, String listen, String http) {
+        return settings(1, joins, Optional.empty(), peers, listen, http);
+    }
+
+    private ServerSettings settings(
+            long id, boolean joins, Optional<SelfManaged> selfManaged, Peers peers, String listen, String http) {
         return new ServerSettings(
-                1,
+                id,
                 "c",
                 peers,
                 joins,
+                selfManaged,
                 new ServerSettings.Ports(
                         Endpoint.parse(listen), Endpoint.parse(http), new PeerSecurity(), new ClientSecurity()),
                 directory,

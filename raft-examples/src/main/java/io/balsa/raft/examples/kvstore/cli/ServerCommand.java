@@ -58,7 +58,7 @@ public final class ServerCommand extends Subcommand {
             required = true,
             paramLabel = "1=http://HOST:PORT,2=...",
             description = "Initial members by --listen address, including this server; with --join, existing"
-                    + " members, excluding this server.")
+                    + " members, excluding this server; with --self-managed, the same list on every server.")
     private String peers = "";
 
     @Option(
@@ -96,6 +96,9 @@ public final class ServerCommand extends Subcommand {
             names = "--join",
             description = "Join an existing cluster instead of bootstrapping; waits for 'kvstore add'.")
     private boolean join;
+
+    @Mixin
+    private final SelfManagedOptions selfManaged = new SelfManagedOptions();
 
     @Option(
             names = "--snapshot-every",
@@ -208,11 +211,14 @@ public final class ServerCommand extends Subcommand {
                     snapshotEvery, snapshotBytes, snapshotTrailing, Optional.ofNullable(fromSnapshot));
             Serving serving = new Serving(leaseReads, forward, page);
             security.check(listen);
+            Peers members =
+                    overrides == null ? Peers.parse(peers) : Peers.parse(peers).withOverrides(overrides);
             return new ServerSettings(
                     id,
                     cluster,
-                    overrides == null ? Peers.parse(peers) : Peers.parse(peers).withOverrides(overrides),
+                    members,
                     join,
+                    selfManaged.settings(spec.commandLine().getParseResult(), id, members, listen),
                     new Ports(listen, http, security, clientSecurity),
                     data,
                     timing,

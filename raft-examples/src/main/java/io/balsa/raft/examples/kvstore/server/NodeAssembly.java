@@ -42,6 +42,8 @@ final class NodeAssembly {
         }
         settings.peers().addresses().forEach((id, address) -> builder.member(id, address.toString()));
         settings.peers().overrides().forEach((id, address) -> builder.addressOverride(id, address.toString()));
+        settings.selfManaged()
+                .ifPresent(own -> builder.selfManaged(own.address().toString(), own.policy()));
         return new Assembled(settings.joins() ? builder.join().build() : builder.build(), transport);
     }
 

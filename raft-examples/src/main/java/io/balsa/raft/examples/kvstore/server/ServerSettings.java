@@ -15,8 +15,9 @@ import java.util.Optional;
  *
  * @param id its node id
  * @param cluster name of the cluster
- * @param peers the servers the cluster is founded with, this one among them; or, if it joins, servers of the cluster that exists
+ * @param peers the initial members, which include this server unless it is self-managed; or, if it joins, current members
  * @param joins whether it joins a cluster that exists
+ * @param selfManaged present if it finds out by itself whether to bootstrap or join
  * @param ports where it listens, and for whom
  * @param data its directory
  * @param timing its timeouts
@@ -29,6 +30,7 @@ public record ServerSettings(
         String cluster,
         Peers peers,
         boolean joins,
+        Optional<SelfManaged> selfManaged,
         Ports ports,
         Path data,
         Timing timing,
@@ -73,7 +75,7 @@ public record ServerSettings(
             throw new IllegalArgumentException("--http serves plain HTTP unless --http-tls-certificate is given");
         }
         boolean listed = peers.addresses().containsKey(id);
-        if (!joins && !listed) {
+        if (!joins && !listed && selfManaged.isEmpty()) {
             throw new IllegalArgumentException("the id " + id + " is not in the peer list, which has "
                     + peers.addresses().keySet());
         }
@@ -96,7 +98,7 @@ public record ServerSettings(
         return URI.create(new Endpoint(scheme, host, port).toString());
     }
 
-    private static boolean isEverywhere(Endpoint address) {
+    static boolean isEverywhere(Endpoint address) {
         InetAddress bound = new InetSocketAddress(address.host(), 0).getAddress();
         return bound != null && bound.isAnyLocalAddress();
     }
@@ -105,6 +107,9 @@ public record ServerSettings(
         if (joins) {
             return ports.peers.host();
         }
-        return Endpoint.parse(peers.addressOf(id).toString()).host();
+        URI own = peers.addresses().containsKey(id)
+                ? peers.addressOf(id)
+                : selfManaged.orElseThrow().address();
+        return Endpoint.parse(own.toString()).host();
     }
 }

@@ -59,6 +59,7 @@ public final class InProcessCluster implements AutoCloseable {
                 cluster,
                 new Peers(peers, overrides),
                 false,
+                Optional.empty(),
                 new ServerSettings.Ports(
                         hostPort(raft, id), hostPort(clients, id), new PeerSecurity(), new ClientSecurity()),
                 data,

@@ -169,6 +169,7 @@ class ServerOptionsTest {
                 "balsa",
                 Peers.parse(peers),
                 false,
+                Optional.empty(),
                 new ServerSettings.Ports(
                         anyPort,
                         anyPort,
