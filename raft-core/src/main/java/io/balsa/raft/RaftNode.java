@@ -15,7 +15,6 @@ import io.balsa.raft.runtime.agent.Seams;
 import io.balsa.raft.runtime.health.AddressReport;
 import io.balsa.raft.runtime.health.TransportChecks;
 import io.balsa.raft.runtime.request.Completer;
-import io.balsa.raft.session.SessionLimits;
 import io.balsa.raft.storage.Storage;
 import io.balsa.raft.transport.Transport;
 import java.time.Duration;
@@ -553,19 +552,21 @@ public interface RaftNode extends AutoCloseable {
                         fitted,
                         callbackExecutor,
                         events,
-                        new NodeParts.Options(
-                                metrics,
-                                Map.copyOf(addressOverrides),
-                                List.copyOf(validators),
-                                rebuildState,
-                                SessionLimits.STANDARD,
-                                selfManaged));
+                        options());
                 TransportChecks.warnOfLoweredSizes(parts, config);
                 return new NodeRuntime(parts, seams.apply(id), levels);
             } catch (Throwable e) {
                 events.close(); // each logger already has a thread
                 throw e;
             }
+        }
+
+        private NodeParts.Options options() {
+            NodeParts.Options options =
+                    new NodeParts.Options(metrics, Map.copyOf(addressOverrides), List.copyOf(validators), rebuildState);
+            return selfManaged
+                    .map(settings -> options.selfManaged(settings.ownAddress(), settings.policy()))
+                    .orElse(options);
         }
 
         /** Makes a replica of a {@link RaftHost}, which joins unless it is among the initial members. */

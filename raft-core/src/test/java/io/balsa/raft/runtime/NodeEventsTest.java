@@ -7,6 +7,7 @@ import static io.balsa.raft.runtime.LocalCluster.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.balsa.raft.MembershipPolicy;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.SnapshotConfig;
@@ -24,6 +25,7 @@ import io.balsa.raft.event.SnapshotEvent;
 import io.balsa.raft.storage.MemoryStorage;
 import io.balsa.raft.transport.LocalNetwork;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -98,6 +100,7 @@ class NodeEventsTest {
             awaitAll(EventType.CUSTOM);
         }
         failANode();
+        joinByItself();
 
         assertThat(seen()).containsExactlyInAnyOrder(EventType.values());
     }
@@ -118,6 +121,27 @@ class NodeEventsTest {
                             .remove(4))));
             awaitAll(EventType.MEMBER_ADDED, EventType.MEMBER_REMOVED);
         }
+    }
+
+    private void joinByItself() {
+        List<RaftNode> nodes = new ArrayList<>();
+        try (LocalCluster cluster = new LocalCluster(3).config(CONFIG).events(recorder)) {
+            try {
+                for (int id = 1; id <= 4; id++) {
+                    nodes.add(cluster.builder(id, new LocalCluster.Journal())
+                            .selfManaged("local:" + id, MembershipPolicy.voters(3))
+                            .build());
+                    nodes.get(id - 1).start();
+                }
+                awaitAll(EventType.MEMBER_DECISION);
+            } finally {
+                nodes.forEach(RaftNode::close);
+            }
+        }
+        assertThat(events)
+                .filteredOn(MemberEvent.Decided.class::isInstance)
+                .map(RaftEvent::fields)
+                .contains(Map.of("member_id", 4L, "address", "local:4", "action", "add", "reason", "it asked to join"));
     }
 
     private interface Request {

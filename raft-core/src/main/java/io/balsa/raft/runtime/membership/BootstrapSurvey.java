@@ -16,8 +16,10 @@ import io.balsa.raft.message.RequestVoteReply;
 import io.balsa.raft.runtime.history.GroupLog;
 import io.balsa.raft.runtime.history.Stamp;
 import io.balsa.raft.runtime.state.History;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -39,6 +41,8 @@ public final class BootstrapSurvey {
     private final Membership initial;
     private final long validNanos;
     private final Map<NodeId, JoinMessage.Answer> answers = new TreeMap<>(); // the latest of each initial member
+    private @Nullable NodeId laterSurvivor; // not an initial member, and has sent a message with a committed history
+    private long laterSurvivorNanos;
 
     public BootstrapSurvey(RaftCore core, GroupLog log, Membership initial, long timeoutNanos) {
         this.core = core;
@@ -73,11 +77,15 @@ public final class BootstrapSurvey {
 
     /** Whether the core may see the message. */
     public boolean admits(Stamp peer, Message message, long nowNanos) {
+        if (peer.established() && !initial.contains(message.from())) {
+            laterSurvivor = message.from();
+            laterSurvivorNanos = nowNanos;
+        }
         return !isActive()
                 || peer.established()
                 || isCommitted(peer.history())
                 || !advancesBootstrap(peer, message)
-                || (survivors().isEmpty() && unheard(nowNanos).isEmpty());
+                || (survivors(nowNanos).isEmpty() && unheard(nowNanos).isEmpty());
     }
 
     /** A peer with entries but no history id belongs to a cluster of an earlier release. */
@@ -96,11 +104,14 @@ public final class BootstrapSurvey {
                 || (message instanceof PreVoteReply preVote && preVote.granted());
     }
 
-    private List<NodeId> survivors() {
-        return answers.entrySet().stream()
-                .filter(entry -> entry.getValue().hasData())
-                .map(Map.Entry::getKey)
-                .toList();
+    /** Later members cannot be asked, but a voter among them calls whenever it campaigns. */
+    private List<NodeId> survivors(long nowNanos) {
+        List<NodeId> survivors = new ArrayList<>(answers.keySet());
+        survivors.removeIf(id -> !Objects.requireNonNull(answers.get(id)).hasData());
+        if (laterSurvivor != null && nowNanos - laterSurvivorNanos < validNanos) {
+            survivors.add(laterSurvivor);
+        }
+        return survivors;
     }
 
     private List<NodeId> unheard(long nowNanos) {
@@ -118,10 +129,10 @@ public final class BootstrapSurvey {
         if (!isActive() || core.leader().isPresent()) {
             return Optional.empty();
         }
-        if (!survivors().isEmpty()) {
+        if (!survivors(nowNanos).isEmpty()) {
             return Optional.of(new Problem(
                     Kind.CANNOT_VOTE,
-                    "this server is empty, but the cluster's data is on " + named(survivors())
+                    "this server is empty, but the cluster's data is on " + named(survivors(nowNanos))
                             + ", so it waits for a leader and does not bootstrap again; start the other voters, or follow 'Quorum loss' in the"
                             + " operations guide if a majority lost their disks"));
         }
@@ -136,8 +147,10 @@ public final class BootstrapSurvey {
 
     private String named(List<NodeId> ids) {
         return ids.stream()
-                .map(id -> "node " + id.value() + " at "
-                        + initial.member(id).orElseThrow().address())
+                .map(id -> "node " + id.value()
+                        + initial.member(id)
+                                .map(member -> " at " + member.address())
+                                .orElse(""))
                 .collect(Collectors.joining(" and "));
     }
 }

@@ -49,36 +49,40 @@ public sealed interface JoinMessage {
             implements JoinMessage {}
 
     default Frame toFrame(NodeId from, NodeId to) {
-        ByteBuffer out;
-        if (this instanceof Greeting greeting) {
-            ByteBuffer stamp = greeting.stamp.encode();
-            out = begin(
-                    greeting.incarnation,
-                    greeting.sentNanos,
-                    greeting.joins,
-                    greeting.sender.id().value(),
-                    greeting.sender.address(),
-                    stamp.remaining());
-            out.put(stamp);
-        } else {
-            Answer answer = (Answer) this;
-            out = begin(answer.incarnation, answer.sentNanos, answer.hasData, answer.historyId, answer.refusal, 0);
-        }
-        HashReply envelope = new HashReply(0, from, to, this instanceof Greeting ? GREETING : ANSWER, out.array());
+        byte[] content = this instanceof Greeting greeting ? encode(greeting) : encode((Answer) this);
+        HashReply envelope = new HashReply(0, from, to, this instanceof Greeting ? GREETING : ANSWER, content);
         return new Frame(GROUP, Lane.URGENT, MessageCodec.encode(envelope));
     }
 
-    /** Writes the fields that both kinds have. */
-    private static ByteBuffer begin(
-            long incarnation, long sentNanos, boolean flag, long id, String text, int moreBytes) {
+    private static byte[] encode(Greeting greeting) {
+        byte[] start = encode(
+                greeting.incarnation,
+                greeting.sentNanos,
+                greeting.joins,
+                greeting.sender.id().value(),
+                greeting.sender.address());
+        ByteBuffer stamp = greeting.stamp.encode();
+        return ByteBuffer.allocate(start.length + stamp.remaining())
+                .put(start)
+                .put(stamp)
+                .array();
+    }
+
+    private static byte[] encode(Answer answer) {
+        return encode(answer.incarnation, answer.sentNanos, answer.hasData, answer.historyId, answer.refusal);
+    }
+
+    /** The fields with which both kinds begin. */
+    private static byte[] encode(long incarnation, long sentNanos, boolean flag, long id, String text) {
         byte[] bytes = text.getBytes(UTF_8);
-        return ByteBuffer.allocate(3 * Long.BYTES + 1 + Integer.BYTES + bytes.length + moreBytes)
+        return ByteBuffer.allocate(3 * Long.BYTES + 1 + Integer.BYTES + bytes.length)
                 .putLong(incarnation)
                 .putLong(sentNanos)
                 .put((byte) (flag ? 1 : 0))
                 .putLong(id)
                 .putInt(bytes.length)
-                .put(bytes);
+                .put(bytes)
+                .array();
     }
 
     /**

@@ -45,6 +45,19 @@ final class GroupFormatTest {
     }
 
     @Test
+    void aPauseKeepsItsBytesAndOutlastsAnActivation() {
+        GroupState paused = new GroupState(new Levels(3, 3), HISTORY, true, STATE.enrolled()).withPolicyPaused(true);
+        String hex = "0205" + "00000003" + STATE_HEX.substring(12);
+
+        assertThat(HexFormat.of().formatHex(paused.encode())).isEqualTo(hex);
+        assertThat(GroupState.decode(bytes(hex))).isEqualTo(paused);
+        assertThat(GroupState.decode(bytes("0204" + hex.substring(4))).confirm())
+                .isEqualTo(paused);
+        assertThatThrownBy(() -> GroupState.decode(bytes("0209" + hex.substring(4))))
+                .isInstanceOf(IllegalArgumentException.class);
+    }
+
+    @Test
     void onlyTheFirstLeadersStepToLevelThreeIsMarkedAsInitial() {
         GroupState three = new GroupState(new Levels(3, 3), HISTORY, false, STATE.enrolled());
         GroupState two = new GroupState(STATE.levels(), HISTORY, false, STATE.enrolled());

@@ -1,0 +1,372 @@
+package io.balsa.raft.runtime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.balsa.raft.MembershipPolicy;
+import io.balsa.raft.NotLeaderException;
+import io.balsa.raft.RaftConfig;
+import io.balsa.raft.RaftHealth.Kind;
+import io.balsa.raft.RaftHealth.Problem;
+import io.balsa.raft.cluster.Membership;
+import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.runtime.agent.NodeParts;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+
+@DisplayName("In a self-managed cluster")
+final class SelfManagedTest {
+
+    private static final RaftConfig CONFIG = SteppedNode.config().preVote(true).build();
+    private static final Duration A_WHILE = Duration.ofSeconds(8);
+    private static final Duration REPLACE_AFTER = Duration.ofSeconds(20);
+    private static final Duration REMOVE_AFTER = Duration.ofSeconds(60);
+
+    private final Map<Long, String> addresses = new HashMap<>();
+    private MembershipPolicy policy = policy(3);
+    private SteppedCluster cluster;
+
+    private static MembershipPolicy policy(int voters) {
+        return MembershipPolicy.voters(voters).replaceAfter(REPLACE_AFTER).removeAfter(REMOVE_AFTER);
+    }
+
+    private NodeParts selfManaged(NodeParts parts) {
+        long id = parts.self().value();
+        NodeParts.Options options = parts.options().selfManaged(addresses.getOrDefault(id, "local:" + id), policy);
+        return new NodeParts(
+                parts.cluster(),
+                parts.self(),
+                parts.founding(),
+                parts.stateMachine(),
+                parts.storage(),
+                parts.transport(),
+                parts.config(),
+                parts.callbackExecutor(),
+                parts.events(),
+                options);
+    }
+
+    /** Starts the three initial members and these others, and returns the leader, which has committed a command. */
+    private long start(long... others) {
+        cluster = new SteppedCluster(SteppedNode.voters(1, 2, 3), CONFIG, this::selfManaged);
+        LongStream.of(others).forEach(cluster::start);
+        long leader = cluster.awaitLeader();
+        cluster.advance(A_WHILE);
+        assertThat(cluster.propose(leader, "first")).isCompleted();
+        return leader;
+    }
+
+    @AfterEach
+    void close() {
+        cluster.close();
+    }
+
+    private static long voterAfter(long id) {
+        return id % 3 + 1;
+    }
+
+    private Membership membership(long id) {
+        return cluster.node(id).status().membership();
+    }
+
+    private static List<Long> ids(Collection<NodeId> nodes) {
+        return nodes.stream().map(NodeId::value).toList();
+    }
+
+    private List<String> problems(long id, Kind kind) {
+        return cluster.node(id).health().problems().stream()
+                .filter(problem -> problem.kind() == kind)
+                .map(Problem::sentence)
+                .toList();
+    }
+
+    private void wipe(long id) {
+        cluster.stop(id);
+        cluster.wipe(id);
+    }
+
+    @Test
+    void additionalNodesBecomeLearnersAndThenNothingChanges() {
+        long leader = start(4, 5);
+        long index = cluster.node(leader).status().membershipIndex();
+        cluster.advance(REMOVE_AFTER.plus(A_WHILE));
+
+        assertThat(ids(membership(leader).voters())).containsExactly(1L, 2L, 3L);
+        assertThat(ids(membership(leader).learners())).containsExactly(4L, 5L);
+        assertThat(cluster.node(leader).status().membershipIndex()).isEqualTo(index);
+        for (long id = 1; id <= 5; id++) {
+            assertThat(cluster.node(id).health().problems()).isEmpty();
+            assertThat(cluster.applied(id)).containsExactly("first");
+        }
+    }
+
+    @Test
+    void aNodeJoinsThroughAFollowerIfItCannotGreetTheLeader() {
+        long leader = start();
+        cluster.loses = message -> message.from().value() == 4 && message.to().value() == leader;
+
+        cluster.start(4);
+        cluster.advance(Duration.ofSeconds(1));
+
+        assertThat(ids(membership(leader).learners())).containsExactly(4L);
+    }
+
+    @Test
+    void twoWipedNodesWaitForTheSurvivorAndThenNameTheRecovery() {
+        start();
+        cluster.stop(3);
+        List.of(1L, 2L).forEach(this::wipe);
+        List.of(1L, 2L).forEach(cluster::start);
+
+        cluster.advance(REPLACE_AFTER);
+        assertThat(problems(1, Kind.AWAITS_MEMBERS))
+                .singleElement()
+                .asString()
+                .contains("waits for node 3 at local:3.");
+
+        cluster.start(3);
+        cluster.advance(REPLACE_AFTER);
+        for (long id = 1; id <= 2; id++) {
+            assertThat(problems(id, Kind.CANNOT_VOTE))
+                    .singleElement()
+                    .asString()
+                    .contains("node 3", "Quorum loss");
+            assertThat(cluster.node(id).status().lastIndex()).isZero();
+            assertThat(cluster.node(id).health().ready()).isFalse();
+        }
+    }
+
+    @Test
+    void aLaterVoterWithDataObjectsToo() {
+        long leader = start(4);
+        long replaced = voterAfter(leader);
+        cluster.stop(replaced);
+        cluster.advance(REPLACE_AFTER.plus(A_WHILE));
+        cluster.wipe(replaced);
+        List.of(leader, voterAfter(replaced)).forEach(this::wipe);
+
+        List.of(leader, voterAfter(replaced)).forEach(cluster::start);
+        cluster.advance(A_WHILE);
+        cluster.start(replaced);
+        cluster.advance(REPLACE_AFTER);
+
+        assertThat(problems(leader, Kind.CANNOT_VOTE))
+                .singleElement()
+                .asString()
+                .contains("is on node 4,");
+        assertThat(cluster.node(replaced).status().lastIndex()).isZero();
+    }
+
+    @Test
+    void aWipedVoterGetsItsVoteBackWhileAnotherInitialMemberIsGone() {
+        long leader = start(4);
+        long gone = voterAfter(leader);
+        long wiped = voterAfter(gone);
+        cluster.stop(gone);
+        cluster.advance(REPLACE_AFTER.plus(A_WHILE));
+
+        wipe(wiped);
+        cluster.start(wiped);
+        cluster.advance(A_WHILE);
+
+        assertThat(ids(membership(leader).voters())).containsExactlyInAnyOrder(leader, wiped, 4L);
+        assertThat(cluster.applied(wiped)).containsExactly("first");
+        assertThat(cluster.node(wiped).health().problems()).isEmpty();
+    }
+
+    @Test
+    void aSilentVoterIsReplacedThenRemovedAndJoinsAgainAfterARestart() {
+        long leader = start(4);
+        long silent = voterAfter(leader);
+        cluster.stop(silent);
+
+        cluster.advance(REPLACE_AFTER.minusSeconds(1));
+        assertThat(ids(membership(leader).voters())).containsExactly(1L, 2L, 3L);
+        assertThat(problems(leader, Kind.POLICY_PENDING))
+                .singleElement()
+                .asString()
+                .startsWith("node " + silent + " has been silent")
+                .endsWith("node 4 replaces it after 20 s");
+
+        cluster.advance(Duration.ofSeconds(2));
+        assertThat(ids(membership(leader).voters())).containsExactlyInAnyOrder(leader, voterAfter(silent), 4L);
+        assertThat(ids(membership(leader).learners())).containsExactly(silent);
+
+        cluster.advance(REMOVE_AFTER.minus(REPLACE_AFTER));
+        assertThat(membership(leader).learners()).isEmpty();
+
+        cluster.advance(A_WHILE);
+        cluster.start(silent);
+        cluster.advance(A_WHILE);
+        assertThat(ids(membership(leader).learners())).containsExactly(silent);
+        assertThat(cluster.node(silent).health().problems()).isEmpty();
+    }
+
+    @Test
+    void withoutASpareASilentVoterStays() {
+        policy = policy.eligible(member -> {
+            if (member.id().value() == 5) {
+                throw new IllegalStateException("no zone");
+            }
+            return false;
+        });
+        long leader = start(4, 5);
+        cluster.stop(voterAfter(leader));
+
+        cluster.advance(REMOVE_AFTER.plus(A_WHILE));
+
+        assertThat(ids(membership(leader).voters())).containsExactly(1L, 2L, 3L);
+        assertThat(problems(leader, Kind.POLICY_PENDING))
+                .hasSize(2)
+                .anyMatch(sentence -> sentence.contains("no spare can replace it"))
+                .anyMatch(sentence -> sentence.contains("no zone"));
+    }
+
+    @Test
+    void votersGrowByTwo() {
+        policy = policy(5);
+        long leader = start(4);
+        assertThat(membership(leader).voters()).hasSize(3);
+        assertThat(problems(leader, Kind.POLICY_PENDING))
+                .singleElement()
+                .asString()
+                .contains("3 of 5");
+
+        cluster.start(5);
+        cluster.advance(A_WHILE);
+
+        assertThat(membership(leader).voters()).hasSize(5);
+        assertThat(cluster.node(leader).health().problems()).isEmpty();
+    }
+
+    @Test
+    void aFlappingLearnerGetsNoVote() {
+        long leader = start();
+        cluster.stop(voterAfter(leader));
+        for (int i = 0; i < 10; i++) {
+            cluster.start(4);
+            cluster.advance(Duration.ofMillis(1500));
+            cluster.stop(4);
+            cluster.advance(Duration.ofMillis(1500));
+        }
+
+        assertThat(ids(membership(leader).learners())).containsExactly(4L);
+    }
+
+    @Test
+    void aRemovedNodeStaysOutUntilItRestarts() {
+        long leader = start(4);
+        CompletableFuture<Membership> removal =
+                cluster.node(leader).membership().remove(4);
+
+        cluster.advance(REPLACE_AFTER);
+        assertThat(removal).isCompleted();
+        assertThat(membership(leader).learners()).isEmpty();
+        assertThat(problems(4, Kind.NO_MEMBER)).anyMatch(sentence -> sentence.contains("only if it is restarted"));
+
+        cluster.stop(4);
+        cluster.start(4);
+        cluster.advance(A_WHILE);
+        assertThat(ids(membership(leader).learners())).containsExactly(4L);
+    }
+
+    @Test
+    void aLearnerThatWasRemovedWhileCutOffSaysSo() {
+        start(4);
+        cluster.loses = message -> message.from().value() == 4 || message.to().value() == 4;
+        cluster.advance(REMOVE_AFTER.plus(REPLACE_AFTER));
+
+        cluster.loses = message -> false;
+        cluster.advance(REMOVE_AFTER);
+
+        assertThat(problems(4, Kind.NO_MEMBER)).singleElement().asString().contains("only if it is restarted");
+    }
+
+    @Test
+    void aRequestForAMembersAddressIsRefusedWithTheReason() {
+        long leader = start();
+        addresses.put(4L, "local:2");
+
+        cluster.start(4);
+        cluster.advance(A_WHILE);
+
+        assertThat(membership(leader).members()).hasSize(3);
+        assertThat(problems(4, Kind.NO_MEMBER))
+                .anyMatch(sentence -> sentence.contains("node 2 is a member with its address"));
+    }
+
+    @Test
+    void aMemberThatMovedKeepsItsStoredAddressAndSaysSo() {
+        long leader = start(4);
+        cluster.stop(4);
+        addresses.put(4L, "local:44");
+
+        cluster.start(4);
+        cluster.advance(A_WHILE);
+
+        assertThat(membership(leader).member(NodeId.of(4)).orElseThrow().address())
+                .isEqualTo("local:4");
+        assertThat(problems(4, Kind.ADDRESS)).singleElement().asString().contains("local:44");
+    }
+
+    @Test
+    void thePolicyWaitsForAnOperatorsChange() {
+        long leader = start(4);
+        CompletableFuture<Membership> waiting =
+                cluster.node(leader).membership().addVoter(9, "local:9");
+        cluster.stop(voterAfter(leader));
+
+        cluster.advance(REPLACE_AFTER.plus(A_WHILE));
+        assertThat(waiting).isNotDone();
+        assertThat(ids(membership(leader).voters())).containsExactly(1L, 2L, 3L);
+        assertThat(problems(leader, Kind.POLICY_PENDING)).anyMatch(sentence -> sentence.contains("operator's change"));
+
+        var unused = cluster.node(leader).membership().remove(9);
+        cluster.advance(A_WHILE);
+        assertThat(ids(membership(leader).voters())).contains(4L).hasSize(3);
+    }
+
+    @Test
+    void aPauseOutlastsARestartOfAllNodes() {
+        long first = start(4);
+        CompletableFuture<Void> onFollower =
+                cluster.node(voterAfter(first)).membership().pausePolicy();
+        CompletableFuture<Void> paused = cluster.node(first).membership().pausePolicy();
+        cluster.settle();
+        assertThat(paused).isCompleted();
+        assertThatThrownBy(onFollower::join).hasCauseInstanceOf(NotLeaderException.class);
+
+        List.of(1L, 2L, 3L, 4L).forEach(cluster::stop);
+        List.of(1L, 2L, 4L).forEach(cluster::start);
+        long leader = cluster.awaitLeader();
+        cluster.start(5);
+        cluster.advance(REMOVE_AFTER);
+        assertThat(ids(membership(leader).voters())).containsExactly(1L, 2L, 3L);
+        assertThat(problems(4, Kind.POLICY_PAUSED)).hasSize(1);
+        assertThat(problems(5, Kind.NO_MEMBER)).anyMatch(sentence -> sentence.endsWith("policy is paused"));
+
+        CompletableFuture<Void> resumed = cluster.node(leader).membership().resumePolicy();
+        cluster.advance(A_WHILE);
+        assertThat(resumed).isCompleted();
+        assertThat(ids(membership(leader).voters())).containsExactly(1L, 2L, 4L);
+        assertThat(ids(membership(leader).learners())).containsExactly(5L);
+        assertThat(problems(4, Kind.POLICY_PAUSED)).isEmpty();
+    }
+
+    @Test
+    void aNodeWithoutTheOptionHasNoPolicyToPause() {
+        cluster = new SteppedCluster(3, CONFIG);
+
+        assertThatThrownBy(() -> cluster.node(1).membership().pausePolicy())
+                .isInstanceOf(UnsupportedOperationException.class)
+                .hasMessageContaining("not self-managed");
+    }
+}
