@@ -1,6 +1,7 @@
 package io.balsa.raft.spring;
 
 import io.balsa.raft.LeadershipListener;
+import io.balsa.raft.MembershipPolicy;
 import io.balsa.raft.RaftHost;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.storage.Storage;
@@ -11,6 +12,8 @@ import org.springframework.core.env.Environment;
 
 /** Refuses the properties and beans that the chosen node, host or coordination would ignore. Creates no bean. */
 final class Contradictions {
+
+    private static final String NO_POLICY = "a host's groups have no membership policy; use `balsa host replace`";
 
     private final ListableBeanFactory beans;
     private final List<String> found = new ArrayList<>();
@@ -36,6 +39,10 @@ final class Contradictions {
         if (node.rebuildState()) {
             check.found.add("balsa.node.rebuild-state: call rebuildState in the GroupSetup");
         }
+        if (node.selfManaged().isSet()) {
+            check.found.add("balsa.node.self-managed: " + NO_POLICY);
+        }
+        check.refuseBeans(MembershipPolicy.class, NO_POLICY);
         check.refuseBeans(StateMachine.class, "the GroupSetup must make a new one each time a group is opened");
         check.refuseBeans(Storage.class, "a host needs a HostStorage");
         check.refuseBeans(RaftNodeCustomizer.class, "use the GroupSetup or a RaftHostCustomizer");

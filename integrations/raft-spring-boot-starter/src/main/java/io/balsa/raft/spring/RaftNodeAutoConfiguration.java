@@ -3,6 +3,7 @@ package io.balsa.raft.spring;
 import static io.balsa.raft.spring.RaftProperties.required;
 
 import io.balsa.raft.LeadershipListener;
+import io.balsa.raft.MembershipPolicy;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftHost;
 import io.balsa.raft.RaftNode;
@@ -67,6 +68,7 @@ public final class RaftNodeAutoConfiguration {
             RaftConfig config,
             Transport transport,
             Storage storage,
+            ObjectProvider<MembershipPolicy> policy,
             ObjectProvider<RaftNodeCustomizer> customizers) {
         RaftNode.Builder builder = RaftNode.builder()
                 .cluster(required("cluster", properties.cluster()))
@@ -84,6 +86,7 @@ public final class RaftNodeAutoConfiguration {
         if (node.rebuildState()) {
             builder.rebuildState();
         }
+        SelfManagedSettings.apply(node, policy.getIfAvailable(), builder);
         customizers.orderedStream().forEach(customizer -> customizer.customize(builder));
         return builder.build();
     }
@@ -144,7 +147,8 @@ public final class RaftNodeAutoConfiguration {
         String listen = configured != null ? configured : node.ownAddress();
         if (listen == null) {
             throw new IllegalArgumentException(
-                    "balsa.node.members has no address for this node; add it, or set balsa.peers.listen to join");
+                    "balsa.node.members has no address for this node; add it, or set balsa.peers.listen to join, or"
+                            + " balsa.node.self-managed.address in a self-managed cluster");
         }
         return listen;
     }

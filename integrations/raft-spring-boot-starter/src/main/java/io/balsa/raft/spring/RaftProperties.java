@@ -47,6 +47,7 @@ record RaftProperties(
      * @param join Whether to wait to be added to the members' cluster instead of bootstrapping.
      * @param rebuildState Whether to rebuild a durable state machine at this start.
      * @param coordination Whether this node runs coordination, and provides a Coordinator.
+     * @param selfManaged Self-managed membership, which any of its properties turns on.
      */
     record Node(
             @Nullable Long id,
@@ -56,11 +57,12 @@ record RaftProperties(
             @DefaultValue Map<Long, String> addressOverrides,
             boolean join,
             boolean rebuildState,
-            boolean coordination) {
+            boolean coordination,
+            @DefaultValue SelfManaged selfManaged) {
 
         Node completedBy(Variables variables) {
             Map<Long, String> overrides = variables.complete("balsa.node.address-overrides", addressOverrides);
-            return new Node(id, data, members, learners, overrides, join, rebuildState, coordination);
+            return new Node(id, data, members, learners, overrides, join, rebuildState, coordination, selfManaged);
         }
 
         @Nullable
@@ -70,7 +72,30 @@ record RaftProperties(
                     .map(addresses -> addresses.get(self))
                     .filter(Objects::nonNull)
                     .findFirst()
-                    .orElse(null);
+                    .orElse(selfManaged.address());
+        }
+    }
+
+    /**
+     * Self-managed membership.
+     *
+     * @param address Peer address of this node. Defaults to its entry among the initial members.
+     * @param voters Number of voters to keep: odd, from 3 to 9.
+     * @param replaceAfter How long a voter may be silent before a spare replaces it. Defaults to 5m.
+     * @param removeAfter How long a learner may be silent before it is removed. Defaults to 24h.
+     */
+    record SelfManaged(
+            @Nullable String address,
+            @Nullable Integer voters,
+            @Nullable String replaceAfter,
+            @Nullable String removeAfter) {
+
+        boolean isSet() {
+            return address != null || describesPolicy();
+        }
+
+        boolean describesPolicy() {
+            return voters != null || replaceAfter != null || removeAfter != null;
         }
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.LeadershipListener;
+import io.balsa.raft.MembershipPolicy;
 import io.balsa.raft.RaftHost;
 import io.balsa.raft.RaftHost.GroupSetup;
 import io.balsa.raft.RaftNode;
@@ -134,6 +135,7 @@ class HostStarterTest {
         "balsa.node.join=true, balsa.node.join: use",
         "balsa.node.address-overrides.2=127.0.0.1:7002, balsa.node.address-overrides: change",
         "balsa.node.rebuild-state=true, balsa.node.rebuild-state: call",
+        "balsa.node.self-managed.voters=3, balsa.node.self-managed: a host",
         "balsa.sharding.threads=1, [balsa.sharding.threads] were left unbound",
         "balsa.sharding.consensus-threads=0, consensusThreads",
         "balsa.sharding.apply-threads=0, applyThreads",
@@ -151,6 +153,15 @@ class HostStarterTest {
                         .hasStackTraceContaining(message));
 
         assertThat(directory).isEmptyDirectory();
+    }
+
+    @Test
+    @DisplayName("refuses a membership policy bean")
+    void refusesAPolicy() {
+        host().withBean("policy", MembershipPolicy.class, () -> MembershipPolicy.voters(3))
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .hasStackTraceContaining("the MembershipPolicy bean 'policy': a host's groups have no"));
     }
 
     @Test
