@@ -27,7 +27,7 @@ export class Events {
 
   take(event) {
     const sentence = this.sentence(event);
-    const id = `${event.node} ${event.time} ${event.name}`;
+    const id = `${event.node} ${event.time} ${event.name} ${event.fields.member_id}`;
     if (!sentence || this.seen.has(id)) return;
     this.seen.add(id);
     const item = document.createElement("li");
@@ -70,6 +70,7 @@ export class Events {
       case "snapshot_applied": return `${who} was restored from a snapshot up to entry ${fields.index}`;
       case "member_added": return `${who}: server ${fields.member_id} was added`;
       case "member_removed": return `${who}: server ${fields.member_id} was removed`;
+      case "member_decision": return `${who} decides to ${fields.action} server ${fields.member_id}: ${fields.reason}`;
       case "warning": return `${who}: ${fields.message}`;
       case "error": return `${who}: ${fields.error}`;
       default: return "";
