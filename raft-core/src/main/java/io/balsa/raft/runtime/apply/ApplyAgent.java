@@ -279,6 +279,7 @@ public final class ApplyAgent extends AbstractAgent {
         if (!hasState()) {
             return work;
         }
+        snapshots.onRestoreEnded();
         Optional<Divergence> divergence = quarantine.divergence();
         if (divergence.isPresent()) {
             return work + rejectPending(divergence.get());
@@ -556,6 +557,7 @@ public final class ApplyAgent extends AbstractAgent {
         batches.forEach(this::fail);
         batches.clear();
         failQueued();
+        snapshots.onRestoreEnded();
         reads.failWaiting();
         reads.clear();
         failWatches();

@@ -33,6 +33,7 @@ public final class LocalSnapshots {
     private final Completer completer;
     private final Waiters<Void> idle = new Waiters<>();
     private volatile boolean underWay;
+    private volatile boolean awaitsState; // a request was refused for a restore, which has not ended
     private boolean unsupported; // the state machine does not support snapshots
     private volatile boolean stopped;
     private volatile Optional<CompletableFuture<SnapshotInfo>> waiting = Optional.empty(); // for the one under way
@@ -101,6 +102,7 @@ public final class LocalSnapshots {
         if (stopped) {
             completer.fail(future, new NodeStoppedException("the node has stopped"));
         } else if (underWay || restoring) {
+            awaitsState = restoring;
             refuse(future, ChangeRefusal.SNAPSHOT_IN_PROGRESS);
         } else if (!(hasNewEntries(position) || canReplace(position)) || !position.knowsMembership()) {
             refuse(future, ChangeRefusal.NOTHING_TO_SNAPSHOT);
@@ -189,13 +191,21 @@ public final class LocalSnapshots {
         signalIdle();
     }
 
-    /** Completes when the snapshot in progress, if any, has ended. Called by any thread. */
+    /** Completes when the snapshot or restore that a request was refused for has ended. Called by any thread. */
     public CompletableFuture<Void> awaitIdle() {
         CompletableFuture<Void> future = idle.add();
-        if (!underWay || stopped) {
+        if (!(underWay || awaitsState) || stopped) {
             future.complete(null);
         }
         return future;
+    }
+
+    /** No restore is in the way any more: there is a state to capture, or the apply agent has ended. */
+    void onRestoreEnded() {
+        if (awaitsState) {
+            awaitsState = false;
+            signalIdle();
+        }
     }
 
     private void signalIdle() {

@@ -52,6 +52,7 @@ class RestoringTest {
     private final CompletableFuture<List<String>> read = new CompletableFuture<>();
 
     private SnapshotInfo newest;
+    private LocalSnapshots snapshots;
     private ApplyAgent agent;
 
     @BeforeEach
@@ -94,11 +95,12 @@ class RestoringTest {
         SnapshotReceiver receiver = new SnapshotReceiver(storage, input -> {}, board, () -> 0, Probe.NONE);
         SnapshotAgent writer = new SnapshotAgent(storage, false, input -> {}, board, receiver, Probe.NONE);
         SnapshotTrigger trigger = new SnapshotTrigger(SnapshotConfig.defaults(), () -> 0, () -> 0);
+        snapshots = new LocalSnapshots(recorder, library, trigger, writer, board, completer);
         ApplyAgent.State state = new ApplyAgent.State(
                 library,
                 new AppliedPosition(MEMBERS, true),
                 new Restorer(storage, recorder, library, board, Optional.of(wanted)),
-                new LocalSnapshots(recorder, library, trigger, writer, board, completer),
+                snapshots,
                 quarantine);
         return new ApplyAgent(
                 state,
@@ -136,5 +138,38 @@ class RestoringTest {
 
         assertThat(agent.appliedIndex()).isEqualTo(30);
         assertThat(read).isCompletedWithValue(List.of("state of 30"));
+    }
+
+    @Test
+    @DisplayName("lets a refused request for a snapshot be repeated only after the restore")
+    void holdsBackARetry() {
+        CompletableFuture<Void> idle = refuseASnapshot();
+
+        agent.install(newest);
+        committed.commit(30, List.of());
+        agent.doWork();
+
+        assertThat(idle).isCompleted();
+    }
+
+    @Test
+    @DisplayName("lets a refused request for a snapshot fail when the node stops")
+    void releasesARetryAtTheEnd() {
+        CompletableFuture<Void> idle = refuseASnapshot();
+
+        agent.onStop();
+
+        assertThat(idle).isCompleted();
+    }
+
+    private CompletableFuture<Void> refuseASnapshot() {
+        CompletableFuture<SnapshotInfo> request = new CompletableFuture<>();
+        agent.snapshot(Optional.empty(), request);
+        agent.doWork();
+        assertThat(request).isCompletedExceptionally();
+        CompletableFuture<Void> idle = snapshots.awaitIdle();
+        agent.doWork();
+        assertThat(idle).isNotDone();
+        return idle;
     }
 }
