@@ -218,7 +218,8 @@ public final class Doctor {
         return wereAllAsked()
                 ? ""
                 : ", but not all of the voters " + voters
-                        + " were asked: name them in --cluster, or replace those that are gone";
+                        + " were asked: name them in --cluster"
+                        + (policy.isPresent() ? "" : ", or replace those that are gone");
     }
 
     /** A firewall looks the same, but a link that has worked before rules a mistyped address out. */

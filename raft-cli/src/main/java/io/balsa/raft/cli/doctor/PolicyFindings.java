@@ -102,7 +102,9 @@ final class PolicyFindings {
                         + " elected. If no lost disk can be brought back, recover as in 'Quorum loss' in the operations"
                         + " guide, which can lose acknowledged writes: " + forceAdvice() + " and start it again. The"
                         + " empty servers then rejoin by themselves"
-                        + (policy.paused() ? ", after 'policy resume'" : ""));
+                        + (policy.paused() ? ", after 'policy resume'" : "")
+                        + ". If the forced server is not an initial member, first make it one in every server's configuration,"
+                        + " or the empty ones bootstrap without it");
     }
 
     /** Names the server to force only if no other may have a longer log. */
@@ -155,8 +157,7 @@ final class PolicyFindings {
                             + absent + " do not answer; start " + absent
                             + ", or follow 'Quorum loss' in the operations guide if they are gone" + unasked);
         }
-        return awaiting("a cluster forms only when every initial member runs, because one may hold its data: start "
-                + absent + unasked);
+        return awaiting("start " + absent + unasked);
     }
 
     /** The awaited members run, and no broken link explains their silence. */
