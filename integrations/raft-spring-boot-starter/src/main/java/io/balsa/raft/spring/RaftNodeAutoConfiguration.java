@@ -43,6 +43,7 @@ public final class RaftNodeAutoConfiguration {
     private final RaftProperties properties;
     private final RaftProperties.Node node;
     private final BuilderSettings settings;
+    private final ObjectProvider<MembershipPolicy> policy;
     private final boolean runsHost;
 
     RaftNodeAutoConfiguration(RaftProperties properties, Environment environment, ListableBeanFactory beans) {
@@ -50,6 +51,7 @@ public final class RaftNodeAutoConfiguration {
         this.properties = properties;
         node = properties.node().completedBy(variables);
         settings = new BuilderSettings(variables);
+        policy = beans.getBeanProvider(MembershipPolicy.class);
         runsHost = HostConfiguration.isActive(beans);
         if (!runsHost) {
             Contradictions.checkNode(properties.sharding(), beans);
@@ -68,7 +70,6 @@ public final class RaftNodeAutoConfiguration {
             RaftConfig config,
             Transport transport,
             Storage storage,
-            ObjectProvider<MembershipPolicy> policy,
             ObjectProvider<RaftNodeCustomizer> customizers) {
         RaftNode.Builder builder = RaftNode.builder()
                 .cluster(required("cluster", properties.cluster()))

@@ -53,18 +53,6 @@ record ServerReport(
                 lags.put(member.path("id").asLong(), member.path("lag").asLong());
             }
         }
-        Map<String, String> problems = new TreeMap<>();
-        for (JsonNode problem : json.path("problems")) {
-            if (!PolicyFindings.isNote(json, problem)) {
-                problems.merge(
-                        problem.path("kind").asString(),
-                        problem.path("sentence").asString(),
-                        (first, next) -> first + "; " + next);
-            }
-        }
-        if (problems.isEmpty() && !json.path("ready").asBoolean(false)) {
-            problems.put("NOT_READY", "it is not ready to serve");
-        }
         Map<Long, BrokenLink> broken = new TreeMap<>();
         for (JsonNode link : json.path("links")) {
             String problem = link.path("problem").asString("");
@@ -86,12 +74,28 @@ record ServerReport(
                 json.path("role").asString("").equals("leader"),
                 leader.isNumber() ? OptionalLong.of(leader.asLong()) : OptionalLong.empty(),
                 voters,
-                problems,
+                problemsIn(json),
                 broken,
                 lags,
                 Optional.of(json)
                         .filter(Survey::isOfHost)
                         .map(host -> new Host(host.path("live").asBoolean(false))));
+    }
+
+    private static Map<String, String> problemsIn(JsonNode json) {
+        Map<String, String> problems = new TreeMap<>();
+        for (JsonNode problem : json.path("problems")) {
+            if (!PolicyFindings.isNote(json, problem)) {
+                problems.merge(
+                        problem.path("kind").asString(),
+                        problem.path("sentence").asString(),
+                        (first, next) -> first + "; " + next);
+            }
+        }
+        if (problems.isEmpty() && !json.path("ready").asBoolean(false)) {
+            problems.put("NOT_READY", "it is not ready to serve");
+        }
+        return problems;
     }
 
     /** What it says of a problem of this kind, if it has it. */
