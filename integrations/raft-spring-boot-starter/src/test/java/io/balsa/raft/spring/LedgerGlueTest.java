@@ -44,7 +44,8 @@ class LedgerGlueTest {
     void guideQuotesIt() throws IOException {
         String source = Files.readString(BUSINESS_LOGIC.resolveSibling("Ledger.java"))
                 + Files.readString(Path.of("src/test/java/io/balsa/raft/spring/HostClusterTest.java"))
-                + Files.readString(Path.of("src/test/java/io/balsa/raft/spring/CoordinationStarterTest.java"));
+                + Files.readString(Path.of("src/test/java/io/balsa/raft/spring/CoordinationStarterTest.java"))
+                + Files.readString(Path.of("src/test/java/io/balsa/raft/spring/SelfManagedStarterTest.java"));
         String guide = Files.readString(Path.of("..", "..", "docs", "spring-boot.md"));
 
         assertThat(JAVA_BLOCK.matcher(guide).results())

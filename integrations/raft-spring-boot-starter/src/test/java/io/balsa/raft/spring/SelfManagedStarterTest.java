@@ -36,6 +36,8 @@ import org.springframework.boot.health.contributor.Status;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 
 @DisplayName("The Spring Boot starter, for self-managed membership,")
@@ -50,6 +52,14 @@ class SelfManagedStarterTest {
 
     @TempDir
     private Path directory;
+
+    @Configuration(proxyBeanMethods = false)
+    static final class Restricted {
+        @Bean
+        static MembershipPolicy policy() {
+            return MembershipPolicy.voters(3).eligible(member -> member.id().value() < 100);
+        }
+    }
 
     /** The members' addresses must be known before any of them listens. */
     @BeforeEach
@@ -124,11 +134,9 @@ class SelfManagedStarterTest {
     @Test
     @DisplayName("uses a policy bean, unless properties describe a policy too")
     void usesABean() {
-        MembershipPolicy bean =
-                MembershipPolicy.voters(3).eligible(member -> member.id().value() < 100);
-        ApplicationContextRunner runner = node(1).withBean(MembershipPolicy.class, () -> bean);
+        ApplicationContextRunner runner = node(1).withUserConfiguration(Restricted.class);
 
-        runner.run(context -> assertThat(policy(context)).containsSame(bean));
+        runner.run(context -> assertThat(policy(context)).containsSame(context.getBean(MembershipPolicy.class)));
         runner.withPropertyValues(PREFIX + "replace-after=1m")
                 .run(context -> assertThat(context)
                         .getFailure()
