@@ -9,6 +9,7 @@ import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftHealth.Kind;
 import io.balsa.raft.RaftHealth.Problem;
 import io.balsa.raft.cluster.Membership;
+import io.balsa.raft.cluster.MembershipChange;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.runtime.agent.NodeParts;
 import java.time.Duration;
@@ -155,6 +156,7 @@ final class SelfManagedTest {
 
         List.of(leader, voterAfter(replaced)).forEach(cluster::start);
         cluster.advance(A_WHILE);
+        cluster.stop(4);
         cluster.start(replaced);
         cluster.advance(REPLACE_AFTER);
 
@@ -163,6 +165,27 @@ final class SelfManagedTest {
                 .asString()
                 .contains("is on node 4,");
         assertThat(cluster.node(replaced).status().lastIndex()).isZero();
+    }
+
+    @Test
+    void aLeaderThatLacksVotersFindsTheWipedInitialMembers() {
+        long leader = start(4);
+        MembershipChange onlyFour = MembershipChange.begin()
+                .promote(NodeId.of(4))
+                .remove(NodeId.of(1))
+                .remove(NodeId.of(2))
+                .remove(NodeId.of(3));
+        CompletableFuture<Membership> changed =
+                cluster.node(leader).membership().change(onlyFour);
+        cluster.advance(A_WHILE);
+        assertThat(changed).isCompleted();
+
+        List.of(1L, 2L, 3L).forEach(this::wipe);
+        List.of(1L, 2L).forEach(cluster::start);
+        cluster.advance(A_WHILE);
+
+        assertThat(ids(membership(4).voters())).containsExactly(1L, 2L, 4L);
+        assertThat(cluster.applied(1)).containsExactly("first");
     }
 
     @Test

@@ -103,8 +103,8 @@ final class PolicyFindings {
                         + " guide, which can lose acknowledged writes: " + forceAdvice() + " and start it again. The"
                         + " empty servers then rejoin by themselves"
                         + (policy.paused() ? ", after 'policy resume'" : "")
-                        + ". If the forced server is not an initial member, first make it one in every server's configuration,"
-                        + " or the empty ones bootstrap without it");
+                        + ". If the forced server is not an initial member, restart no empty server until it runs again,"
+                        + " or the initial members may bootstrap without it");
     }
 
     /** Names the server to force only if no other may have a longer log. */

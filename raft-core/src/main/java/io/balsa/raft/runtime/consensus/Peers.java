@@ -103,10 +103,10 @@ public final class Peers {
         greeting = true;
     }
 
-    /** The seeds that are no longer members need not be dialled any more. */
-    void stopGreeting() {
-        if (greeting) {
-            greeting = false;
+    /** The seeds that are not members are dialled only while they are greeted. */
+    void setGreeting(boolean on) {
+        if (greeting != on) {
+            greeting = on;
             announce();
         }
     }

@@ -61,6 +61,10 @@ final class PolicyRunner {
         nextNanos = nowNanos;
     }
 
+    int wantedVoters() {
+        return policy.voters();
+    }
+
     /** The pending decisions, as of the last evaluation. */
     List<String> pending() {
         return pending;

@@ -110,11 +110,10 @@ public final class SelfManagement implements Supervisor {
         List<Received> arrived = inbox.takeAll();
         queued.addAndGet(-arrived.size());
         arrived.forEach(received -> handle(received.from, received.message, nowNanos));
+        peers.setGreeting(greets());
         boolean greets = greets() && nowNanos - nextGreetingNanos >= 0;
         if (greets) {
             greet(nowNanos);
-        } else if (!greets()) {
-            peers.stopGreeting();
         }
         if (greets || !arrived.isEmpty()) {
             parts.transport().flush();
@@ -125,13 +124,28 @@ public final class SelfManagement implements Supervisor {
     }
 
     private boolean greets() {
-        return joiner.isAsking() || survey.isActive();
+        return joiner.isAsking() || survey.isActive() || seeksInitialMembers();
+    }
+
+    /** After a forced membership, wiped nodes may have no member left to greet, so a leader that lacks voters calls them. */
+    private boolean seeksInitialMembers() {
+        return core.role() == RaftRole.LEADER
+                && core.membership().voters().size() < policy.wantedVoters()
+                && !core.membership()
+                        .members()
+                        .keySet()
+                        .containsAll(parts.founding().members().keySet());
     }
 
     private void greet(long nowNanos) {
         nextGreetingNanos = nowNanos + intervalNanos;
         Set<NodeId> others = new TreeSet<>(parts.founding().members().keySet());
-        others.addAll(core.membership().members().keySet());
+        if (seeksInitialMembers()) {
+            others.removeAll(core.membership().members().keySet());
+        } else {
+            others.addAll(core.membership().members().keySet());
+            survey.laterSurvivor().ifPresent(others::add);
+        }
         others.remove(self.id());
         for (NodeId peer : others) {
             send(peer, new JoinMessage.Greeting(self, incarnation, nowNanos, joiner.isAsking(), gate.stamp(peer)));
@@ -145,6 +159,7 @@ public final class SelfManagement implements Supervisor {
         } else if (message instanceof JoinMessage.Greeting greeting) {
             boolean direct = greeting.sender().id().equals(from);
             if (direct) {
+                survey.observe(from, greeting.stamp());
                 answer(greeting);
             }
             if ((direct || core.membership().contains(from))

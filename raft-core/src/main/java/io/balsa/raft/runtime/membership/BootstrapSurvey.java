@@ -42,7 +42,6 @@ public final class BootstrapSurvey {
     private final long validNanos;
     private final Map<NodeId, JoinMessage.Answer> answers = new TreeMap<>(); // the latest of each initial member
     private @Nullable NodeId laterSurvivor; // not an initial member, and has sent a message with a committed history
-    private long laterSurvivorNanos;
 
     public BootstrapSurvey(RaftCore core, GroupLog log, Membership initial, long timeoutNanos) {
         this.core = core;
@@ -75,17 +74,26 @@ public final class BootstrapSurvey {
         return history.exists() && answers.values().stream().anyMatch(answer -> answer.historyId() == history.id());
     }
 
+    /** Later members cannot be asked, but a voter among them calls whenever it campaigns, and a leader if it lacks voters. */
+    public void observe(NodeId from, Stamp peer) {
+        if (peer.established() && !initial.contains(from)) {
+            laterSurvivor = from;
+        }
+    }
+
+    /** A node with data that is not an initial member, if one has called. It counts even after it stops, as it must for a recovery. */
+    public Optional<NodeId> laterSurvivor() {
+        return Optional.ofNullable(laterSurvivor);
+    }
+
     /** Whether the core may see the message. */
     public boolean admits(Stamp peer, Message message, long nowNanos) {
-        if (peer.established() && !initial.contains(message.from())) {
-            laterSurvivor = message.from();
-            laterSurvivorNanos = nowNanos;
-        }
+        observe(message.from(), peer);
         return !isActive()
                 || peer.established()
                 || isCommitted(peer.history())
                 || !advancesBootstrap(peer, message)
-                || (survivors(nowNanos).isEmpty() && unheard(nowNanos).isEmpty());
+                || (survivors().isEmpty() && unheard(nowNanos).isEmpty());
     }
 
     /** A peer with entries but no history id belongs to a cluster of an earlier release. */
@@ -104,13 +112,10 @@ public final class BootstrapSurvey {
                 || (message instanceof PreVoteReply preVote && preVote.granted());
     }
 
-    /** Later members cannot be asked, but a voter among them calls whenever it campaigns. */
-    private List<NodeId> survivors(long nowNanos) {
+    private List<NodeId> survivors() {
         List<NodeId> survivors = new ArrayList<>(answers.keySet());
         survivors.removeIf(id -> !Objects.requireNonNull(answers.get(id)).hasData());
-        if (laterSurvivor != null && nowNanos - laterSurvivorNanos < validNanos) {
-            survivors.add(laterSurvivor);
-        }
+        laterSurvivor().ifPresent(survivors::add);
         return survivors;
     }
 
@@ -129,10 +134,10 @@ public final class BootstrapSurvey {
         if (!isActive() || core.leader().isPresent()) {
             return Optional.empty();
         }
-        if (!survivors(nowNanos).isEmpty()) {
+        if (!survivors().isEmpty()) {
             return Optional.of(new Problem(
                     Kind.CANNOT_VOTE,
-                    "this server is empty, but the cluster's data is on " + named(survivors(nowNanos))
+                    "this server is empty, but the cluster's data is on " + named(survivors())
                             + ", so it waits for a leader and does not bootstrap again; start the other voters, or follow 'Quorum loss' in the"
                             + " operations guide if a majority lost their disks"));
         }
