@@ -27,6 +27,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
@@ -44,14 +45,16 @@ final class OperatedCluster {
 
     private final LocalCluster processes;
     private KvClient client;
-    private final SortedSet<Long> members = new TreeSet<>(List.of(1L, 2L, 3L));
-    private final Set<Long> down = new TreeSet<>(members);
+    private final SortedSet<Long> members = new TreeSet<>();
+    private final Set<Long> down = new TreeSet<>();
     private final Set<Long> joined = new TreeSet<>();
     private final List<String> journal = new ArrayList<>();
 
-    /** Operates three bootstrap members that have not been started. */
+    /** Operates one member for each slot of the cluster. None has been started. */
     OperatedCluster(LocalCluster processes) {
         this.processes = processes;
+        LongStream.rangeClosed(1, processes.clients().size()).forEach(members::add);
+        down.addAll(members);
         client = newClient();
     }
 
@@ -184,9 +187,7 @@ final class OperatedCluster {
             out.append("\nnode ").append(id).append(" at ").append(address(id));
             if (!down.contains(id)) {
                 out.append("\n  members: ").append(attempt(() -> view(id).toString()));
-                out.append("\n  health: ")
-                        .append(attempt(() ->
-                                client.admin().health(processes.client(id)).toString()));
+                out.append("\n  health: ").append(attempt(() -> health(id).toString()));
             }
             if (Files.exists(processes.logOf(id))) {
                 out.append(tail(new String(Files.readAllBytes(processes.logOf(id)), UTF_8)
@@ -271,14 +272,18 @@ final class OperatedCluster {
                 && (down.contains(id) || member.path("standing").asString().equals("active"));
     }
 
-    private static Stream<JsonNode> listed(JsonNode view) {
+    static Stream<JsonNode> listed(JsonNode view) {
         return view.path("members")
                 .valueStream()
                 .filter(member -> !member.path("standing").asString().equals("left"));
     }
 
-    private JsonNode view(long id) {
+    JsonNode view(long id) {
         return client.admin().members(processes.client(id));
+    }
+
+    JsonNode health(long id) {
+        return client.admin().health(processes.client(id));
     }
 
     private String address(long id) {
@@ -303,7 +308,7 @@ final class OperatedCluster {
         return new KvClient(clients(), Duration.ofSeconds(10), KvClient.UnknownOutcome.FAIL);
     }
 
-    private void deleteData(long id) throws IOException {
+    void deleteData(long id) throws IOException {
         note("delete the directory of " + id);
         Directories.delete(processes.dataOf(id));
     }

@@ -171,7 +171,7 @@ public final class LocalCluster implements AutoCloseable {
 
     /** Begins to start a server; {@link #awaitUp} waits for it. */
     public void start(long id) throws IOException {
-        start(id, id > options.founders());
+        start(id, id > options.founders() && !options.extras().contains("--self-managed"));
     }
 
     /** Begins to start a server that joins a cluster that exists, whatever its id is: one whose directory was wiped. */
