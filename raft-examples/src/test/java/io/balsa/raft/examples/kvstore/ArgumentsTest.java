@@ -11,6 +11,7 @@ import io.balsa.raft.examples.kvstore.server.PeerSecurity;
 import io.balsa.raft.examples.kvstore.server.Peers;
 import io.balsa.raft.examples.kvstore.server.SelfManaged;
 import io.balsa.raft.examples.kvstore.server.ServerSettings;
+import io.balsa.raft.examples.kvstore.server.StartMode;
 import io.balsa.raft.remote.admin.ServerUrls;
 import io.balsa.raft.text.Endpoint;
 import java.io.PrintWriter;
@@ -246,23 +247,20 @@ class ArgumentsTest {
                 MembershipPolicy.voters(3));
 
         assertThat(own.address()).isEqualTo(forPeers);
-        assertThat(settings(id, false, Optional.of(own), peers, listen, "0.0.0.0:8081")
-                        .clientAddress(8081))
+        assertThat(settings(id, own, peers, listen, "0.0.0.0:8081").clientAddress(8081))
                 .isEqualTo(forClients);
     }
 
     private ServerSettings settings(boolean joins, Peers peers, String listen, String http) {
-        return settings(1, joins, Optional.empty(), peers, listen, http);
+        return settings(1, joins ? StartMode.Manual.JOIN : StartMode.Manual.BOOTSTRAP, peers, listen, http);
     }
 
-    private ServerSettings settings(
-            long id, boolean joins, Optional<SelfManaged> selfManaged, Peers peers, String listen, String http) {
+    private ServerSettings settings(long id, StartMode mode, Peers peers, String listen, String http) {
         return new ServerSettings(
                 id,
                 "c",
                 peers,
-                joins,
-                selfManaged,
+                mode,
                 new ServerSettings.Ports(
                         Endpoint.parse(listen), Endpoint.parse(http), new PeerSecurity(), new ClientSecurity()),
                 directory,

@@ -3,6 +3,7 @@ package io.balsa.raft.examples.kvstore.cli;
 import io.balsa.raft.MembershipPolicy;
 import io.balsa.raft.examples.kvstore.server.Peers;
 import io.balsa.raft.examples.kvstore.server.SelfManaged;
+import io.balsa.raft.examples.kvstore.server.StartMode;
 import io.balsa.raft.text.Endpoint;
 import java.time.Duration;
 import java.util.List;
@@ -55,25 +56,25 @@ final class SelfManagedOptions {
     private Duration removeAfter = Duration.ZERO;
 
     /**
-     * Returns the settings, or nothing without {@code --self-managed}.
+     * Returns the mode that these options and {@code --join} select.
      *
      * @throws IllegalArgumentException if an option is invalid or would be ignored
      */
-    Optional<SelfManaged> settings(ParseResult given, long id, Peers peers, Endpoint listen) {
+    StartMode mode(ParseResult given, boolean join, long id, Peers peers, Endpoint listen) {
         if (!enabled) {
             for (String option : DEPENDENT) {
                 if (given.hasMatchedOption(option)) {
                     throw new IllegalArgumentException(option + " needs --self-managed");
                 }
             }
-            return Optional.empty();
+            return join ? StartMode.Manual.JOIN : StartMode.Manual.BOOTSTRAP;
         }
-        if (given.hasMatchedOption("--join")) {
+        if (join) {
             throw new IllegalArgumentException(
                     "--self-managed and --join exclude each other: a self-managed server joins by itself");
         }
         MembershipPolicy policy =
                 MembershipPolicy.voters(voters).replaceAfter(replaceAfter).removeAfter(removeAfter);
-        return Optional.of(SelfManaged.of(id, peers, listen, Optional.ofNullable(advertised), policy));
+        return SelfManaged.of(id, peers, listen, Optional.ofNullable(advertised), policy);
     }
 }

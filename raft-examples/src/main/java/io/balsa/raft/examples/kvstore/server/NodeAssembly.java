@@ -42,9 +42,12 @@ final class NodeAssembly {
         }
         settings.peers().addresses().forEach((id, address) -> builder.member(id, address.toString()));
         settings.peers().overrides().forEach((id, address) -> builder.addressOverride(id, address.toString()));
-        settings.selfManaged()
-                .ifPresent(own -> builder.selfManaged(own.address().toString(), own.policy()));
-        return new Assembled(settings.joins() ? builder.join().build() : builder.build(), transport);
+        if (settings.mode() instanceof SelfManaged own) {
+            builder.selfManaged(own.address().toString(), own.policy());
+        } else if (settings.mode() == StartMode.Manual.JOIN) {
+            builder.join();
+        }
+        return new Assembled(builder.build(), transport);
     }
 
     private static RaftConfig config(ServerSettings settings, Footprint footprint) {

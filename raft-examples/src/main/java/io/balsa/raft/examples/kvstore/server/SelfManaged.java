@@ -11,7 +11,7 @@ import java.util.Optional;
  * @param address where its peers reach it
  * @param policy the policy that it applies while it leads
  */
-public record SelfManaged(URI address, MembershipPolicy policy) {
+public record SelfManaged(URI address, MembershipPolicy policy) implements StartMode {
 
     private static final int MIN_INITIAL_MEMBERS = 3;
 

@@ -16,8 +16,7 @@ import java.util.Optional;
  * @param id its node id
  * @param cluster name of the cluster
  * @param peers the initial members, which include this server unless it is self-managed; or, if it joins, current members
- * @param joins whether it joins a cluster that exists
- * @param selfManaged present if it finds out by itself whether to bootstrap or join
+ * @param mode whether it bootstraps, joins, or finds that out by itself
  * @param ports where it listens, and for whom
  * @param data its directory
  * @param timing its timeouts
@@ -29,8 +28,7 @@ public record ServerSettings(
         long id,
         String cluster,
         Peers peers,
-        boolean joins,
-        Optional<SelfManaged> selfManaged,
+        StartMode mode,
         Ports ports,
         Path data,
         Timing timing,
@@ -74,8 +72,9 @@ public record ServerSettings(
         if (ports.clients.isHttps() && !ports.clientSecurity.usesTls()) {
             throw new IllegalArgumentException("--http serves plain HTTP unless --http-tls-certificate is given");
         }
+        boolean joins = mode == StartMode.Manual.JOIN;
         boolean listed = peers.addresses().containsKey(id);
-        if (!joins && !listed && selfManaged.isEmpty()) {
+        if (mode == StartMode.Manual.BOOTSTRAP && !listed) {
             throw new IllegalArgumentException("the id " + id + " is not in the peer list, which has "
                     + peers.addresses().keySet());
         }
@@ -104,12 +103,12 @@ public record ServerSettings(
     }
 
     private String hostAmongPeers() {
-        if (joins) {
+        if (mode == StartMode.Manual.JOIN) {
             return ports.peers.host();
         }
-        URI own = peers.addresses().containsKey(id)
-                ? peers.addressOf(id)
-                : selfManaged.orElseThrow().address();
+        URI own = mode instanceof SelfManaged managed && !peers.addresses().containsKey(id)
+                ? managed.address()
+                : peers.addressOf(id);
         return Endpoint.parse(own.toString()).host();
     }
 }

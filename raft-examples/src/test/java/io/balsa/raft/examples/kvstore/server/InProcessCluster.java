@@ -58,8 +58,7 @@ public final class InProcessCluster implements AutoCloseable {
                 id,
                 cluster,
                 new Peers(peers, overrides),
-                false,
-                Optional.empty(),
+                StartMode.Manual.BOOTSTRAP,
                 new ServerSettings.Ports(
                         hostPort(raft, id), hostPort(clients, id), new PeerSecurity(), new ClientSecurity()),
                 data,

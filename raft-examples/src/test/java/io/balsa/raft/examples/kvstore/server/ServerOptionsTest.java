@@ -168,8 +168,7 @@ class ServerOptionsTest {
                 1,
                 "balsa",
                 Peers.parse(peers),
-                false,
-                Optional.empty(),
+                StartMode.Manual.BOOTSTRAP,
                 new ServerSettings.Ports(
                         anyPort,
                         anyPort,
