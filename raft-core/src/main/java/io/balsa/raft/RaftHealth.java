@@ -56,7 +56,7 @@ public record RaftHealth(boolean live, boolean ready, List<Problem> problems) {
         STORE_CORRUPT,
         /** The {@link TimedStateMachine} has a deadline that cannot pass until library level 3 is activated. */
         TIME_INACTIVE,
-        /** An empty self-managed node does not bootstrap, because some initial members have not said whether they have data. */
+        /** A self-managed node with no entries, or only the first ones, waits for initial members to say what data they have. */
         AWAITS_MEMBERS,
         /** The {@link MembershipPolicy} is going to change the membership, or lacks what it needs to. Reported by the leader. */
         POLICY_PENDING,

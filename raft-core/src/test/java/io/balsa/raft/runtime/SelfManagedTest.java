@@ -5,13 +5,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.MembershipPolicy;
 import io.balsa.raft.NotLeaderException;
+import io.balsa.raft.PipelineConfig;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftHealth.Kind;
 import io.balsa.raft.RaftHealth.Problem;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.MembershipChange;
 import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.message.AppendEntries;
 import io.balsa.raft.runtime.agent.NodeParts;
+import io.balsa.raft.storage.EntryKind;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -143,6 +146,37 @@ final class SelfManagedTest {
             assertThat(cluster.node(id).status().lastIndex()).isZero();
             assertThat(cluster.node(id).health().ready()).isFalse();
         }
+    }
+
+    @Test
+    void aWipedNodeThatHasOnlyTheFirstEntriesIsNotElectedByAnother() {
+        RaftConfig oneEntryAtATime = SteppedNode.config()
+                .preVote(true)
+                .pipelining(new PipelineConfig(1, 1))
+                .build();
+        cluster = new SteppedCluster(SteppedNode.voters(1, 2, 3), oneEntryAtATime, this::selfManaged);
+        long survivor = cluster.awaitLeader();
+        cluster.advance(A_WHILE);
+        List<Long> wiped = List.of(voterAfter(survivor), voterAfter(voterAfter(survivor)));
+        wiped.forEach(this::wipe);
+        cluster.loses = message -> message instanceof AppendEntries append
+                && append.runs().stream().anyMatch(run -> run.kind() == EntryKind.MEMBERSHIP);
+        cluster.start(wiped.get(0));
+        cluster.advance(Duration.ofMillis(500));
+        cluster.stop(survivor);
+        long copied = cluster.node(wiped.get(0)).status().lastIndex();
+        assertThat(copied).isPositive();
+
+        cluster.start(wiped.get(1));
+        cluster.advance(REPLACE_AFTER);
+        assertThat(problems(wiped.get(0), Kind.AWAITS_MEMBERS))
+                .singleElement()
+                .asString()
+                .contains("node " + survivor);
+        cluster.start(survivor);
+        cluster.advance(REPLACE_AFTER);
+
+        assertThat(cluster.node(wiped.get(0)).status().lastIndex()).isEqualTo(copied);
     }
 
     @Test
@@ -299,6 +333,40 @@ final class SelfManagedTest {
         cluster.start(4);
         cluster.advance(A_WHILE);
         assertThat(ids(membership(leader).learners())).containsExactly(4L);
+    }
+
+    @Test
+    void aNodeThatRestartsJustAfterItsRemovalJoinsAgain() {
+        long leader = start(4);
+        cluster.stop(4);
+        CompletableFuture<Void> paused = cluster.node(leader).membership().pausePolicy();
+        cluster.settle();
+        CompletableFuture<Membership> removal =
+                cluster.node(leader).membership().remove(4);
+        cluster.settle();
+        assertThat(List.of(paused, removal)).allMatch(CompletableFuture::isDone);
+
+        cluster.start(4);
+        cluster.advance(A_WHILE);
+        var unused = cluster.node(leader).membership().resumePolicy();
+        cluster.advance(A_WHILE);
+
+        assertThat(ids(membership(leader).learners())).containsExactly(4L);
+    }
+
+    @Test
+    void aNodeAsksAgainIfTheEntryThatAddedItIsOverwritten() {
+        long first = start();
+        cluster.loses =
+                message -> message.from().value() == first && message.to().value() != 4;
+        cluster.start(4);
+        cluster.advance(Duration.ofMillis(600));
+        assertThat(ids(membership(4).learners())).containsExactly(4L);
+
+        cluster.stop(first);
+        cluster.advance(A_WHILE);
+
+        assertThat(ids(membership(voterAfter(first)).learners())).containsExactly(4L);
     }
 
     @Test

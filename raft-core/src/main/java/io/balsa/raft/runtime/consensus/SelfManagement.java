@@ -124,7 +124,7 @@ public final class SelfManagement implements Supervisor {
     }
 
     private boolean greets() {
-        return joiner.isAsking() || survey.isActive() || seeksInitialMembers();
+        return joiner.isAsking() || survey.isActive() || survey.lacksStoreIds() || seeksInitialMembers();
     }
 
     /** After a forced membership, wiped nodes may have no member left to greet, so a leader that lacks voters calls them. */
@@ -181,9 +181,19 @@ public final class SelfManagement implements Supervisor {
         String refusal = greeting.joins() && hasData && core.leader().isPresent()
                 ? admission.refusal(greeting).orElse("")
                 : "";
+        boolean confirms = core.role() == RaftRole.LEADER
+                && core.membershipIndex() <= core.commitIndex() // otherwise the next leader may overwrite it
+                && core.membership().contains(greeting.sender().id());
         send(
                 greeting.sender().id(),
-                new JoinMessage.Answer(greeting.incarnation(), greeting.sentNanos(), hasData, historyId, refusal));
+                new JoinMessage.Answer(
+                        greeting.incarnation(),
+                        greeting.sentNanos(),
+                        hasData,
+                        historyId,
+                        refusal,
+                        confirms,
+                        survey.last()));
     }
 
     private void send(NodeId peer, JoinMessage message) {

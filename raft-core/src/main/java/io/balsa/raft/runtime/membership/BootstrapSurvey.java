@@ -16,6 +16,7 @@ import io.balsa.raft.message.RequestVoteReply;
 import io.balsa.raft.runtime.history.GroupLog;
 import io.balsa.raft.runtime.history.Stamp;
 import io.balsa.raft.runtime.state.History;
+import io.balsa.raft.storage.LogPosition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -28,8 +29,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Keeps an initial member out of a bootstrap until all the others have recently told this process that they have no data. A majority
  * would not do, because two wiped disks are a majority of three. Voters and followers check as well as candidates: a candidate that was
- * paused may hold outdated answers, but it needs a wiped node, and that node has asked afresh. Only drops messages. Runs on the
- * consensus thread.
+ * paused may hold outdated answers, but it needs a wiped node, and that node has asked afresh.
+ *
+ * <p>The same goes for a node with only the first entries of a log, which may be a wiped node that has begun to catch up.
+ *
+ * <p>Only drops messages. Runs on the consensus thread.
  */
 public final class BootstrapSurvey {
 
@@ -62,6 +66,21 @@ public final class BootstrapSurvey {
                 && !isCommitted(log.latest().history());
     }
 
+    /** Whether this voter's log ends before the entry with the store ids, so that it would count the votes of wiped nodes. */
+    public boolean lacksStoreIds() {
+        Membership membership = core.membership();
+        return membership.storeOf(core.self()) == 0
+                && membership.isVoter(core.self())
+                && core.lastIndex() > 0
+                && membership.voters().equals(initial.voters())
+                && membership.voters().stream().allMatch(id -> membership.storeOf(id) == 0);
+    }
+
+    /** The end of this node's log. */
+    public LogPosition last() {
+        return new LogPosition(core.lastIndex(), core.termAt(core.lastIndex()));
+    }
+
     /** The answer must be to a greeting of this process. */
     public void onAnswer(NodeId from, JoinMessage.Answer answer) {
         if (initial.contains(from)) {
@@ -72,6 +91,19 @@ public final class BootstrapSurvey {
     /** A node may hold the first entry of a history without knowing that it is committed. */
     private boolean isCommitted(History history) {
         return history.exists() && answers.values().stream().anyMatch(answer -> answer.historyId() == history.id());
+    }
+
+    /** Whether every other voter has recently reported a log that is no more up to date. One voter always passes this test. */
+    private boolean hasLatestLog(long nowNanos) {
+        return unheardVoters(nowNanos).isEmpty()
+                && answers.entrySet().stream()
+                        .filter(answer -> initial.isVoter(answer.getKey()))
+                        .allMatch(answer ->
+                                last().isAtLeastAsUpToDateAs(answer.getValue().last()));
+    }
+
+    private List<NodeId> unheardVoters(long nowNanos) {
+        return unheard(nowNanos).stream().filter(initial::isVoter).toList();
     }
 
     /** Later members cannot be asked, but a voter among them calls whenever it campaigns, and a leader if it lacks voters. */
@@ -89,6 +121,9 @@ public final class BootstrapSurvey {
     /** Whether the core may see the message. */
     public boolean admits(Stamp peer, Message message, long nowNanos) {
         observe(message.from(), peer);
+        if (isGranted(message) && lacksStoreIds() && !hasLatestLog(nowNanos)) {
+            return false;
+        }
         return !isActive()
                 || peer.established()
                 || isCommitted(peer.history())
@@ -108,6 +143,10 @@ public final class BootstrapSurvey {
                 || message instanceof InstallSnapshot) {
             return hasFirstEntry;
         }
+        return isGranted(message);
+    }
+
+    private static boolean isGranted(Message message) {
         return (message instanceof RequestVoteReply vote && vote.granted())
                 || (message instanceof PreVoteReply preVote && preVote.granted());
     }
@@ -131,8 +170,11 @@ public final class BootstrapSurvey {
 
     /** What this node is waiting for, if anything. */
     public Optional<Problem> problem(long nowNanos) {
-        if (!isActive() || core.leader().isPresent()) {
+        if (core.leader().isPresent()) {
             return Optional.empty();
+        }
+        if (!isActive()) {
+            return lacksStoreIds() ? awaitedVoters(nowNanos) : Optional.empty();
         }
         if (!survivors().isEmpty()) {
             return Optional.of(new Problem(
@@ -148,6 +190,15 @@ public final class BootstrapSurvey {
                         "this server is empty, and bootstraps only when all initial members"
                                 + " report that they have no data; it waits for " + named(unheard)
                                 + ". Each must be running, reachable in both directions and self-managed"));
+    }
+
+    private Optional<Problem> awaitedVoters(long nowNanos) {
+        return Optional.of(unheardVoters(nowNanos))
+                .filter(unheard -> !unheard.isEmpty())
+                .map(unheard -> new Problem(
+                        Kind.AWAITS_MEMBERS,
+                        "this server has only the first entries of the log, and leads only when all initial voters"
+                                + " report that they have no more; it waits for " + named(unheard)));
     }
 
     private String named(List<NodeId> ids) {

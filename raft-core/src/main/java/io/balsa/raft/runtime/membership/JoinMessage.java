@@ -8,6 +8,7 @@ import io.balsa.raft.message.HashReply;
 import io.balsa.raft.message.MalformedMessageException;
 import io.balsa.raft.message.MessageCodec;
 import io.balsa.raft.runtime.history.Stamp;
+import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.transport.Frame;
 import io.balsa.raft.transport.Lane;
 import java.nio.BufferUnderflowException;
@@ -44,8 +45,17 @@ public sealed interface JoinMessage {
      *
      * @param historyId of the data; 0 if there is no data, or it has no history id
      * @param refusal why the sender of the greeting cannot join; empty if nothing is known against it
+     * @param confirms whether a leader answers, and has the sender of the greeting in a committed membership
+     * @param last the end of the answering node's log
      */
-    record Answer(long incarnation, long sentNanos, boolean hasData, long historyId, String refusal)
+    record Answer(
+            long incarnation,
+            long sentNanos,
+            boolean hasData,
+            long historyId,
+            String refusal,
+            boolean confirms,
+            LogPosition last)
             implements JoinMessage {}
 
     default Frame toFrame(NodeId from, NodeId to) {
@@ -69,7 +79,13 @@ public sealed interface JoinMessage {
     }
 
     private static byte[] encode(Answer answer) {
-        return encode(answer.incarnation, answer.sentNanos, answer.hasData, answer.historyId, answer.refusal);
+        byte[] start = encode(answer.incarnation, answer.sentNanos, answer.hasData, answer.historyId, answer.refusal);
+        return ByteBuffer.allocate(start.length + 1 + 2 * Long.BYTES)
+                .put(start)
+                .put((byte) (answer.confirms ? 1 : 0))
+                .putLong(answer.last.index())
+                .putLong(answer.last.term())
+                .array();
     }
 
     /** The fields with which both kinds begin. */
@@ -103,7 +119,14 @@ public sealed interface JoinMessage {
             long id = in.getLong();
             String text = readText(in);
             if (kind == ANSWER) {
-                return Optional.of(new Answer(incarnation, sentNanos, flag, id, text));
+                return Optional.of(new Answer(
+                        incarnation,
+                        sentNanos,
+                        flag,
+                        id,
+                        text,
+                        in.get() != 0,
+                        new LogPosition(in.getLong(), in.getLong())));
             }
             if (MessageCodec.stampBytes(in) == 0) {
                 throw new IllegalArgumentException("a greeting without a stamp");

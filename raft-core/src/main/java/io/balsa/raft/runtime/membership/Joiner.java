@@ -3,14 +3,15 @@ package io.balsa.raft.runtime.membership;
 import io.balsa.raft.RaftHealth.Kind;
 import io.balsa.raft.RaftHealth.Problem;
 import io.balsa.raft.cluster.Member;
+import io.balsa.raft.cluster.RaftRole;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.runtime.health.AddressReport;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides for how long a node asks to join: from its start until it first follows a leader as a member. A node that is removed later
- * stays out until it restarts. Runs on the consensus thread.
+ * Decides for how long a node asks to join: from its start until a leader has confirmed that it is a member, and its own log agrees.
+ * A node that is removed later stays out until it restarts. Runs on the consensus thread.
  */
 public final class Joiner {
 
@@ -21,6 +22,7 @@ public final class Joiner {
     private final String ownAddress;
     private final long refusalNanos;
     private boolean asking = true;
+    private boolean confirmed;
     private JoinMessage.@Nullable Answer refused;
 
     public Joiner(RaftCore core, String ownAddress, long timeoutNanos) {
@@ -33,9 +35,13 @@ public final class Joiner {
         return asking;
     }
 
-    /** Without a commit in this term, the membership may be one that the node's removal has long replaced. */
+    /**
+     * The log alone is not enough: a leader goes on replicating to a node that it has just removed, so a node that starts then replays
+     * memberships that still list it.
+     */
     public void update() {
         if (asking
+                && (confirmed || core.role() == RaftRole.LEADER)
                 && core.leader().isPresent()
                 && isMember()
                 && core.termAt(core.commitIndex()) == core.currentTerm()) {
@@ -49,6 +55,7 @@ public final class Joiner {
 
     /** The answer must be to a greeting of this process. */
     public void onAnswer(JoinMessage.Answer answer) {
+        confirmed |= answer.confirms();
         if (!answer.refusal().isEmpty()) {
             refused = answer;
         }

@@ -13,6 +13,7 @@ import io.balsa.raft.message.MalformedMessageException;
 import io.balsa.raft.message.MessageCodec;
 import io.balsa.raft.runtime.history.Stamp;
 import io.balsa.raft.runtime.state.History;
+import io.balsa.raft.storage.LogPosition;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
@@ -23,7 +24,7 @@ final class JoinMessageTest {
     private static final Stamp STAMP =
             new Stamp(History.NONE, false, Levels.BASELINE, new SupportedLevels(3, 1, 1), 7, 0, Readiness.READY);
     private static final JoinMessage GREETING = new JoinMessage.Greeting(Member.of(4, "a:1"), 5, 6, true, STAMP);
-    private static final JoinMessage ANSWER = new JoinMessage.Answer(5, 6, true, 9, "no");
+    private static final JoinMessage ANSWER = new JoinMessage.Answer(5, 6, true, 9, "no", true, new LogPosition(8, 2));
 
     private static HashReply envelopeOf(JoinMessage message) {
         return (HashReply)
@@ -40,7 +41,8 @@ final class JoinMessageTest {
         byte[] greeting = HexFormat.of()
                 .parseHex(start + "0000000000000004" + "00000003613a31"
                         + HexFormat.of().formatHex(STAMP.encode().array()));
-        byte[] answer = HexFormat.of().parseHex(start + "0000000000000009" + "000000026e6f");
+        byte[] answer = HexFormat.of()
+                .parseHex(start + "0000000000000009" + "000000026e6f" + "01" + "0000000000000008" + "0000000000000002");
 
         assertThat(envelopeOf(GREETING)).isEqualTo(envelope(1, greeting));
         assertThat(envelopeOf(ANSWER)).isEqualTo(envelope(2, answer));
