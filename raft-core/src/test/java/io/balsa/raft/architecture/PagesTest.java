@@ -93,7 +93,10 @@ final class PagesTest {
     @DisplayName("define exactly the invariant codes that the testkit reports")
     void invariantsAreDefined() throws IOException {
         Path root = SourceFile.reactorRoot();
-        Set<String> reported = sources("main").stream()
+        Set<String> reported = Stream.concat(
+                        sources("main").stream(),
+                        sources("test").stream()
+                                .filter(source -> source.getParent().endsWith("membership")))
                 .filter(source -> source.startsWith(root.resolve("raft-testkit")))
                 .flatMap(source -> matches(REPORTED_INVARIANT, source))
                 .collect(Collectors.toSet());
