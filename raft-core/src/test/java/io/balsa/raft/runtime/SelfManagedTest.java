@@ -35,6 +35,7 @@ final class SelfManagedTest {
     private static final Duration REMOVE_AFTER = Duration.ofSeconds(60);
 
     private final Map<Long, String> addresses = new HashMap<>();
+    private final Map<Long, Membership> lists = new HashMap<>();
     private MembershipPolicy policy = policy(3);
     private SteppedCluster cluster;
 
@@ -48,7 +49,7 @@ final class SelfManagedTest {
         return new NodeParts(
                 parts.cluster(),
                 parts.self(),
-                parts.founding(),
+                lists.getOrDefault(id, parts.founding()),
                 parts.stateMachine(),
                 parts.storage(),
                 parts.transport(),
@@ -220,6 +221,83 @@ final class SelfManagedTest {
 
         assertThat(ids(membership(4).voters())).containsExactly(1L, 2L, 4L);
         assertThat(cluster.applied(1)).containsExactly("first");
+    }
+
+    /** Leaves the cluster to the voters 4, 5 and 6, and wipes the initial members. */
+    private void outliveTheInitialMembers() {
+        long leader = start(4, 5, 6);
+        MembershipChange change = MembershipChange.begin();
+        for (long id = 1; id <= 3; id++) {
+            change = change.remove(NodeId.of(id)).promote(NodeId.of(id + 3));
+        }
+        var unused = cluster.node(leader).membership().change(change);
+        cluster.advance(A_WHILE);
+        List.of(1L, 2L, 3L).forEach(this::wipe);
+    }
+
+    @Test
+    void initialMembersThatAllReturnEmptyJoinTheirSuccessors() {
+        outliveTheInitialMembers();
+        long leader = cluster.awaitLeader();
+        assertThat(problems(leader, Kind.POLICY_PENDING))
+                .singleElement()
+                .asString()
+                .startsWith("only 0 of the configured members");
+        cluster.start(7);
+        cluster.advance(A_WHILE);
+        assertThat(problems(7, Kind.NO_MEMBER))
+                .singleElement()
+                .asString()
+                .contains("none of the members that it knows");
+
+        cluster.loses =
+                message -> (message.from().value() > 3) != (message.to().value() > 3); // as while a link is redialled
+        List.of(1L, 2L, 3L).forEach(cluster::start);
+        cluster.advance(Duration.ofSeconds(4));
+        assertThat(problems(1, Kind.AWAITS_MEMBERS)).singleElement().asString().contains("just started");
+        cluster.loses = message -> false;
+        cluster.advance(A_WHILE);
+
+        assertThat(ids(membership(leader).learners())).containsExactly(1L, 2L, 3L, 7L);
+        assertThat(cluster.applied(1)).containsExactly("first");
+    }
+
+    @Test
+    void twoClustersReportEachOther() {
+        outliveTheInitialMembers();
+        long leader = cluster.awaitLeader();
+        cluster.loses = message -> (message.from().value() > 3) != (message.to().value() > 3);
+        List.of(1L, 2L, 3L).forEach(cluster::start);
+        cluster.advance(REPLACE_AFTER);
+
+        cluster.loses = message -> false;
+        cluster.advance(A_WHILE);
+
+        for (long id : List.of(1L, leader)) {
+            assertThat(problems(id, Kind.FOREIGN_HISTORY))
+                    .singleElement()
+                    .asString()
+                    .contains("two clusters");
+        }
+    }
+
+    @Test
+    void nodesWithDifferentInitialMembersDoNotBootstrap() {
+        LongStream.of(3, 4, 5).forEach(id -> lists.put(id, SteppedNode.voters(1, 2, 3, 4, 5)));
+        cluster = new SteppedCluster(SteppedNode.voters(1, 2, 3, 4, 5), CONFIG, parts -> {
+            lists.putIfAbsent(parts.self().value(), SteppedNode.voters(1, 2, 3));
+            return selfManaged(parts);
+        });
+
+        cluster.advance(REPLACE_AFTER);
+
+        for (long id = 1; id <= 5; id++) {
+            assertThat(cluster.node(id).status().lastIndex()).isZero();
+            assertThat(problems(id, Kind.AWAITS_MEMBERS))
+                    .singleElement()
+                    .asString()
+                    .contains("has other initial members");
+        }
     }
 
     @Test

@@ -47,6 +47,12 @@ public record PolicyReport(
                 .flatMap(PolicyReport::in);
     }
 
+    public boolean hasSameSettings(PolicyReport other) {
+        return voters == other.voters
+                && replaceAfter.equals(other.replaceAfter)
+                && removeAfter.equals(other.removeAfter);
+    }
+
     /** The state and the settings, on one line. */
     public String summary() {
         return "membership policy: " + (paused ? "paused" : "active") + "; keeps " + voters

@@ -74,6 +74,12 @@ final class PolicyFindings {
             notes.add("the membership policy is paused: no server is added, replaced or removed until 'policy resume'");
         }
         notes.addAll(policy.pendingLines());
+        for (JsonNode report : reports) {
+            if (PolicyReport.in(report).filter(policy::hasSameSettings).isEmpty()) {
+                notes.add("server " + report.path("id").asLong()
+                        + " has another membership policy or none, which applies while it leads");
+            }
+        }
         if (policy.pending().isEmpty()) { // otherwise a pending removal names them
             reports.stream()
                     .flatMap(PolicyFindings::silentLearners)

@@ -84,6 +84,25 @@ class PolicyFindingsTest {
         assertThat(diagnosis.sentence()).contains("start [3]").doesNotContain("force-membership");
     }
 
+    @Test
+    @DisplayName("notes a server whose policy differs from the leader's")
+    void differingPolicy() {
+        ObjectNode other = led(2);
+        other.withObject("/policy").put("voters", 5);
+        List<JsonNode> reports = List.of(led(1), other, led(3), led(4));
+        Census census = new Census(
+                GroupView.of(reports.stream()
+                                .map(report -> Replica.ofNode(0, report))
+                                .toList())
+                        .values(),
+                Map.of());
+
+        assertThat(PolicyFindings.of(reports, census).orElseThrow().notes())
+                .singleElement()
+                .asString()
+                .startsWith("server 2 has another membership policy");
+    }
+
     private static Diagnosis diagnose(int silent, JsonNode... reports) {
         List<Replica> replicas =
                 Stream.of(reports).map(report -> Replica.ofNode(0, report)).toList();

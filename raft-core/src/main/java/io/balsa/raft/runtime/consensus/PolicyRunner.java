@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Carries out the membership policy while this node leads. Runs on the consensus thread. */
 final class PolicyRunner {
@@ -61,10 +62,6 @@ final class PolicyRunner {
         nextNanos = nowNanos;
     }
 
-    int wantedVoters() {
-        return policy.voters();
-    }
-
     /** The pending decisions, as of the last evaluation. */
     List<String> pending() {
         return pending;
@@ -95,10 +92,21 @@ final class PolicyRunner {
         } else if (!admin.isIdle() && !ownChange && !sentences.isEmpty()) {
             sentences.add("the membership policy waits for an operator's change or transfer to end");
         }
-        pending = sentences;
+        pending = Stream.concat(sentences.stream(), outdatedMembers().stream()).toList();
         if (isSettled() && admin.isIdle() && !log.isPolicyPaused()) {
             carryOut(planner.decide(joiner));
         }
+    }
+
+    private Optional<String> outdatedMembers() {
+        long remaining = parts.founding().members().keySet().stream()
+                .filter(core.membership()::contains)
+                .count();
+        return remaining > 1 || core.membership().voters().size() < policy.voters()
+                ? Optional.empty()
+                : Optional.of("only " + remaining
+                        + " of the configured members still belong to the cluster, and new or wiped nodes"
+                        + " look for it there; configure current members on every node");
     }
 
     private boolean isSettled() {

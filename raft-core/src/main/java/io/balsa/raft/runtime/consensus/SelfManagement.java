@@ -3,6 +3,7 @@ package io.balsa.raft.runtime.consensus;
 import io.balsa.raft.RaftHealth.Kind;
 import io.balsa.raft.RaftHealth.Problem;
 import io.balsa.raft.cluster.Member;
+import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.RaftRole;
 import io.balsa.raft.core.RaftCore;
@@ -17,6 +18,7 @@ import io.balsa.raft.runtime.membership.Admission;
 import io.balsa.raft.runtime.membership.BootstrapSurvey;
 import io.balsa.raft.runtime.membership.JoinMessage;
 import io.balsa.raft.runtime.membership.Joiner;
+import io.balsa.raft.runtime.membership.RivalWatch;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -51,6 +53,7 @@ public final class SelfManagement implements Supervisor {
     private final long intervalNanos;
     private final BootstrapSurvey survey;
     private final Joiner joiner;
+    private final RivalWatch rivals;
     private final Admission admission;
     private final PolicyRunner policy;
     private final Inbox<Received> inbox = new Inbox<>();
@@ -78,7 +81,8 @@ public final class SelfManagement implements Supervisor {
         long timeoutNanos = parts.config().electionTimeout().toNanos();
         intervalNanos = timeoutNanos / GREETINGS_PER_TIMEOUT;
         nextGreetingNanos = seams.clock().nanoTime();
-        survey = new BootstrapSurvey(core, log, parts.founding(), timeoutNanos);
+        survey = new BootstrapSurvey(core, log, parts.founding(), timeoutNanos, nextGreetingNanos);
+        rivals = new RivalWatch(log, timeoutNanos);
         joiner = new Joiner(core, self.address(), timeoutNanos);
         admission = new Admission(core, log, parts);
         policy = new PolicyRunner(log, parts, admission, dispatcher, requests.admin(), router, nextGreetingNanos);
@@ -124,31 +128,42 @@ public final class SelfManagement implements Supervisor {
     }
 
     private boolean greets() {
-        return joiner.isAsking() || survey.isActive() || survey.lacksStoreIds() || seeksInitialMembers();
+        return awaitsAnswers() || callsInitialMembers();
     }
 
-    /** After a forced membership, wiped nodes may have no member left to greet, so a leader that lacks voters calls them. */
-    private boolean seeksInitialMembers() {
+    private boolean awaitsAnswers() {
+        return joiner.isAsking() || survey.isActive() || survey.lacksStoreIds();
+    }
+
+    /**
+     * Empty initial members ask only each other, so they must be told of data elsewhere: by the leader if they are not members, and by
+     * the later members if there is no leader.
+     */
+    private boolean callsInitialMembers() {
+        Membership initial = parts.founding();
         return core.role() == RaftRole.LEADER
-                && core.membership().voters().size() < policy.wantedVoters()
-                && !core.membership()
+                ? !core.membership()
                         .members()
                         .keySet()
-                        .containsAll(parts.founding().members().keySet());
+                        .containsAll(initial.members().keySet())
+                : core.leader().isEmpty() && !initial.contains(self.id());
     }
 
     private void greet(long nowNanos) {
         nextGreetingNanos = nowNanos + intervalNanos;
         Set<NodeId> others = new TreeSet<>(parts.founding().members().keySet());
-        if (seeksInitialMembers()) {
-            others.removeAll(core.membership().members().keySet());
-        } else {
+        if (awaitsAnswers()) {
             others.addAll(core.membership().members().keySet());
             survey.laterSurvivor().ifPresent(others::add);
+        } else if (core.role() == RaftRole.LEADER) {
+            others.removeAll(core.membership().members().keySet());
         }
         others.remove(self.id());
         for (NodeId peer : others) {
-            send(peer, new JoinMessage.Greeting(self, incarnation, nowNanos, joiner.isAsking(), gate.stamp(peer)));
+            send(
+                    peer,
+                    new JoinMessage.Greeting(
+                            self, incarnation, nowNanos, joiner.isAsking(), survey.initialHash(), gate.stamp(peer)));
         }
     }
 
@@ -156,10 +171,14 @@ public final class SelfManagement implements Supervisor {
         if (message instanceof JoinMessage.Answer answer && answer.incarnation() == incarnation) {
             survey.onAnswer(from, answer);
             joiner.onAnswer(answer);
+            if (core.role() == RaftRole.LEADER) {
+                rivals.onAnswerToLeader(from, answer, nowNanos);
+            }
         } else if (message instanceof JoinMessage.Greeting greeting) {
             boolean direct = greeting.sender().id().equals(from);
             if (direct) {
                 survey.observe(from, greeting.stamp());
+                rivals.onGreeting(greeting, nowNanos);
                 answer(greeting);
             }
             if ((direct || core.membership().contains(from))
@@ -180,7 +199,7 @@ public final class SelfManagement implements Supervisor {
         long historyId = log.isEstablished() ? log.committed().history().id() : 0;
         String refusal = greeting.joins() && hasData && core.leader().isPresent()
                 ? admission.refusal(greeting).orElse("")
-                : "";
+                : survey.objection(greeting).filter(any -> !hasData).orElse("");
         boolean confirms = core.role() == RaftRole.LEADER
                 && core.membershipIndex() <= core.commitIndex() // otherwise the next leader may overwrite it
                 && core.membership().contains(greeting.sender().id());
@@ -204,6 +223,7 @@ public final class SelfManagement implements Supervisor {
         List<Problem> found = new ArrayList<>();
         survey.problem(nowNanos).ifPresent(found::add);
         joiner.problem(removal.isObsolete(), nowNanos).ifPresent(found::add);
+        rivals.problem(nowNanos).ifPresent(found::add);
         if (log.isPolicyPaused()) {
             found.add(PAUSED);
         }
@@ -213,7 +233,7 @@ public final class SelfManagement implements Supervisor {
 
     @Override
     public boolean isSteady() {
-        return !greets();
+        return !awaitsAnswers(); // a leader that calls has a full cycle for each heartbeat
     }
 
     @Override

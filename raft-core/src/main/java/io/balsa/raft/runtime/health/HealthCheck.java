@@ -54,7 +54,7 @@ public final class HealthCheck {
         }
         boolean isMember =
                 status.membership().members().containsKey(status.identity().node());
-        if (!isMember && !obsolete) {
+        if (!isMember && known.stream().noneMatch(problem -> problem.kind() == Kind.NO_MEMBER)) {
             report(Kind.NO_MEMBER, "this server is not a member of the cluster");
         }
         if (status.diskFull()) {

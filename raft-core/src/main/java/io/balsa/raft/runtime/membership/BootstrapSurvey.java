@@ -40,18 +40,53 @@ public final class BootstrapSurvey {
     /** An answer counts for this many election timeouts from the greeting. */
     private static final int VALID_TIMEOUTS = 4;
 
+    /** A new process listens for this many election timeouts, because a later member may take seconds to reconnect to it. */
+    private static final int LISTENING_TIMEOUTS = 5;
+
     private final RaftCore core;
     private final GroupLog log;
     private final Membership initial;
     private final long validNanos;
+    private final long listensUntilNanos;
     private final Map<NodeId, JoinMessage.Answer> answers = new TreeMap<>(); // the latest of each initial member
     private @Nullable NodeId laterSurvivor; // not an initial member, and has sent a message with a committed history
 
-    public BootstrapSurvey(RaftCore core, GroupLog log, Membership initial, long timeoutNanos) {
+    public BootstrapSurvey(RaftCore core, GroupLog log, Membership initial, long timeoutNanos, long nowNanos) {
         this.core = core;
         this.log = log;
         this.initial = initial;
         validNanos = VALID_TIMEOUTS * timeoutNanos;
+        listensUntilNanos = nowNanos + LISTENING_TIMEOUTS * timeoutNanos;
+    }
+
+    /** Stands for the ids and roles of the initial members. Their addresses may differ from node to node. */
+    public long initialHash() {
+        long hash = 0;
+        for (NodeId id : initial.members().keySet()) {
+            hash = (hash + (initial.isVoter(id) ? id.value() : -id.value())) * 0x9E3779B97F4A7C15L;
+        }
+        return hash;
+    }
+
+    /** Why this empty node will not bootstrap with the sender: nodes with different lists could form two majorities. */
+    public Optional<String> objection(JoinMessage.Greeting greeting) {
+        if (greeting.initialHash() == initialHash()) {
+            return Optional.empty();
+        }
+        List<Long> ids =
+                initial.members().keySet().stream().limit(20).map(NodeId::value).toList();
+        return Optional.of(
+                "node " + core.self().value() + " has other initial members, " + ids + "; give all nodes the same");
+    }
+
+    /** What keeps this node from a bootstrap, even if all initial members are empty. */
+    private Optional<String> obstacle(long nowNanos) {
+        return answers.values().stream()
+                .filter(answer -> !answer.hasData() && !answer.refusal().isEmpty())
+                .map(JoinMessage.Answer::refusal)
+                .findFirst()
+                .or(() -> Optional.of("it has just started, and first listens for nodes with data")
+                        .filter(any -> nowNanos - listensUntilNanos < 0));
     }
 
     /** Whether this node has a committed history, or entries from before history ids. */
@@ -106,7 +141,7 @@ public final class BootstrapSurvey {
         return unheard(nowNanos).stream().filter(initial::isVoter).toList();
     }
 
-    /** Later members cannot be asked, but a voter among them calls whenever it campaigns, and a leader if it lacks voters. */
+    /** Later members cannot be asked, so they call the initial members that do not hear from them otherwise. */
     public void observe(NodeId from, Stamp peer) {
         if (peer.established() && !initial.contains(from)) {
             laterSurvivor = from;
@@ -128,7 +163,9 @@ public final class BootstrapSurvey {
                 || peer.established()
                 || isCommitted(peer.history())
                 || !advancesBootstrap(peer, message)
-                || (survivors().isEmpty() && unheard(nowNanos).isEmpty());
+                || (survivors().isEmpty()
+                        && unheard(nowNanos).isEmpty()
+                        && obstacle(nowNanos).isEmpty());
     }
 
     /** A peer with entries but no history id belongs to a cluster of an earlier release. */
@@ -189,7 +226,10 @@ public final class BootstrapSurvey {
                         Kind.AWAITS_MEMBERS,
                         "this server is empty, and bootstraps only when all initial members"
                                 + " report that they have no data; it waits for " + named(unheard)
-                                + ". Each must be running, reachable in both directions and self-managed"));
+                                + ". Each must be running, reachable in both directions and self-managed"))
+                .or(() -> obstacle(nowNanos)
+                        .map(obstacle -> new Problem(
+                                Kind.AWAITS_MEMBERS, "this server is empty, and does not bootstrap yet: " + obstacle)));
     }
 
     private Optional<Problem> awaitedVoters(long nowNanos) {

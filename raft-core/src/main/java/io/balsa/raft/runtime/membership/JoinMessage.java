@@ -36,15 +36,16 @@ public sealed interface JoinMessage {
      * @param incarnation random for each start of the sender
      * @param sentNanos by the sender's clock
      * @param joins whether the sender asks to become a member, in case it is none
+     * @param initialHash the {@link BootstrapSurvey#initialHash} of the sender
      */
-    record Greeting(Member sender, long incarnation, long sentNanos, boolean joins, Stamp stamp)
+    record Greeting(Member sender, long incarnation, long sentNanos, boolean joins, long initialHash, Stamp stamp)
             implements JoinMessage {}
 
     /**
      * The reply to a greeting, whose incarnation and time it repeats.
      *
      * @param historyId of the data; 0 if there is no data, or it has no history id
-     * @param refusal why the sender of the greeting cannot join; empty if nothing is known against it
+     * @param refusal why the sender of the greeting cannot join or, if there is no data, bootstrap; empty if nothing is known against it
      * @param confirms whether a leader answers, and has the sender of the greeting in a committed membership
      * @param last the end of the answering node's log
      */
@@ -72,8 +73,9 @@ public sealed interface JoinMessage {
                 greeting.sender.id().value(),
                 greeting.sender.address());
         ByteBuffer stamp = greeting.stamp.encode();
-        return ByteBuffer.allocate(start.length + stamp.remaining())
+        return ByteBuffer.allocate(start.length + Long.BYTES + stamp.remaining())
                 .put(start)
+                .putLong(greeting.initialHash)
                 .put(stamp)
                 .array();
     }
@@ -128,10 +130,12 @@ public sealed interface JoinMessage {
                         in.get() != 0,
                         new LogPosition(in.getLong(), in.getLong())));
             }
+            long initialHash = in.getLong();
             if (MessageCodec.stampBytes(in) == 0) {
                 throw new IllegalArgumentException("a greeting without a stamp");
             }
-            return Optional.of(new Greeting(Member.of(id, text), incarnation, sentNanos, flag, Stamp.of(in)));
+            return Optional.of(
+                    new Greeting(Member.of(id, text), incarnation, sentNanos, flag, initialHash, Stamp.of(in)));
         } catch (BufferUnderflowException | IllegalArgumentException e) {
             throw new MalformedMessageException("invalid join message of " + envelope.span().length + " bytes", e);
         }

@@ -22,6 +22,7 @@ public final class Joiner {
     private final String ownAddress;
     private final long refusalNanos;
     private boolean asking = true;
+    private boolean answered; // by a node with data
     private boolean confirmed;
     private JoinMessage.@Nullable Answer refused;
 
@@ -56,7 +57,8 @@ public final class Joiner {
     /** The answer must be to a greeting of this process. */
     public void onAnswer(JoinMessage.Answer answer) {
         confirmed |= answer.confirms();
-        if (!answer.refusal().isEmpty()) {
+        answered |= answer.hasData();
+        if (answer.hasData() && !answer.refusal().isEmpty()) {
             refused = answer;
         }
     }
@@ -65,6 +67,12 @@ public final class Joiner {
     public Optional<Problem> problem(boolean reportedRemoved, long nowNanos) {
         if (asking && refused != null && nowNanos - refused.sentNanos() < refusalNanos) {
             return Optional.of(new Problem(Kind.NO_MEMBER, "this server asks to join, but " + refused.refusal()));
+        }
+        if (asking && !answered && !isMember()) {
+            return Optional.of(new Problem(
+                    Kind.NO_MEMBER,
+                    "this server asks to join, but none of the members that it knows has answered"
+                            + " that it has data; at least one must be running, self-managed and in the cluster"));
         }
         if (reportedRemoved || !isMember()) {
             return Optional.of(new Problem(
@@ -80,6 +88,6 @@ public final class Joiner {
                 .map(stored -> new Problem(
                         Kind.ADDRESS,
                         "this server is at " + ownAddress + ", but the membership lists it at " + stored
-                                + "; change its address in the membership"));
+                                + "; change its address in the membership, unless another process has this id"));
     }
 }
