@@ -19,8 +19,8 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Set;
-import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
@@ -45,7 +45,7 @@ final class OperatedCluster {
 
     private final LocalCluster processes;
     private KvClient client;
-    private final SortedSet<Long> members = new TreeSet<>();
+    private final NavigableSet<Long> members = new TreeSet<>();
     private final Set<Long> down = new TreeSet<>();
     private final Set<Long> joined = new TreeSet<>();
     private final List<String> journal = new ArrayList<>();

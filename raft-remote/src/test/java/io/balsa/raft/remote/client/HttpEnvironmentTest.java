@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
 import io.balsa.raft.remote.client.Environment.Ending;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.util.List;
@@ -20,7 +21,7 @@ class HttpEnvironmentTest {
     @Test
     void repeatedRequestsNameTheirOwnHostAndPath() throws Exception {
         List<String> seen = new CopyOnWriteArrayList<>();
-        HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/", exchange -> {
             exchange.getRequestBody().readAllBytes();
             seen.add(String.join(",", exchange.getRequestHeaders().get("Host")) + exchange.getRequestURI());
