@@ -13,6 +13,7 @@ import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.MembershipChange;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.message.AppendEntries;
+import io.balsa.raft.message.Message;
 import io.balsa.raft.runtime.agent.NodeParts;
 import io.balsa.raft.storage.EntryKind;
 import java.time.Duration;
@@ -25,11 +26,17 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @DisplayName("In a self-managed cluster")
 final class SelfManagedTest {
 
     private static final RaftConfig CONFIG = SteppedNode.config().preVote(true).build();
+    private static final RaftConfig ONE_ENTRY_AT_A_TIME = SteppedNode.config()
+            .preVote(true)
+            .pipelining(new PipelineConfig(1, 1))
+            .build();
     private static final Duration A_WHILE = Duration.ofSeconds(8);
     private static final Duration REPLACE_AFTER = Duration.ofSeconds(20);
     private static final Duration REMOVE_AFTER = Duration.ofSeconds(60);
@@ -151,17 +158,12 @@ final class SelfManagedTest {
 
     @Test
     void aWipedNodeThatHasOnlyTheFirstEntriesIsNotElectedByAnother() {
-        RaftConfig oneEntryAtATime = SteppedNode.config()
-                .preVote(true)
-                .pipelining(new PipelineConfig(1, 1))
-                .build();
-        cluster = new SteppedCluster(SteppedNode.voters(1, 2, 3), oneEntryAtATime, this::selfManaged);
+        cluster = new SteppedCluster(SteppedNode.voters(1, 2, 3), ONE_ENTRY_AT_A_TIME, this::selfManaged);
         long survivor = cluster.awaitLeader();
         cluster.advance(A_WHILE);
         List<Long> wiped = List.of(voterAfter(survivor), voterAfter(voterAfter(survivor)));
         wiped.forEach(this::wipe);
-        cluster.loses = message -> message instanceof AppendEntries append
-                && append.runs().stream().anyMatch(run -> run.kind() == EntryKind.MEMBERSHIP);
+        cluster.loses = SelfManagedTest::carriesMembership;
         cluster.start(wiped.get(0));
         cluster.advance(Duration.ofMillis(500));
         cluster.stop(survivor);
@@ -178,6 +180,44 @@ final class SelfManagedTest {
         cluster.advance(REPLACE_AFTER);
 
         assertThat(cluster.node(wiped.get(0)).status().lastIndex()).isEqualTo(copied);
+    }
+
+    @ParameterizedTest(name = "restarted: {0}")
+    @ValueSource(booleans = {false, true})
+    void aWipedNodeThatHasOnlyTheFirstEntriesDoesNotOverwriteALaterMember(boolean restarted) {
+        cluster = new SteppedCluster(SteppedNode.voters(1, 2, 3), ONE_ENTRY_AT_A_TIME, this::selfManaged);
+        long leader = cluster.awaitLeader();
+        cluster.start(4);
+        cluster.advance(A_WHILE);
+        long partial = voterAfter(leader);
+        wipe(partial);
+        cluster.loses = SelfManagedTest::carriesMembership;
+        cluster.start(partial);
+        cluster.advance(A_WHILE);
+        long copied = cluster.node(partial).status().lastIndex();
+        assertThat(copied).isPositive();
+
+        cluster.loses = message -> message.from().value() == 4; // as while its links are redialled
+        List.of(leader, voterAfter(partial)).forEach(this::wipe);
+        List.of(leader, voterAfter(partial)).forEach(cluster::start);
+        if (restarted) {
+            cluster.stop(partial);
+            cluster.start(partial);
+        }
+        cluster.advance(Duration.ofSeconds(4));
+        cluster.loses = message -> false;
+        cluster.advance(REPLACE_AFTER);
+
+        assertThat(cluster.node(partial).status().lastIndex()).isEqualTo(copied);
+        assertThat(problems(partial, Kind.CANNOT_VOTE))
+                .singleElement()
+                .asString()
+                .contains("Quorum loss");
+    }
+
+    private static boolean carriesMembership(Message message) {
+        return message instanceof AppendEntries append
+                && append.runs().stream().anyMatch(run -> run.kind() == EntryKind.MEMBERSHIP);
     }
 
     @Test

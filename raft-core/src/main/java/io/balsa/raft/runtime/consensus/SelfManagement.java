@@ -163,7 +163,13 @@ public final class SelfManagement implements Supervisor {
             send(
                     peer,
                     new JoinMessage.Greeting(
-                            self, incarnation, nowNanos, joiner.isAsking(), survey.initialHash(), gate.stamp(peer)));
+                            self,
+                            incarnation,
+                            nowNanos,
+                            joiner.isAsking(),
+                            survey.initialHash(),
+                            core.commitIndex(),
+                            gate.stamp(peer)));
         }
     }
 
@@ -177,7 +183,7 @@ public final class SelfManagement implements Supervisor {
         } else if (message instanceof JoinMessage.Greeting greeting) {
             boolean direct = greeting.sender().id().equals(from);
             if (direct) {
-                survey.observe(from, greeting.stamp());
+                survey.observe(from, greeting.stamp(), greeting.commitIndex());
                 rivals.onGreeting(greeting, nowNanos);
                 answer(greeting);
             }

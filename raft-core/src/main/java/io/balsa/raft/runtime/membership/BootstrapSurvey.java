@@ -50,6 +50,7 @@ public final class BootstrapSurvey {
     private final long listensUntilNanos;
     private final Map<NodeId, JoinMessage.Answer> answers = new TreeMap<>(); // the latest of each initial member
     private @Nullable NodeId laterSurvivor; // not an initial member, and has sent a message with a committed history
+    private long reportedCommitIndex; // the highest that a node of this history has sent
 
     public BootstrapSurvey(RaftCore core, GroupLog log, Membership initial, long timeoutNanos, long nowNanos) {
         this.core = core;
@@ -86,7 +87,11 @@ public final class BootstrapSurvey {
                 .map(JoinMessage.Answer::refusal)
                 .findFirst()
                 .or(() -> Optional.of("it has just started, and first listens for nodes with data")
-                        .filter(any -> nowNanos - listensUntilNanos < 0));
+                        .filter(any -> isListening(nowNanos)));
+    }
+
+    private boolean isListening(long nowNanos) {
+        return nowNanos - listensUntilNanos < 0;
     }
 
     /** Whether this node has a committed history, or entries from before history ids. */
@@ -128,9 +133,14 @@ public final class BootstrapSurvey {
         return history.exists() && answers.values().stream().anyMatch(answer -> answer.historyId() == history.id());
     }
 
-    /** Whether every other voter has recently reported a log that is no more up to date. One voter always passes this test. */
+    /**
+     * Whether every other voter has recently reported a log that is no more up to date, and no node has reported a commit beyond this
+     * log. One voter always passes this test, unless they have all lost committed entries.
+     */
     private boolean hasLatestLog(long nowNanos) {
         return unheardVoters(nowNanos).isEmpty()
+                && !isListening(nowNanos)
+                && reportedCommitIndex <= core.lastIndex()
                 && answers.entrySet().stream()
                         .filter(answer -> initial.isVoter(answer.getKey()))
                         .allMatch(answer ->
@@ -142,7 +152,11 @@ public final class BootstrapSurvey {
     }
 
     /** Later members cannot be asked, so they call the initial members that do not hear from them otherwise. */
-    public void observe(NodeId from, Stamp peer) {
+    public void observe(NodeId from, Stamp peer, long commitIndex) {
+        History own = log.latest().history();
+        if (!own.exists() || own.id() == peer.history().id()) {
+            reportedCommitIndex = Math.max(reportedCommitIndex, commitIndex);
+        }
         if (peer.established() && !initial.contains(from)) {
             laterSurvivor = from;
         }
@@ -155,7 +169,7 @@ public final class BootstrapSurvey {
 
     /** Whether the core may see the message. */
     public boolean admits(Stamp peer, Message message, long nowNanos) {
-        observe(message.from(), peer);
+        observe(message.from(), peer, message instanceof AppendEntries append ? append.leaderCommit() : 0);
         if (isGranted(message) && lacksStoreIds() && !hasLatestLog(nowNanos)) {
             return false;
         }
@@ -211,7 +225,7 @@ public final class BootstrapSurvey {
             return Optional.empty();
         }
         if (!isActive()) {
-            return lacksStoreIds() ? awaitedVoters(nowNanos) : Optional.empty();
+            return lacksStoreIds() ? awaitedVoters(nowNanos).or(this::missingEntries) : Optional.empty();
         }
         if (!survivors().isEmpty()) {
             return Optional.of(new Problem(
@@ -239,6 +253,17 @@ public final class BootstrapSurvey {
                         Kind.AWAITS_MEMBERS,
                         "this server has only the first entries of the log, and leads only when all initial voters"
                                 + " report that they have no more; it waits for " + named(unheard)));
+    }
+
+    private Optional<Problem> missingEntries() {
+        if (reportedCommitIndex <= core.lastIndex()) {
+            return Optional.empty();
+        }
+        return Optional.of(new Problem(
+                Kind.CANNOT_VOTE,
+                "this server has only " + core.lastIndex() + " of at least " + reportedCommitIndex
+                        + " committed entries, so it waits for a leader; start the other voters, or follow 'Quorum loss' in the"
+                        + " operations guide if a majority lost their disks"));
     }
 
     private String named(List<NodeId> ids) {

@@ -37,8 +37,16 @@ public sealed interface JoinMessage {
      * @param sentNanos by the sender's clock
      * @param joins whether the sender asks to become a member, in case it is none
      * @param initialHash the {@link BootstrapSurvey#initialHash} of the sender
+     * @param commitIndex of the sender
      */
-    record Greeting(Member sender, long incarnation, long sentNanos, boolean joins, long initialHash, Stamp stamp)
+    record Greeting(
+            Member sender,
+            long incarnation,
+            long sentNanos,
+            boolean joins,
+            long initialHash,
+            long commitIndex,
+            Stamp stamp)
             implements JoinMessage {}
 
     /**
@@ -73,9 +81,10 @@ public sealed interface JoinMessage {
                 greeting.sender.id().value(),
                 greeting.sender.address());
         ByteBuffer stamp = greeting.stamp.encode();
-        return ByteBuffer.allocate(start.length + Long.BYTES + stamp.remaining())
+        return ByteBuffer.allocate(start.length + 2 * Long.BYTES + stamp.remaining())
                 .put(start)
                 .putLong(greeting.initialHash)
+                .putLong(greeting.commitIndex)
                 .put(stamp)
                 .array();
     }
@@ -131,11 +140,12 @@ public sealed interface JoinMessage {
                         new LogPosition(in.getLong(), in.getLong())));
             }
             long initialHash = in.getLong();
+            long commitIndex = in.getLong();
             if (MessageCodec.stampBytes(in) == 0) {
                 throw new IllegalArgumentException("a greeting without a stamp");
             }
-            return Optional.of(
-                    new Greeting(Member.of(id, text), incarnation, sentNanos, flag, initialHash, Stamp.of(in)));
+            return Optional.of(new Greeting(
+                    Member.of(id, text), incarnation, sentNanos, flag, initialHash, commitIndex, Stamp.of(in)));
         } catch (BufferUnderflowException | IllegalArgumentException e) {
             throw new MalformedMessageException("invalid join message of " + envelope.span().length + " bytes", e);
         }

@@ -23,7 +23,7 @@ final class JoinMessageTest {
 
     private static final Stamp STAMP =
             new Stamp(History.NONE, false, Levels.BASELINE, new SupportedLevels(3, 1, 1), 7, 0, Readiness.READY);
-    private static final JoinMessage GREETING = new JoinMessage.Greeting(Member.of(4, "a:1"), 5, 6, true, 8, STAMP);
+    private static final JoinMessage GREETING = new JoinMessage.Greeting(Member.of(4, "a:1"), 5, 6, true, 8, 3, STAMP);
     private static final JoinMessage ANSWER = new JoinMessage.Answer(5, 6, true, 9, "no", true, new LogPosition(8, 2));
 
     private static HashReply envelopeOf(JoinMessage message) {
@@ -39,7 +39,7 @@ final class JoinMessageTest {
     void bothKindsKeepTheirBytes() {
         String start = "0000000000000005" + "0000000000000006" + "01";
         byte[] greeting = HexFormat.of()
-                .parseHex(start + "0000000000000004" + "00000003613a31" + "0000000000000008"
+                .parseHex(start + "0000000000000004" + "00000003613a31" + "0000000000000008" + "0000000000000003"
                         + HexFormat.of().formatHex(STAMP.encode().array()));
         byte[] answer = HexFormat.of()
                 .parseHex(start + "0000000000000009" + "000000026e6f" + "01" + "0000000000000008" + "0000000000000002");
