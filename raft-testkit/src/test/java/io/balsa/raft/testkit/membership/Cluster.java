@@ -103,8 +103,9 @@ final class Cluster implements SimulatedNetwork.Watcher {
                 .max(Comparator.comparingLong(machine -> machine.core().currentTerm()));
     }
 
-    /** Whether these machines, as they last ran, include a node with data that the others would elect. A log without store ids needs every vote. */
+    /** Whether these machines, as they last ran, include a node with data that the others would elect. A log without store ids needs every vote and every committed entry. */
     boolean canElect(List<Machine> machines) {
+        long committed = oracle.map(SafetyOracle::committed).orElse(0L);
         return machines.stream().filter(Machine::hasData).anyMatch(candidate -> {
             Membership membership = candidate.core().membership();
             Set<NodeId> votes = machines.stream()
@@ -115,7 +116,9 @@ final class Cluster implements SimulatedNetwork.Watcher {
             boolean needsAll = membership.voters().stream().allMatch(id -> membership.storeOf(id) == 0)
                     && membership.voters().equals(template.initialMembership().voters());
             return membership.isVoter(candidate.id)
-                    && (!needsAll || votes.containsAll(membership.voters()))
+                    && (!needsAll
+                            || (votes.containsAll(membership.voters())
+                                    && candidate.last().index() >= committed))
                     && votes.contains(candidate.id)
                     && isMajority(votes, membership.voters())
                     && (!membership.isJoint() || isMajority(votes, membership.outgoingVoters()));

@@ -47,9 +47,11 @@ final class Faults {
 
     /** Starts the nodes in random order, and injects faults for this long. */
     void start(long nanos) {
+        // In some runs, an initial member starts only when the others have stopped listening for nodes with data.
+        long lateNanos = cluster.draws("late start").chance(0.1) ? 12 * TIMEOUT : 0;
         for (Machine machine : cluster.machines) {
             long latest = machine.isInitial() || draws.chance(0.6) ? draws.nextInt(8) * TIMEOUT : nanos;
-            later(draws.between(0, latest), machine::start);
+            later(draws.between(0, latest) + (machine.number == 1 ? lateNanos : 0), machine::start);
         }
         later(draws.between(0, 12 * TIMEOUT), this::next);
         if (draws.chance(0.2)) {

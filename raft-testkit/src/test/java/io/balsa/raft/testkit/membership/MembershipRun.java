@@ -204,11 +204,11 @@ final class MembershipRun {
         cluster.machines.forEach(Machine::crash);
         cluster.advance(TIMEOUT);
         cluster.oracle = Optional.empty();
-        cluster.rules.onForcedMembership();
+        Membership forced = Membership.ofVoters(List.of(Template.member(survivor.number)));
+        cluster.rules.onForcedMembership(forced);
         operator.onForcedMembership();
         cluster.world.log("operator", () -> "forces a membership on " + survivor);
-        OfflineStore.on(survivor.disk())
-                .forceMembership(Membership.ofVoters(List.of(Template.member(survivor.number))));
+        OfflineStore.on(survivor.disk()).forceMembership(forced);
         cluster.machines(machine -> machine != survivor).forEach(Machine::wipe);
         cluster.machines.forEach(Machine::start);
         cluster.advance(TIMEOUT);

@@ -77,7 +77,9 @@ final class PolicyRules {
         return pausedFromTerm != Long.MAX_VALUE;
     }
 
-    void onForcedMembership() {
+    /** No process is running, so the forced membership removes none: each that starts must join. */
+    void onForcedMembership(Membership forced) {
+        committed = Optional.of(forced);
         history = Optional.empty();
         committedIndex = 0;
         onResumeRequested(); // the survivor may lack the pause
