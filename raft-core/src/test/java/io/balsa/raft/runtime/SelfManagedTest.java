@@ -288,7 +288,7 @@ final class SelfManagedTest {
         assertThat(problems(7, Kind.NO_MEMBER))
                 .singleElement()
                 .asString()
-                .contains("none of the members that it knows");
+                .contains("none of the members that it knows", "reach this server at local:7");
 
         cluster.loses =
                 message -> (message.from().value() > 3) != (message.to().value() > 3); // as while a link is redialled
@@ -524,6 +524,34 @@ final class SelfManagedTest {
         assertThat(membership(leader).member(NodeId.of(4)).orElseThrow().address())
                 .isEqualTo("local:4");
         assertThat(problems(4, Kind.ADDRESS)).singleElement().asString().contains("local:44");
+    }
+
+    @ParameterizedTest(name = "the leader: {0}")
+    @ValueSource(booleans = {false, true})
+    void aSpareTakesTheVoteOfADemotedNode(boolean demotesLeader) {
+        long leader = start(4);
+        long demoted = demotesLeader ? leader : voterAfter(leader);
+
+        var unused = cluster.node(leader).membership().demote(demoted);
+        cluster.advance(REPLACE_AFTER);
+
+        assertThat(ids(membership(4).learners())).containsExactly(demoted);
+    }
+
+    @Test
+    void anEmptyNodeThatAPauseKeepsOutDoesNotSuggestQuorumLoss() {
+        long leader = start();
+        long removed = voterAfter(leader);
+        wipe(removed);
+        var unused = cluster.node(leader).membership().remove(removed);
+        var unusedToo = cluster.node(leader).membership().pausePolicy();
+        cluster.advance(A_WHILE);
+
+        cluster.start(removed);
+        cluster.advance(A_WHILE);
+
+        assertThat(problems(removed, Kind.NO_MEMBER)).singleElement().asString().endsWith("policy is paused");
+        assertThat(problems(removed, Kind.CANNOT_VOTE)).isEmpty();
     }
 
     @Test

@@ -69,6 +69,7 @@ final class PolicyRunner {
 
     /** Needs no timer, because a leader has a full cycle for each heartbeat. The core must have no Ready pending. */
     void poll(long nowNanos) {
+        observer.trackDemotions();
         if (core.role() != RaftRole.LEADER) {
             pending = List.of();
             ownChange = false;

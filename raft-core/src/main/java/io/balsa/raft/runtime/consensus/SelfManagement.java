@@ -227,7 +227,7 @@ public final class SelfManagement implements Supervisor {
 
     private void publishProblems(long nowNanos) {
         List<Problem> found = new ArrayList<>();
-        survey.problem(nowNanos).ifPresent(found::add);
+        survey.problem(nowNanos).filter(any -> !joiner.isRefused(nowNanos)).ifPresent(found::add);
         joiner.problem(removal.isObsolete(), nowNanos).ifPresent(found::add);
         rivals.problem(nowNanos).ifPresent(found::add);
         if (log.isPolicyPaused()) {

@@ -63,16 +63,22 @@ public final class Joiner {
         }
     }
 
+    /** Whether the cluster has recently refused this node, which shows that it has a leader. */
+    public boolean isRefused(long nowNanos) {
+        return asking && refused != null && nowNanos - refused.sentNanos() < refusalNanos;
+    }
+
     /** Why this node is outside the cluster or at another address, given whether a peer has reported its removal. */
     public Optional<Problem> problem(boolean reportedRemoved, long nowNanos) {
-        if (asking && refused != null && nowNanos - refused.sentNanos() < refusalNanos) {
+        if (refused != null && isRefused(nowNanos)) {
             return Optional.of(new Problem(Kind.NO_MEMBER, "this server asks to join, but " + refused.refusal()));
         }
         if (asking && !answered && !isMember()) {
             return Optional.of(new Problem(
                     Kind.NO_MEMBER,
                     "this server asks to join, but none of the members that it knows has answered"
-                            + " that it has data; at least one must be running, self-managed and in the cluster"));
+                            + " that it has data; at least one must be running, self-managed and in the cluster,"
+                            + " and must be able to reach this server at " + ownAddress));
         }
         if (reportedRemoved || !isMember()) {
             return Optional.of(new Problem(

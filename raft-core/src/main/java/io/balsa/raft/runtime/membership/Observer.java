@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /** Follows a leader's followers through one term: how long each has been silent, and which could vote. Consensus thread only. */
 public final class Observer {
@@ -17,6 +18,8 @@ public final class Observer {
     private final RaftCore core;
     private final long timeoutNanos;
     private final Map<NodeId, Long> currentSinceNanos = new TreeMap<>();
+    private final Set<NodeId> demoted = new TreeSet<>(); // and not replaced yet
+    private Set<NodeId> voters = Set.of();
     private long term;
     private long sinceNanos;
     private long lastNanos;
@@ -27,6 +30,22 @@ public final class Observer {
     public Observer(RaftCore core, long timeoutNanos) {
         this.core = core;
         this.timeoutNanos = timeoutNanos;
+    }
+
+    /**
+     * Notes the voters that an operator demotes. They must keep up anew and for twice as long, so that any other spare comes first.
+     * Called in every role, because a demoted leader leaves the choice to its successor.
+     */
+    public void trackDemotions() {
+        Set<NodeId> current = core.membership().voters();
+        if (current.size() < voters.size()) {
+            demoted.addAll(voters);
+            demoted.removeAll(current);
+            currentSinceNanos.keySet().removeAll(demoted);
+        } else if (current.size() > voters.size()) {
+            demoted.clear();
+        }
+        voters = current;
     }
 
     /** Called about once per heartbeat interval while this node leads. */
@@ -46,7 +65,7 @@ public final class Observer {
             boolean stable = false;
             if (responds && follower.matchIndex() >= goalIndex && !diverged.contains(follower.id())) {
                 stable = nowNanos - currentSinceNanos.computeIfAbsent(follower.id(), id -> nowNanos)
-                        >= STABLE_TIMEOUTS * timeoutNanos;
+                        >= (demoted.contains(follower.id()) ? 2 : 1) * STABLE_TIMEOUTS * timeoutNanos;
             } else {
                 currentSinceNanos.remove(follower.id());
             }
