@@ -102,6 +102,14 @@ final class PolicyFindings {
         if (wiped.isEmpty() || !isQuorumLostWithout(wiped.size())) {
             return Optional.empty();
         }
+        if (wiped.containsAll(survivors())) {
+            return found(
+                    Finding.NO_QUORUM,
+                    "servers " + wiped
+                            + " have lost their data, and do not know the current members. A server that did not answer"
+                            + " may have it: start the servers that joined later, add them to --cluster and run 'doctor' again."
+                            + " If there is none, follow 'Quorum loss' in the operations guide");
+        }
         return found(
                 Finding.NO_QUORUM,
                 wiped + " of the voters " + group.current().voters() + " have lost their data, so no leader can be"
@@ -113,12 +121,18 @@ final class PolicyFindings {
                         + " or the initial members may bootstrap without it");
     }
 
-    /** Names the server to force only if no other may have a longer log. */
-    private String forceAdvice() {
+    /** The known servers that may have entries. */
+    private Set<Long> survivors() {
         Set<Long> survivors = new TreeSet<>(group.current().memberIds());
         survivors.addAll(answering);
         survivors.removeIf(
                 id -> group.on(id).filter(replica -> replica.lastIndex() == 0).isPresent());
+        return survivors;
+    }
+
+    /** Names the server to force only if no other may have a longer log. */
+    private String forceAdvice() {
+        Set<Long> survivors = survivors();
         if (survivors.size() != 1) {
             return "stop servers " + survivors + ", which may have data, and copy their directories; on the one whose"
                     + " last entry in 'log info' is the latest, run 'force-membership --data DIR --id ID --address URL"

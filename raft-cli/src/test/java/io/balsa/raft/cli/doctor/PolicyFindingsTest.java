@@ -76,6 +76,18 @@ class PolicyFindingsTest {
     }
 
     @Test
+    @DisplayName("asks for the later members if all the servers that it knows have lost their data")
+    void unknownSurvivor() {
+        List<ObjectNode> initial = List.of(wiped(1), wiped(2), wiped(3));
+        initial.forEach(report -> report.withArray("/members").remove(3));
+
+        Diagnosis diagnosis = diagnose(0, initial.toArray(JsonNode[]::new));
+
+        assertThat(diagnosis.finding()).isEqualTo(Finding.NO_QUORUM);
+        assertThat(diagnosis.sentence()).contains("add them to --cluster").doesNotContain("force-membership");
+    }
+
+    @Test
     @DisplayName("asks for the stopped voter, not for a forced membership, if only one disk is lost")
     void oneWipedAndOneDown() {
         Diagnosis diagnosis = diagnose(1, wiped(1), leaderless(2));
