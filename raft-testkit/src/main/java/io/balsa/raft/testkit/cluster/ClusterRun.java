@@ -7,6 +7,7 @@ import io.balsa.raft.testkit.coverage.Counter;
 import io.balsa.raft.testkit.coverage.Coverage;
 import io.balsa.raft.testkit.coverage.CoverageWatch;
 import io.balsa.raft.testkit.oracle.SafetyOracle;
+import io.balsa.raft.testkit.oracle.ServerEvents;
 import io.balsa.raft.testkit.oracle.Violation;
 import io.balsa.raft.testkit.plan.Decisions;
 import io.balsa.raft.testkit.plan.Plan;
@@ -71,6 +72,11 @@ public final class ClusterRun {
 
     /** Prepares a run; {@link #run} executes it. */
     public ClusterRun(Plan plan, Decisions decisions, Workload workload, Optional<Trace> trace) {
+        this(plan, decisions, workload, trace, Optional.empty());
+    }
+
+    private ClusterRun(
+            Plan plan, Decisions decisions, Workload workload, Optional<Trace> trace, Optional<ServerEvents> recorder) {
         this.plan = plan;
         this.decisions = decisions;
         this.workload = workload;
@@ -83,7 +89,8 @@ public final class ClusterRun {
         counters = new CoverageWatch(plan.initialMembership(), plan.config(), plan.size());
         coverage = counters.coverage();
         tracker = new MembershipTracker(plan.initialMembership());
-        RunObserver observer = new RunObserver(world, oracle, counters, tracker, plan);
+        ServerEvents events = recorder.orElse(oracle);
+        RunObserver observer = new RunObserver(world, events, oracle.time(), counters, tracker, plan);
         network = new SimulatedNetwork(world, decisions, plan.networkProfile(), plan.size(), observer);
         SimulatedServer.Setup setup =
                 new SimulatedServer.Setup(world, network, observer, plan, workload, coverage, this::runWhileBlocked);
@@ -91,7 +98,7 @@ public final class ClusterRun {
             servers.add(new SimulatedServer(setup, number));
         }
         ServerSupervisor supervisor =
-                new ServerSupervisor(world, plan, servers, counters, tracker, oracle::isUnderRepair);
+                new ServerSupervisor(world, plan, servers, counters, tracker, events::isUnderRepair);
         supervisor.onProcessExit(network::closeConnectionsOf);
         nemesis = new Nemesis(world, network, plan, servers, supervisor);
         operator = new Operator(world, plan, nemesis, servers, tracker);
@@ -103,6 +110,25 @@ public final class ClusterRun {
         rollout = new TimeRollout(this);
         nemesis.floodWith(
                 (server, draws) -> clients.get(draws.nextInt(clients.size())).flood(server, draws));
+    }
+
+    /**
+     * Runs the chaos phase and a short recovery with the recorder in place of the oracle, and judges neither the clients' results nor
+     * progress. The plan must not be timed, because timers need the oracle.
+     *
+     * @return why a node stopped, if no injected fault explains that
+     */
+    public static Optional<Violation> record(Plan plan, ServerEvents recorder) {
+        ClusterRun run = new ClusterRun(
+                plan, new SeededDecisions(plan), new RegisterWorkload(plan), Optional.empty(), Optional.of(recorder));
+        run.startChaosPhase();
+        run.advanceUnchecked(plan.timing().chaosNanos());
+        run.nemesis.end();
+        run.operator.end();
+        run.network.endFaults();
+        run.nemesis.supervisor().restartAll();
+        run.advanceUnchecked(2 * plan.electionTimeoutMaxNanos());
+        return run.nemesis.supervisor().violation();
     }
 
     /** Runs the full cross-server check after every event. This is slower, but does not change the run. */
@@ -196,7 +222,7 @@ public final class ClusterRun {
         coverage.count(Counter.QUERIES_THROWN, outcomes.of(OutcomeCounts.Kind.QUERY_THREW));
     }
 
-    private void runChaosPhase() {
+    private void startChaosPhase() {
         servers.forEach(server -> world.in(0, () -> nemesis.supervisor().start(server)));
         clients.forEach(SimulatedClient::start);
         userClients.ifPresent(UserClients::start);
@@ -213,6 +239,10 @@ public final class ClusterRun {
             watchers = Optional.of(new Watchers(this, registers));
             watchers.get().start();
         }
+    }
+
+    private void runChaosPhase() {
+        startChaosPhase();
         long end = plan.timing().chaosNanos();
         if (plan.timing().quietTail()) { // the clients pause for the last third of the chaos phase
             advance(end * 2 / 3);
@@ -289,14 +319,18 @@ public final class ClusterRun {
         }
         serverIsBlocked = true;
         try {
-            for (long end = world.nowNanos() + nanos; world.isDueBy(end); ) {
-                step();
-            }
+            advanceUnchecked(nanos);
         } catch (Violation found) {
             // Throw it later: if the blocked process has crashed, its exceptions are discarded.
             violationWhileBlocked = Optional.of(found);
         } finally {
             serverIsBlocked = false;
+        }
+    }
+
+    private void advanceUnchecked(long nanos) {
+        for (long end = world.nowNanos() + nanos; world.isDueBy(end); ) {
+            step();
         }
     }
 

@@ -22,8 +22,9 @@ import io.balsa.raft.testkit.coverage.Counter;
 import io.balsa.raft.testkit.coverage.Coverage;
 import io.balsa.raft.testkit.coverage.CoverageWatch;
 import io.balsa.raft.testkit.oracle.FullReplay;
-import io.balsa.raft.testkit.oracle.SafetyOracle;
+import io.balsa.raft.testkit.oracle.ServerEvents;
 import io.balsa.raft.testkit.oracle.TimePace;
+import io.balsa.raft.testkit.oracle.TimeRules;
 import io.balsa.raft.testkit.oracle.Violation;
 import io.balsa.raft.testkit.plan.Fault;
 import io.balsa.raft.testkit.plan.Plan;
@@ -43,7 +44,8 @@ import org.jspecify.annotations.Nullable;
 final class RunObserver implements SimulatedNetwork.Watcher {
 
     private final World world;
-    private final SafetyOracle oracle;
+    private final ServerEvents oracle;
+    private final TimeRules time;
     private final CoverageWatch counters;
     private final Coverage coverage;
     private final long[] highestDelivered; // by link: the highest sequence number delivered
@@ -55,13 +57,20 @@ final class RunObserver implements SimulatedNetwork.Watcher {
     private @Nullable Nemesis nemesis;
     private @Nullable Operator operator;
 
-    RunObserver(World world, SafetyOracle oracle, CoverageWatch counters, MembershipTracker tracker, Plan plan) {
+    RunObserver(
+            World world,
+            ServerEvents oracle,
+            TimeRules time,
+            CoverageWatch counters,
+            MembershipTracker tracker,
+            Plan plan) {
         int servers = plan.size();
         replay = plan.has(Trait.DURABLE) ? Optional.of(new FullReplay(plan.config())) : Optional.empty();
         this.plan = plan;
         this.tracker = tracker;
         this.world = world;
         this.oracle = oracle;
+        this.time = time;
         this.counters = counters;
         coverage = counters.coverage();
         traceWriter = new TraceWriter(world, servers);
@@ -169,7 +178,7 @@ final class RunObserver implements SimulatedNetwork.Watcher {
 
     /** Wraps a state machine in timers that report to the oracle. */
     Timers withTimers(StateMachine machine) {
-        return new Timers(machine, oracle.time(), world::nowNanos, plan.driftPpm(), coverage);
+        return new Timers(machine, time, world::nowNanos, plan.driftPpm(), coverage);
     }
 
     Probe probeOf(SimulatedServer server) {

@@ -35,7 +35,7 @@ import java.util.Set;
  * <p>The cost of a check does not depend on the length of the logs. Each event compares the acting server with the
  * known state of the cluster; {@link #fullCheck} compares all servers with each other.
  */
-public final class SafetyOracle {
+public final class SafetyOracle implements ServerEvents {
 
     private static final int MAX_SERVERS = 1 << 10;
 
@@ -150,6 +150,7 @@ public final class SafetyOracle {
      *
      * @param entries the whole log
      */
+    @Override
     public void onStart(NodeId id, StoredState stored, List<EntryRun> entries) {
         ServerView view = view(id);
         StoreView before = view.store();
@@ -168,6 +169,7 @@ public final class SafetyOracle {
      * Records that corruption destroyed data. The server may restart with an older snapshot or a shorter log, provided
      * that it reports the loss. Called before {@link #onStart}.
      */
+    @Override
     public void onCorrupted(NodeId id) {
         view(id).isCorrupted = true;
     }
@@ -178,16 +180,19 @@ public final class SafetyOracle {
     }
 
     /** Whether the server lost data to corruption and is not yet repaired. */
+    @Override
     public boolean isUnderRepair(NodeId id) {
         return view(id).store().isUnderRepair();
     }
 
     /** Records the end of a server's process. Any action before its next start is a violation. */
+    @Override
     public void onCrash(NodeId id) {
         view(id).onStopped();
     }
 
     /** Records that a server's Readies up to this number are durable. */
+    @Override
     public void onDurable(NodeId id, long number) {
         ServerView view = runningView(id, "syncs");
         boolean hasLogChanged = false;
@@ -204,6 +209,7 @@ public final class SafetyOracle {
     // --- core events ---
 
     /** Called before a server's core steps this input. */
+    @Override
     public void onStep(NodeId id, RaftCore core, Input input) {
         ServerView view = view(id);
         if (view.elections.isEmpty() && config.isPresent()) {
@@ -237,6 +243,7 @@ public final class SafetyOracle {
     }
 
     /** Checks a Ready of a server's core. */
+    @Override
     public void onReady(NodeId id, RaftCore core, Ready ready) {
         ServerView view = view(id);
         if (view.elections.isPresent()) {
@@ -364,26 +371,31 @@ public final class SafetyOracle {
     /**
      * Records that a state machine is captured between two commands. The snapshot contains everything applied so far.
      */
+    @Override
     public void onCaptured(NodeId id) {
         runningView(id, "is captured").snapshots.onCaptured();
     }
 
     /** Records that the snapshot of the last capture is durable and visible. */
+    @Override
     public void onSnapshotTaken(NodeId id, SnapshotInfo snapshot) {
         runningView(id, "takes a snapshot").snapshots.onTaken(snapshot);
     }
 
     /** A received snapshot is complete, durable and visible. */
+    @Override
     public void onSnapshotReceived(NodeId id, SnapshotInfo snapshot) {
         runningView(id, "gets a snapshot").snapshots.onReceived(snapshot);
     }
 
     /** A state machine was restored from a snapshot, at the start or because it was installed. */
+    @Override
     public void onRestored(NodeId id, SnapshotInfo snapshot) {
         runningView(id, "is restored").snapshots.onRestored(snapshot);
     }
 
     /** A durable state machine continues after this position, which the server's log must confirm (P3). */
+    @Override
     public void onResumed(NodeId id, LogPosition last) {
         ServerView view = runningView(id, "resumes");
         long index = last.index();
@@ -399,6 +411,7 @@ public final class SafetyOracle {
     /**
      * A durable state machine is about to commit what it has applied, which must be durable in the server's log (P1).
      */
+    @Override
     public void onTransaction(NodeId id) {
         ServerView view = runningView(id, "commits a transaction");
         if (view.applied > view.store().snapshotIndex()
@@ -409,16 +422,19 @@ public final class SafetyOracle {
     }
 
     /** Checks a lease read at this index, after the node has read the state machine and found its lease still valid. */
+    @Override
     public void onLeaseRead(NodeId id, long index) {
         reads.onLeaseRead(runningView(id, "serves a read"), index);
     }
 
     /** The server's clock has this value, but its core is about to step an earlier time: the thread has paused. */
+    @Override
     public void onPausedInCycle(NodeId id, long nowNanos) {
         view(id).cyclePauseEndNanos = OptionalLong.of(nowNanos);
     }
 
     /** A lease read returned or threw at this time of the server's own clock: the lease must not have expired (R3). */
+    @Override
     public void onLeaseUsed(NodeId id, long nowNanos) {
         long overdue = nowNanos - view(id).leaseUntilNanos;
         if (overdue >= 0) {
@@ -432,6 +448,7 @@ public final class SafetyOracle {
     }
 
     /** Checks an applied command or session entry. Entries without a result, such as no-ops, are not reported. */
+    @Override
     public void onApplied(NodeId id, EntryRun run, long index, byte[] result) {
         ServerView view = runningView(id, "applies something");
         if (index > view.commitIndex || index > committedLog.size()) {
@@ -456,6 +473,7 @@ public final class SafetyOracle {
     }
 
     /** Checks that the state on which a message depends is on the sender's disk (D3). */
+    @Override
     public void onSent(Message message) {
         ServerView view = runningView(message.from(), "sends something");
         message.dispatch(new MessageChecks(view, view(message.to()), committedLog));
@@ -475,6 +493,7 @@ public final class SafetyOracle {
      * Compares all servers with each other. This finds only the lasting effects of violations that the per-event checks
      * missed, so it may be called at any interval.
      */
+    @Override
     public void fullCheck() {
         fullCheck.check();
     }

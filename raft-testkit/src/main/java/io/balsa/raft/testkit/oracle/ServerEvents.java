@@ -1,0 +1,55 @@
+package io.balsa.raft.testkit.oracle;
+
+import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.core.Input;
+import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.core.Ready;
+import io.balsa.raft.message.Message;
+import io.balsa.raft.storage.EntryRun;
+import io.balsa.raft.storage.LogPosition;
+import io.balsa.raft.storage.SnapshotInfo;
+import io.balsa.raft.storage.StoredState;
+import java.util.List;
+
+/** Receives what the servers of a run do. {@link SafetyOracle} checks these events, and describes each. */
+public interface ServerEvents {
+
+    void onStart(NodeId id, StoredState stored, List<EntryRun> entries);
+
+    void onCorrupted(NodeId id);
+
+    void onStep(NodeId id, RaftCore core, Input input);
+
+    void onReady(NodeId id, RaftCore core, Ready ready);
+
+    void onDurable(NodeId id, long number);
+
+    void onSent(Message message);
+
+    void onSnapshotTaken(NodeId id, SnapshotInfo snapshot);
+
+    void onSnapshotReceived(NodeId id, SnapshotInfo snapshot);
+
+    /** The run asks this before it destroys more data. */
+    boolean isUnderRepair(NodeId id);
+
+    default void onCrash(NodeId id) {}
+
+    default void onCaptured(NodeId id) {}
+
+    default void onRestored(NodeId id, SnapshotInfo snapshot) {}
+
+    default void onResumed(NodeId id, LogPosition last) {}
+
+    default void onTransaction(NodeId id) {}
+
+    default void onApplied(NodeId id, EntryRun run, long index, byte[] result) {}
+
+    default void onLeaseRead(NodeId id, long index) {}
+
+    default void onLeaseUsed(NodeId id, long nowNanos) {}
+
+    default void onPausedInCycle(NodeId id, long nowNanos) {}
+
+    default void fullCheck() {}
+}
