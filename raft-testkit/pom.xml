@@ -63,6 +63,13 @@
       <artifactId>org.jacoco.core</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <!-- TLC, which checks the specification and recorded runs. -->
+      <groupId>de.hhu.stups</groupId>
+      <artifactId>tlatools</artifactId>
+      <version>1.1.0</version>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
