@@ -3,6 +3,7 @@ package io.balsa.raft.testkit.world;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.NodeIdentity;
+import io.balsa.raft.message.Heartbeat;
 import io.balsa.raft.message.LevelProbe;
 import io.balsa.raft.message.Message;
 import io.balsa.raft.message.MessageCodec;
@@ -80,6 +81,7 @@ public final class SimulatedNetwork {
     private final boolean inOrder;
     private boolean faultFree;
     private long highestDelayedTerm;
+    private long lastDelayedHeartbeatNanos;
 
     public SimulatedNetwork(World world, Fates fates, NetworkProfile networkProfile, int servers, Watcher watcher) {
         this.world = world;
@@ -180,6 +182,11 @@ public final class SimulatedNetwork {
      */
     public long highestDelayedTerm() {
         return highestDelayedTerm;
+    }
+
+    /** When the latest heartbeat arrived that was sent before the faults ended and delivered afterwards; 0 if none has. */
+    public long lastDelayedHeartbeatNanos() {
+        return lastDelayedHeartbeatNanos;
     }
 
     /** Whether the network's faults have ended. */
@@ -334,6 +341,9 @@ public final class SimulatedNetwork {
             if (sequence <= lastSentUnderFaults[link]
                     && !(message instanceof PreVote || message instanceof RequestVote)) {
                 highestDelayedTerm = Math.max(highestDelayedTerm, message.term());
+                if (message instanceof Heartbeat) {
+                    lastDelayedHeartbeatNanos = world.nowNanos();
+                }
             }
             watcher.onDelivered(message, link, sequence);
             transport.receive(message.from(), advertised, 0, payload);
