@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.balsa.raft.NodeStoppedException;
+import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.remote.http.JdkExchange;
@@ -59,7 +60,12 @@ class WatchTest {
 
     @BeforeEach
     void start() {
+        start(RaftConfig.builder().build());
+    }
+
+    private void start(RaftConfig config) {
         node = own(RaftNode.builder()
+                .config(config)
                 .cluster(Account.CLUSTER)
                 .id(1)
                 .member(1, "one")
@@ -183,6 +189,21 @@ class WatchTest {
         client.group(0).awaitChange(TOTAL, total(0), Duration.ofMillis(200)).get();
 
         assertThat(client.typed(Account.PROTOCOL).propose(5L).get()).isEqualTo(5);
+
+        assertThat(watch.get()).isEqualTo(total(5));
+    }
+
+    @Test
+    void aWatchPollsWhileTheNodeHasNoSlotForIt() throws Exception {
+        node.close();
+        start(RaftConfig.builder().maxPendingReads(16).build());
+        for (int i = 0; i < 8; i++) {
+            var unused = node.awaitChange(zeros(1), new byte[1], LONG);
+        }
+        assertThatThrownBy(node.awaitChange(TOTAL, total(0), LONG)::get).hasMessageContaining("watches");
+        var watch = client(endpoint()).group(0).awaitChange(TOTAL, total(0), LONG);
+
+        deposit(5);
 
         assertThat(watch.get()).isEqualTo(total(5));
     }

@@ -39,6 +39,12 @@ class CoordinationSimulationTest {
         assertEverythingWasReached(4);
     }
 
+    @Test
+    @Tag("long")
+    void aWaiterLearnsOfItsLockWhileOtherWatchesTakeEverySlot() {
+        simulation.seeds(2612270832L, 1).run().assertPassed();
+    }
+
     /** The mutants name this test, which stops at the first seed that fails. */
     @Test
     @Tag("soak")

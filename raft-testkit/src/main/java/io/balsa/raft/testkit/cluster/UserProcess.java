@@ -15,6 +15,7 @@ import io.balsa.raft.testkit.workload.Ledger;
 import io.balsa.raft.testkit.world.ServerClock;
 import io.balsa.raft.testkit.world.World;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -144,8 +145,22 @@ final class UserProcess implements ClientProcess {
         long waitNanos = UserClients.nanosOf(maxWait);
         long endNanos = world.nowNanos() + waitNanos;
         Function<RaftNode, CompletableFuture<byte[]>> call = node -> node.awaitChange(
-                query.clone(), known.clone(), Duration.ofNanos(Math.max(0, endNanos - world.nowNanos())));
+                        query.clone(), known.clone(), Duration.ofNanos(Math.max(0, endNanos - world.nowNanos())))
+                .exceptionallyCompose(failure -> pollIfFull(node, query, known, endNanos, failure));
         return new Request<>(call, /* changesState= */ false).start(waitNanos + TIMEOUT_NANOS);
+    }
+
+    /** Like a remote client, polls a node that has no slot for the watch. If there is no change yet, the refusal causes a retry. */
+    private CompletableFuture<byte[]> pollIfFull(
+            RaftNode node, byte[] query, byte[] known, long endNanos, Throwable failure) {
+        if (Ledger.raftException(failure).orElse(null) instanceof ProposalRefusedException refusal
+                && refusal.reason() == Reason.OVERLOADED) {
+            return node.query(ReadPolicy.LINEARIZABLE, query.clone())
+                    .thenCompose(answer -> Arrays.equals(answer, known) && world.nowNanos() < endNanos
+                            ? CompletableFuture.failedFuture(failure)
+                            : CompletableFuture.completedFuture(answer));
+        }
+        return CompletableFuture.failedFuture(failure);
     }
 
     /** Carries a request or a reply, unless it is lost. */
