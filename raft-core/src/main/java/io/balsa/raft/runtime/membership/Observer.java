@@ -65,7 +65,7 @@ public final class Observer {
             boolean stable = false;
             if (responds && follower.matchIndex() >= goalIndex && !diverged.contains(follower.id())) {
                 stable = nowNanos - currentSinceNanos.computeIfAbsent(follower.id(), id -> nowNanos)
-                        >= (demoted.contains(follower.id()) ? 2 : 1) * STABLE_TIMEOUTS * timeoutNanos;
+                        >= (demoted.contains(follower.id()) ? 2L : 1L) * STABLE_TIMEOUTS * timeoutNanos;
             } else {
                 currentSinceNanos.remove(follower.id());
             }
