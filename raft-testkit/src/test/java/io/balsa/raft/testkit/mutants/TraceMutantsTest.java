@@ -21,9 +21,10 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("soak")
 class TraceMutantsTest {
 
-    private static final String NUMBERS = "01a,01b,02,03b,03d,04a,11,16,21,22a,24,27,34,37d,39,44a,44b,61a,82,83h,93";
+    private static final String NUMBERS =
+            "01a,01b,02,03b,03d,04a,11,16,17,21,22a,24,27,34,37d,39,44a,44b,61a,82,83h,93";
     private static final int SEEDS_PER_ROUND = 3;
-    private static final int ROUNDS = 4;
+    private static final int ROUNDS = 14;
 
     private final Map<String, String> rejections = new TreeMap<>();
     private final Set<Long> rejectedSeeds = new TreeSet<>();
