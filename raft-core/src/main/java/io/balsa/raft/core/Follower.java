@@ -136,6 +136,10 @@ final class Follower extends Role {
         assert request.term() == core.currentTerm() : "the core must adopt the request's term first";
         follow(request.from());
 
+        if (log.isFromDeposedLeader(request)) {
+            return;
+        }
+
         // The disk is too far behind, or full. The leader will resend the entries.
         if (log.isDiskFarBehind() || (core.disk().isFull() && log.wouldAppendCommands(request.runs()))) {
             return;

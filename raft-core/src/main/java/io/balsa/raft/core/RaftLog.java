@@ -2,11 +2,13 @@ package io.balsa.raft.core;
 
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.message.AppendEntries;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.SnapshotInfo;
 import io.balsa.raft.storage.StoredState;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -20,6 +22,7 @@ final class RaftLog {
     private final RecentEntries recent;
     private final MembershipHistory memberships;
     private final PendingValues writes = new PendingValues(); // the last index written, by Ready number
+    private final long recoveredCommitIndex; // of the snapshot from which the server started
     private List<EntryRun> unwritten = List.of();
     private Optional<SnapshotInfo> snapshot;
     private long restorableIndex; // the index of the latest snapshot taken or installed here
@@ -41,6 +44,7 @@ final class RaftLog {
         repairTarget = stored.promised();
         // "commitIndex … initialized to 0" (figure 3.1), but entries covered by a snapshot are known to be committed.
         commitIndex = snapshot.map(SnapshotInfo::index).orElse(0L);
+        recoveredCommitIndex = commitIndex;
         restorableIndex = commitIndex;
         deliveredIndex = commitIndex;
         endRepairIfCaughtUp();
@@ -256,22 +260,43 @@ final class RaftLog {
      * both ends of each run. Compacted entries cannot be checked.
      */
     void compareWithCommitted(LogPosition previous, List<EntryRun> runs) {
-        compareWithCommitted(previous);
+        firstConflict(previous, runs).ifPresent(this::compareWithCommitted);
+    }
+
+    private Optional<LogPosition> firstConflict(LogPosition previous, List<EntryRun> runs) {
+        List<LogPosition> ends = new ArrayList<>(List.of(previous));
         for (EntryRun run : runs) {
             long first = Math.max(run.firstIndex(), baseIndex());
             long last = Math.min(run.lastIndex(), commitIndex);
             if (first <= last) {
-                compareWithCommitted(new LogPosition(first, run.term()));
-                compareWithCommitted(new LogPosition(last, run.term()));
+                ends.add(new LogPosition(first, run.term()));
+                ends.add(new LogPosition(last, run.term()));
             }
         }
+        return ends.stream().filter(this::conflictsWithCommitted).findFirst();
+    }
+
+    private boolean conflictsWithCommitted(LogPosition sent) {
+        return sent.index() <= commitIndex && covers(sent.index()) && termAt(sent.index()) != sent.term();
+    }
+
+    /**
+     * Whether the request contradicts the recovered snapshot in a way that a deposed leader can. A snapshot can become
+     * durable before the term in which its last entry was committed. After a crash the server may therefore follow a
+     * leader of an earlier term, which lacks that entry (figure 3.7) and can never commit as far.
+     */
+    boolean isFromDeposedLeader(AppendEntries request) {
+        return commitIndex == recoveredCommitIndex
+                && request.previous().index() < commitIndex
+                && request.leaderCommit() < commitIndex
+                && request.term() > termAt(commitIndex)
+                && firstConflict(request.previous(), request.runs()).isPresent();
     }
 
     /** Checks one position against the committed log. */
     void compareWithCommitted(LogPosition sent) {
-        long index = sent.index();
-        if (index <= commitIndex && covers(index) && termAt(index) != sent.term()) {
-            throw new SafetyViolation("entry " + positionAt(index) + " is committed, and a leader has " + sent);
+        if (conflictsWithCommitted(sent)) {
+            throw new SafetyViolation("entry " + positionAt(sent.index()) + " is committed, and a leader has " + sent);
         }
     }
 

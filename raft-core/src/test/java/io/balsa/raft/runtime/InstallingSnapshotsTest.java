@@ -44,6 +44,8 @@ import java.util.zip.CRC32C;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @DisplayName("A leader's snapshot")
 class InstallingSnapshotsTest {
@@ -107,6 +109,43 @@ class InstallingSnapshotsTest {
 
     private void install() {
         node.receive(piece(0, content.length));
+    }
+
+    /** The leader of term 5 has committed entry 100 of term 3, which the leader of term 4 lacks (figure 3.7). */
+    private void restartWithTheSnapshotButWithoutItsTerm() {
+        node.agents.block("log");
+        node.agents.makeSlowToStop("log");
+        node.receive(piece(5, TWO, 0, content.length));
+        node.close();
+        store.close();
+        node = started();
+        assertThat(node.status().commitIndex()).isEqualTo(100);
+        assertThat(node.status().term()).isEqualTo(3);
+    }
+
+    @Test
+    void thatOutlivesItsTermIsNotContradictedByADeposedLeader() {
+        restartWithTheSnapshotButWithoutItsTerm();
+
+        node.receive(append(4, THREE, at(99, 2), 99, "never committed"));
+        node.receive(append(5, TWO, at(100, 3), 101, "next"));
+
+        assertThat(node.transport.takeSent())
+                .filteredOn(AppendEntriesAccepted.class::isInstance)
+                .extracting(Message::to)
+                .containsExactly(TWO);
+        assertThat(node.recorder.applied).endsWith("101:next");
+    }
+
+    @ParameterizedTest(name = "a leader of term {0} with commit index {1}")
+    @CsvSource({"4, 100", "3, 99"})
+    void stopsTheNodeIfALeaderThatMustHaveItsLastEntryHasAnother(long term, long commit) {
+        restartWithTheSnapshotButWithoutItsTerm();
+        EntryRun other = EntryRun.of(100, 2, EntryKind.COMMAND, List.of(SteppedNode.bytes("other")));
+
+        node.receive(new AppendEntries(term, THREE, ONE, at(99, 2), List.of(other), commit));
+
+        assertThat(node.node.health().problems()).asString().contains("is committed, and a leader has");
     }
 
     @Test
