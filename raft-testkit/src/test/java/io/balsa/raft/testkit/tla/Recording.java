@@ -1,6 +1,7 @@
 package io.balsa.raft.testkit.tla;
 
 import io.balsa.raft.testkit.cluster.ClusterRun;
+import io.balsa.raft.testkit.plan.Fault;
 import io.balsa.raft.testkit.plan.Plan;
 import io.balsa.raft.testkit.plan.RunTiming;
 import io.balsa.raft.testkit.plan.Trait;
@@ -16,6 +17,12 @@ public final class Recording implements LongFunction<String> {
 
     /** Most steps replicate commands, so slower clients leave more of TLC's time for the faults. */
     private static final int CLIENT_SLOWDOWN = 4;
+
+    /** One seed in this many has only corruption, because a repair of unknown extent rarely ends under one leader otherwise. */
+    private static final int REPAIR_SEEDS = 10;
+
+    /** In a shorter log, corruption is more likely to hit the last entries, which hides how many were lost. */
+    private static final int REPAIR_SLOWDOWN = 64;
 
     @Override
     public String apply(long seed) {
@@ -37,12 +44,14 @@ public final class Recording implements LongFunction<String> {
         Set<Trait> traits = new TreeSet<>(plan.traits());
         traits.removeAll(Set.of(Trait.TIMED, Trait.DURABLE, Trait.WATCHES));
         RunTiming timing = plan.timing();
+        boolean repairs = seed % REPAIR_SEEDS == 0;
         return plan.withTraits(traits)
+                .with(repairs ? Set.of(Fault.BIT_ROT) : plan.faults())
                 .with(new RunTiming(
                         timing.chaosNanos(),
                         timing.faultIntervalNanos(),
                         timing.clients(),
-                        timing.clientPauseNanos() * CLIENT_SLOWDOWN,
+                        timing.clientPauseNanos() * (repairs ? REPAIR_SLOWDOWN : CLIENT_SLOWDOWN),
                         timing.sessionPercent(),
                         /* quietTail= */ false,
                         /* checksStability= */ false));
