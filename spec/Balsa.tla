@@ -106,7 +106,10 @@ Write(i, n) ==
     /\ queue' = [queue EXCEPT ![i] = Append(@, [disk |-> Stored(n), asks |-> n.role = "candidate", acks |-> n.matched])]
     /\ UNCHANGED <<disk, snapshot, sent>>
 
-WithVote(messages, i, d) == IF d.vote = None THEN messages ELSE [messages EXCEPT ![d.term].votes = @ \cup {<<Self(i), d.vote>>}]
+\* A vote is <<sender, candidate, the sender's last position>>, and may be repeated. With a later position that adds nothing.
+WithVote(messages, i, d) ==
+    IF d.vote = None \/ \E v \in messages[d.term].votes : v[1] = Self(i) /\ v[2] = d.vote /\ AsUpToDate(Last(d.log), v[3]) THEN messages
+    ELSE [messages EXCEPT ![d.term].votes = @ \cup {<<Self(i), d.vote, Last(d.log)>>}]
 
 \* Vote requests, votes and acks leave only after the sync. A candidate's own vote is no exception.
 Sync(i) ==
@@ -120,7 +123,7 @@ Sync(i) ==
     /\ UNCHANGED <<node, snapshot, led, committed>>
 
 -----------------------------------------------------------------------------
-(* Elections. A request is <<candidate, its last position>>, and a grant is <<sender, candidate>>. *)
+(* Elections. A request is <<candidate, its last position>>, and a grant begins with <<sender, candidate>>. *)
 
 InTerm(n, t) == [n EXCEPT !.term = t, !.vote = None, !.role = "follower", !.matched = 0]
 Supporters(grants, i) == {g[1] : g \in {g \in grants : g[2] = i}}
@@ -132,7 +135,7 @@ MayCampaign(i) ==
         since == MembershipIndex(n.log, Len(n.log))
     IN  /\ n.role # "leader" /\ n.target = Nothing /\ n.term < MaxTerm
         /\ IF i \in Ids(All(Membership(n))) THEN \E v \in All(Membership(n)) : CountsAs(Self(i), v)
-           ELSE since > n.commit /\ i \in Ids(All(MembershipAt(n.log, since - 1)))
+           ELSE since > n.commit /\ \E former \in All(MembershipAt(n.log, since - 1)) : CountsAs(Self(i), former)
 
 AdoptTerm(i, t) == t > node[i].term /\ Write(i, InTerm(node[i], t))
 
@@ -157,10 +160,11 @@ Vote(i, request) ==
         /\ n.vote = None /\ Supports(n, request)
         /\ Write(i, [n EXCEPT !.vote = request[1]])
 
-\* A new leader appends a no-op.
+\* A vote from a more up-to-date log was meant for a store that the candidate has lost. A new leader appends a no-op.
 Win(i) ==
     LET n == node[i]
-    IN  /\ n.role = "candidate" /\ IsQuorum(Supporters(sent[n.term].votes, i), Membership(n))
+        votes == {v \in sent[n.term].votes : AsUpToDate(Last(n.log), v[3])}
+    IN  /\ n.role = "candidate" /\ IsQuorum(Supporters(votes, i), Membership(n))
         /\ Write(i, [n EXCEPT !.role = "leader", !.log = Append(@, Command(n))])
 
 -----------------------------------------------------------------------------
@@ -287,14 +291,15 @@ Next == \E i \in Server :
 
 Spec == Init /\ [][Next]_vars
 
-\* The properties assume this of every Wipe(i): all other servers have stored the store ids, and keep them.
+HasStoreIds(log, k) == \A v \in All(MembershipAt(log, k)) : v[2] # None
+
+\* The properties assume this of every Wipe(i): all other servers have stored the store ids, including i's, and keep them.
 StoreIdsAreKnown(i) ==
     \A j \in Server \ {i} : \E k \in 1..Len(committed) :
-        Has(disk[j].log, committed, k) /\ \A v \in All(MembershipAt(committed, k)) : v[2] # None
+        Has(disk[j].log, committed, k) /\ HasStoreIds(committed, k) /\ i \in Ids(All(MembershipAt(committed, k)))
 
-\* They also assume this of every Campaign(i). A vote does not name the candidate's store, so a wiped server would count one that is
-\* still on its way to the lost store.
-NoVoteIsInFlight(i) == \A request \in sent[node[i].term + 1].voteRequests : request[1] # i
+\* They also assume this of every Campaign(i): no vote from before the store ids is still on its way to a lost store.
+NoEarlyVoteIsInFlight(i) == \A v \in sent[node[i].term + 1].votes : v[2] = i => HasStoreIds(led[v[3][1]].log, v[3][2])
 
 ElectionSafety == \A t \in 0..MaxTerm : Cardinality(led[t].leaders) <= 1
 

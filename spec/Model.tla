@@ -38,7 +38,7 @@ Step(i) ==
     LET n == node[i]
         leader == led[n.term]
     IN  \/ Sync(i) \/ Win(i)
-        \/ i \in Candidates /\ n.term < MaxTerm /\ NoVoteIsInFlight(i) /\
+        \/ i \in Candidates /\ n.term < MaxTerm /\ NoEarlyVoteIsInFlight(i) /\
             IF "prevote" \in Features THEN RequestPreVote(i) \/ WinPreVote(i) ELSE Campaign(i)
         \/ \E t \in 0..MaxTerm :
             \/ t > n.term /\ ~(InRole("candidate", t) = {} /\ led[t].leaders = {}) /\ AdoptTerm(i, t)

@@ -34,7 +34,7 @@ Take(name, i, s) ==
       [] name = "Campaign" -> Campaign(i)
       [] name = "sendsVoteRequest" -> Holds(<<i, s[4]>> \in sent[s[3]].voteRequests)
       [] name = "Vote" -> Vote(i, s[3])
-      [] name = "sendsVote" -> Holds(<<<<i, s[4]>>, s[5]>> \in sent[s[3]].votes)
+      [] name = "sendsVote" -> Holds(<<i, s[4]>> \in Supporters(sent[s[3]].votes, s[5]))
       [] name = "Win" -> Win(i)
       \* The core may have served these reads before or after the change.
       [] name = "Reconfigure" -> Reconfigure(i, s[3]) /\ (\A read \in s[4] : Serves(i, read) \/ Serves(i, read)') = TRUE

@@ -179,9 +179,18 @@ final class Candidacy {
                 && !core.disk().isSlow(core.nowNanos());
     }
 
-    /** Whether this server's disk was wiped, as shown by a different store id in the membership (ADR 25). */
+    /**
+     * Whether this server's disk was wiped, as shown by a different store id in the membership (ADR 25). Its demotion
+     * records the new store, but the right to campaign until that is committed belonged to the lost one.
+     */
     private boolean hasLostStore() {
-        long recordedStore = log.membership().storeOf(core.self());
+        return hasOtherStoreIn(log.membership())
+                || (!log.membership().isVoter(core.self())
+                        && hasOtherStoreIn(committedMembership().membership()));
+    }
+
+    private boolean hasOtherStoreIn(Membership membership) {
+        long recordedStore = membership.storeOf(core.self());
         return recordedStore != 0 && core.storeId() != 0 && recordedStore != core.storeId();
     }
 

@@ -51,6 +51,7 @@ final class SteppedCluster implements AutoCloseable {
     private static final int FOR_EVER = 10_000;
 
     final List<Message> sent = new ArrayList<>();
+    final List<Frame> lost = new ArrayList<>();
     Predicate<Message> loses = message -> false;
     final Map<Long, CommandValidator> validators = new TreeMap<>();
     private final RaftConfig config;
@@ -114,7 +115,9 @@ final class SteppedCluster implements AutoCloseable {
                 sent.add(message);
             }
             frames.put(message.from(), frame);
-            if (!loses.test(message) && (peers.contains(to) || senders.contains(to))) {
+            if (loses.test(message)) {
+                lost.add(frame);
+            } else if (peers.contains(to) || senders.contains(to)) {
                 network.add(frame);
             }
         }

@@ -31,6 +31,7 @@ import io.balsa.raft.core.Input;
 import io.balsa.raft.core.Notice;
 import io.balsa.raft.core.Setup;
 import io.balsa.raft.core.TestServer;
+import io.balsa.raft.message.AppendEntries;
 import io.balsa.raft.message.AppendEntriesAccepted;
 import io.balsa.raft.message.Heartbeat;
 import io.balsa.raft.message.HeartbeatReply;
@@ -39,6 +40,7 @@ import io.balsa.raft.message.PreVoteReply;
 import io.balsa.raft.message.RequestVote;
 import io.balsa.raft.message.RequestVoteReply;
 import io.balsa.raft.storage.LogPosition;
+import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -216,6 +218,35 @@ class WipedVoterTest {
 
         assertThat(server.takeSent()).isEmpty();
         assertThat(server.core().role()).isEqualTo(RaftRole.FOLLOWER);
+    }
+
+    /** Its lost store may have won the next term already, and the voters would repeat their votes. */
+    @Test
+    @DisplayName("does not campaign while its demotion is uncommitted")
+    void doesNotCampaignDuringItsDemotion() {
+        TestServer leader = leader();
+        Membership before = leader.core().membership();
+        replyWithStore(leader, 3, NEW_STORE);
+        advanceOneHeartbeat(leader);
+        Membership demoted = leader.core().membership();
+        assertThat(demoted.isVoter(THREE)).isFalse();
+        TestServer server = Setup.cluster(3).server(3);
+        server.durable().storeId(NEW_STORE);
+        server.restartWithSeed(1);
+        server.receive(new AppendEntries(
+                1,
+                ONE,
+                THREE,
+                LogPosition.ZERO,
+                List.of(membershipEntry(1, 1, before), membershipEntry(2, 1, demoted)),
+                1));
+        server.sync();
+        server.takeSent();
+
+        server.advanceDeadlines(10);
+
+        assertThat(server.takeSent()).isEmpty();
+        assertThat(server.core().role()).isEqualTo(RaftRole.LEARNER);
     }
 
     @Test

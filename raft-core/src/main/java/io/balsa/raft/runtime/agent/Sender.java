@@ -1,6 +1,5 @@
 package io.balsa.raft.runtime.agent;
 
-import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.message.AppendEntries;
 import io.balsa.raft.message.AppendEntriesAccepted;
 import io.balsa.raft.message.AppendEntriesRejected;
@@ -21,14 +20,14 @@ import java.util.List;
 import java.util.function.Function;
 
 /** Encodes messages as frames and sends each in its lane. Thread-safe. */
-public record Sender(Transport transport, Probe probe, Function<NodeId, byte[]> stamps) {
+public record Sender(Transport transport, Probe probe, Function<Message, byte[]> stamps) {
 
     /** The group of a standalone node. A host substitutes the real id. */
     public static final int GROUP = 0;
 
     public void send(Message message) {
         probe.onSend(message);
-        List<ByteBuffer> parts = MessageCodec.encode(stamps.apply(message.to()), message);
+        List<ByteBuffer> parts = MessageCodec.encode(stamps.apply(message), message);
         transport.send(message.to(), new Frame(GROUP, laneOf(message), parts));
         probe.onSent(message);
     }

@@ -15,12 +15,15 @@ import io.balsa.raft.message.Message;
 import io.balsa.raft.message.MessageCodec;
 import io.balsa.raft.message.PreVote;
 import io.balsa.raft.message.PreVoteReply;
+import io.balsa.raft.message.RequestVote;
+import io.balsa.raft.message.RequestVoteReply;
 import io.balsa.raft.runtime.agent.Clock;
 import io.balsa.raft.runtime.agent.NodeLog;
 import io.balsa.raft.runtime.agent.NodeParts;
 import io.balsa.raft.runtime.agent.Sender;
 import io.balsa.raft.runtime.state.GroupState;
 import io.balsa.raft.runtime.state.ReplicatedState;
+import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.transport.Frame;
 import io.balsa.raft.transport.Lane;
 import io.balsa.raft.transport.Transport;
@@ -34,8 +37,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stamps outgoing frames, and keeps messages of other histories and unsupported levels from the core. Runs on the consensus thread;
- * any thread may call {@link #stampFor} and {@link #problems}.
+ * Stamps outgoing frames, and keeps messages of other histories, unsupported levels and lost stores from the core. Runs on the
+ * consensus thread; any thread may call {@link #stampFor} and {@link #problems}.
  */
 public final class HistoryGate {
 
@@ -102,6 +105,7 @@ public final class HistoryGate {
     private volatile View view;
     private volatile @Nullable Encoded encoded;
     private volatile Optional<String> historyId; // of the view; an endpoint asks for it with every command
+    private volatile LogPosition lastWhenAsked = LogPosition.ZERO; // the end of the log at the latest RequestVote
     private long steadyHistory; // this and the next, as of the last call of isSteady
     private long steadyLevels;
     private Supplier<Readiness> readiness = () -> Readiness.READY;
@@ -153,8 +157,19 @@ public final class HistoryGate {
     }
 
     /** The stamp to put ahead of a message; empty if the peer may be unable to decode it. The caller must not change it. */
-    public byte[] stampFor(NodeId peer) {
+    public byte[] stampFor(Message message) {
         View now = view;
+        byte[] stamp = sharedStamp(now, message.to());
+        return isVote(message) && stamp.length > 0
+                ? stamp(now, message.to()).forVote(lastWhenAsked).encode().array()
+                : stamp;
+    }
+
+    private static boolean isVote(Message message) {
+        return message instanceof RequestVoteReply reply && reply.granted();
+    }
+
+    private byte[] sharedStamp(View now, NodeId peer) {
         if (now.alwaysStamp) {
             return encodedStamp(now, peer);
         }
@@ -254,7 +269,21 @@ public final class HistoryGate {
         if (message instanceof AppendEntriesAccepted) {
             link.finding = null;
         }
-        return !HistoryRules.isFromLeader(message) || follows(link, peer, message.from());
+        return HistoryRules.isFromLeader(message)
+                ? follows(link, peer, message.from())
+                : admitsToElection(peer, message);
+    }
+
+    /** A voter supports no log that is behind its own, so such a vote was meant for a store that this node has lost (ADR 25). */
+    private boolean admitsToElection(Stamp peer, Message message) {
+        if (message instanceof RequestVote) {
+            lastWhenAsked = lastPosition();
+        }
+        return !isVote(message) || lastPosition().isAtLeastAsUpToDateAs(peer.voterLast());
+    }
+
+    private LogPosition lastPosition() {
+        return new LogPosition(core.lastIndex(), core.termAt(core.lastIndex()));
     }
 
     private void learn(Link link, Stamp peer, Message message) {

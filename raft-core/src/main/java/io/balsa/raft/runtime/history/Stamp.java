@@ -7,6 +7,7 @@ import io.balsa.raft.message.MalformedMessageException;
 import io.balsa.raft.message.MessageCodec;
 import io.balsa.raft.runtime.state.GroupState;
 import io.balsa.raft.runtime.state.History;
+import io.balsa.raft.storage.LogPosition;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -19,7 +20,8 @@ import java.util.List;
  * @param levels the levels that the sender knows to be committed
  * @param storeId the sender's store
  * @param enrolledStore the receiver's store according to {@link GroupState#enrolled}; 0 if it is not listed
- * @param readiness whether the sender could lead; a last byte that is left out if it is ready
+ * @param readiness whether the sender could lead; left out if it is ready and nothing follows
+ * @param voterLast with a vote, the end of the sender's log; otherwise zero, and left out
  */
 public record Stamp(
         History history,
@@ -28,10 +30,14 @@ public record Stamp(
         SupportedLevels supported,
         long storeId,
         long enrolledStore,
-        Readiness readiness) {
+        Readiness readiness,
+        LogPosition voterLast) {
 
     /** The size of the fields from the levels to the enrolled store. */
     private static final int TAIL_BYTES = 5 * Integer.BYTES + 2 * Long.BYTES;
+
+    /** With the longest history, a stamp has no room for a 64-bit term. A higher term is sent as the highest that fits. */
+    private static final int POSITION_BYTES = Long.BYTES + Integer.BYTES;
 
     /** By their code on the wire. */
     private static final List<Readiness> READINESS =
@@ -40,6 +46,22 @@ public record Stamp(
     /** Stands for the sender of a frame without a stamp. */
     static final Stamp ABSENT =
             new Stamp(History.NONE, false, Levels.BASELINE, SupportedLevels.BASELINE, 0, 0, Readiness.READY);
+
+    /** The stamp of a message that is not a vote. */
+    public Stamp(
+            History history,
+            boolean established,
+            Levels levels,
+            SupportedLevels supported,
+            long storeId,
+            long enrolledStore,
+            Readiness readiness) {
+        this(history, established, levels, supported, storeId, enrolledStore, readiness, LogPosition.ZERO);
+    }
+
+    Stamp forVote(LogPosition last) {
+        return new Stamp(history, established, levels, supported, storeId, enrolledStore, readiness, last);
+    }
 
     @SuppressWarnings("ReferenceEquality") // a real stamp may have the same fields
     boolean isAbsent() {
@@ -51,15 +73,22 @@ public record Stamp(
     }
 
     public ByteBuffer encode() {
-        boolean ready = readiness == Readiness.READY;
-        int length = history.sizeBytes() + 1 + TAIL_BYTES + (ready ? 0 : 1);
+        boolean hasPosition = !voterLast.equals(LogPosition.ZERO);
+        boolean hasReadiness = hasPosition || readiness != Readiness.READY;
+        int length = history.sizeBytes() + 1 + TAIL_BYTES + (hasReadiness ? 1 : 0) + (hasPosition ? POSITION_BYTES : 0);
         ByteBuffer out =
                 ByteBuffer.allocate(2 + length).put(MessageCodec.STAMPED).put((byte) length);
         history.writeTo(out);
         out.put((byte) (established ? 1 : 0)).putInt(levels.library()).putInt(levels.application());
         out.putInt(supported.maxLibrary()).putInt(supported.minApplication()).putInt(supported.maxApplication());
         out.putLong(storeId).putLong(enrolledStore);
-        return (ready ? out : out.put((byte) READINESS.indexOf(readiness))).flip();
+        if (hasReadiness) {
+            out.put((byte) READINESS.indexOf(readiness));
+        }
+        if (hasPosition) {
+            out.putLong(voterLast.index()).putInt((int) Math.min(voterLast.term(), Integer.MAX_VALUE));
+        }
+        return out.flip();
     }
 
     /**
@@ -81,7 +110,8 @@ public record Stamp(
                     new SupportedLevels(in.getInt(), in.getInt(), in.getInt()),
                     in.getLong(),
                     in.getLong(),
-                    readReadiness(in));
+                    readReadiness(in),
+                    in.remaining() < POSITION_BYTES ? LogPosition.ZERO : new LogPosition(in.getLong(), in.getInt()));
         } catch (BufferUnderflowException | IllegalArgumentException e) {
             throw new MalformedMessageException("invalid history stamp of " + size + " bytes", e);
         }

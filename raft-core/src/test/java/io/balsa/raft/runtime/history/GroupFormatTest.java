@@ -96,6 +96,32 @@ final class GroupFormatTest {
     }
 
     @Test
+    void theStampOfAVoteEndsWithTheVotersLastPosition() {
+        Stamp stamp = voteStamp(HISTORY, new LogPosition(9, 4));
+
+        assertThat(HexFormat.of().formatHex(stamp.encode().array()))
+                .startsWith("5354")
+                .endsWith("0b" + "00" + "0000000000000009" + "00000004");
+        assertThat(Stamp.of(stamp.encode())).isEqualTo(stamp);
+    }
+
+    @Test
+    void theStampOfAVoteHasRoomForTheLongestHistoryAndNeverOverstatesATerm() {
+        History history = HISTORY;
+        for (int fork = 0; fork < 20; fork++) {
+            history = history.forkAt(new LogPosition(9 + fork, 8), 7, new byte[] {1});
+        }
+
+        Stamp read = Stamp.of(voteStamp(history, new LogPosition(99, 1L << 40)).encode());
+
+        assertThat(read).isEqualTo(voteStamp(history, new LogPosition(99, Integer.MAX_VALUE)));
+    }
+
+    private static Stamp voteStamp(History history, LogPosition last) {
+        return new Stamp(history, true, new Levels(2, 3), new SupportedLevels(2, 1, 4), 10, 11, Readiness.READY, last);
+    }
+
+    @Test
     void aForkKeepsItsId() {
         assertThat(HISTORY.forkAt(new LogPosition(9, 8), 7, new byte[] {1})).hasToString("dc63deb48f81e8c1");
     }

@@ -26,9 +26,10 @@ class SpecificationTest {
                 "UNCHANGED <<disk, snapshot, sent>>",
                 "UNCHANGED <<disk, snapshot>> /\\ sent' = [sent EXCEPT ![n.term].acks = Raise(@, Self(i), n.matched)]"),
         LEADER_COUNTS_UNSYNCED_COPY("crashes", "IF IsDurable(i, k)", "IF TRUE"),
-        WIPED_VOTER_VOTES(
-                "wipes", "Supporters(sent[n.term].votes, i)", "Ids(Supporters(sent[n.term].votes, i)) \\X {1}"),
-        VOTE_FOR_A_LOST_STORE_ARRIVES("wipes", "request[1] # i", "TRUE"),
+        WIPED_VOTER_VOTES("wipes", "Supporters(votes, i)", "Ids(Supporters(votes, i)) \\X {1}"),
+        VOTE_FOR_A_LOST_STORE_COUNTS("wipes", "AsUpToDate(Last(n.log), v[3])", "TRUE"),
+        DEMOTED_STORE_CAMPAIGNS("wipes", "CountsAs(Self(i), former)", "former[1] = i"),
+        EARLY_VOTE_ARRIVES("bootstrap", "HasStoreIds(led[v[3][1]].log, v[3][2])", "TRUE"),
         VOTE_UNDER_REPAIR("repair", "n.target = Nothing /\\ AsUpToDate(request[2]", "AsUpToDate(request[2]"),
         OLD_VOTERS_IGNORED("joint", "IsMajority(senders, m.old)", "TRUE"),
         SNAPSHOT_DROPS_MATCHING_TAIL("snapshots", "Has(n.log, entries, Len(entries))", "entries = <<>>"),
