@@ -106,7 +106,7 @@ final class PolicyFindings {
             return found(
                     Finding.NO_QUORUM,
                     "servers " + wiped
-                            + " have lost their data, and do not know the current members. A server that did not answer"
+                            + " have lost data, and may not know the current members. A server that did not answer"
                             + " may have it: start the servers that joined later, add them to --cluster and run 'doctor' again."
                             + " If there is none, follow 'Quorum loss' in the operations guide");
         }
