@@ -111,7 +111,8 @@ public record ThreadScheduler(String prefix, IdleStrategy idleStrategy) implemen
                 long nanos = agent.nanosToDeadline();
                 parkedUntilNanos = nanos == Long.MAX_VALUE ? nanos : nowNanos + nanos;
                 turn.unlock();
-                if (parked) { // otherwise it was woken, and a lock inside the agent may have used up the permit
+                // A lock inside the agent may have used up the permit of a wake-up or a stop.
+                if (parked && !stopped) {
                     park(nanos);
                 }
                 parked = false; // before locking: no further wake-up is needed
