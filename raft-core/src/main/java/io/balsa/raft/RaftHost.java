@@ -232,7 +232,8 @@ public interface RaftHost extends AutoCloseable {
 
         /**
          * Adds a step that receives each replica and its group id just before the replica starts, including after a restart. Use it
-         * to add {@linkplain RaftNode#onLeadership leadership listeners}. It must not block; if it throws, the group is not opened.
+         * to add {@linkplain RaftNode#onLeadership leadership listeners}. It must not block; if it throws, the group is not opened
+         * and the replica is closed.
          */
         public Builder onOpen(ObjIntConsumer<RaftNode> hook) {
             openHooks.add(Objects.requireNonNull(hook, "hook"));
@@ -326,15 +327,27 @@ public interface RaftHost extends AutoCloseable {
                 List<ObjIntConsumer<RaftNode>> hooks) {
             return (group, initial, storage, transport, seams) -> {
                 RaftNode.Builder replica = RaftNode.builder();
-                setups.forEach(setup -> setup.configure(group, replica));
-                NodeRuntime node = replica.cluster(NodeIdentity.groupName(cluster, group))
-                        .id(id.value())
-                        .storage(storage)
-                        .transport(transport)
-                        .config(config)
-                        .buildHosted(initial, seams);
-                hooks.forEach(hook -> hook.accept(node, group));
-                return node;
+                NodeRuntime node = null;
+                try {
+                    setups.forEach(setup -> setup.configure(group, replica));
+                    node = replica.cluster(NodeIdentity.groupName(cluster, group))
+                            .id(id.value())
+                            .storage(storage)
+                            .transport(transport)
+                            .config(config)
+                            .buildHosted(initial, seams);
+                    for (ObjIntConsumer<RaftNode> hook : hooks) {
+                        hook.accept(node, group);
+                    }
+                    return node;
+                } catch (Throwable e) {
+                    if (node == null) {
+                        replica.closeUnusedLoggers(id);
+                    } else {
+                        node.close();
+                    }
+                    throw e;
+                }
             };
         }
     }

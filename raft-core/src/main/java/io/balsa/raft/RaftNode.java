@@ -346,6 +346,7 @@ public interface RaftNode extends AutoCloseable {
         private RaftConfig config = RaftConfig.defaults();
         private Executor callbackExecutor = Completer.DIRECT;
         private final List<EventLogger> eventLoggers = new ArrayList<>();
+        private int subscribedLoggers; // their emitter closes these
         private boolean metrics = true;
         private boolean joins;
         private Optional<NodeParts.SelfManaged> selfManaged = Optional.empty();
@@ -541,7 +542,9 @@ public interface RaftNode extends AutoCloseable {
             Membership founding = Membership.of(voters, learners);
             EventEmitter events = new EventEmitter(id);
             try {
-                eventLoggers.forEach(events::add);
+                for (subscribedLoggers = 0; subscribedLoggers < eventLoggers.size(); subscribedLoggers++) {
+                    events.add(eventLoggers.get(subscribedLoggers));
+                }
                 NodeParts parts = new NodeParts(
                         cluster,
                         id,
@@ -580,6 +583,13 @@ public interface RaftNode extends AutoCloseable {
             initial.members().forEach((member, details) -> (initial.isVoter(member) ? voters : learners).add(details));
             joins = id != null && !initial.contains(id);
             return build(self -> seams);
+        }
+
+        /** For a hosted replica that could not be built: the application does not get this builder back. */
+        void closeUnusedLoggers(NodeId self) {
+            eventLoggers.stream()
+                    .skip(subscribedLoggers)
+                    .forEach(logger -> NodeParts.closeQuietly(self, logger, logger));
         }
 
         private RaftConfig fitToTransport(List<String> problems, Transport transport) {

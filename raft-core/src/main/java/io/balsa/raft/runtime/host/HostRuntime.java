@@ -188,10 +188,7 @@ public final class HostRuntime implements RaftHost {
         late.addAll(shared.workers().stopSpares(deadline));
         shared.network().directory.close();
         closeQuietly(parts.transport());
-        for (HostedGroup group : groups.opened()) {
-            group.stopOwnThread(deadline - clock.nanoTime());
-            group.node.closeAfterListeners();
-        }
+        closeGroups(deadline);
         late.removeIf(agent -> agent.name().startsWith("apply"));
         if (!late.isEmpty()) {
             parts.log()
@@ -199,7 +196,20 @@ public final class HostRuntime implements RaftHost {
                             "leaves its storage open until these threads return: {}",
                             late.stream().map(Agent::name).toList());
         }
-        AbstractAgent.afterAll(late, () -> closeQuietly(parts.storage()));
+        AbstractAgent.afterAll(late, () -> {
+            if (late.contains(groups)) { // it may have opened a replica since
+                groups.opened().forEach(group -> group.halt(Optional.empty()));
+                closeGroups(clock.nanoTime() + parts.config().closeTimeout().toNanos());
+            }
+            closeQuietly(parts.storage());
+        });
+    }
+
+    private void closeGroups(long deadlineNanos) {
+        for (HostedGroup group : groups.opened()) {
+            group.stopOwnThread(deadlineNanos - shared.seams().clock().nanoTime());
+            group.node.closeAfterListeners();
+        }
     }
 
     private void closeQuietly(AutoCloseable part) {

@@ -8,18 +8,24 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.LeadershipListener;
+import io.balsa.raft.MembershipPolicy;
 import io.balsa.raft.RaftHealth;
 import io.balsa.raft.RaftHost;
 import io.balsa.raft.RaftNode;
+import io.balsa.raft.event.EventLevel;
+import io.balsa.raft.event.EventLogger;
+import io.balsa.raft.event.RaftEvent;
 import io.balsa.raft.storage.HostStorage;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** However a replica is stopped, its listeners return first, and its database, budget, threads and files are released. */
 @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -126,6 +132,46 @@ final class HostStoppingTest {
     }
 
     @Test
+    void aReplicaWhoseOpeningOutlastsTheCloseIsClosedAfterwards() {
+        CompletableFuture<RaftNode> opening = new CompletableFuture<>();
+        hosts.config.closeTimeout(Duration.ofMillis(1));
+        hosts.settings = builder -> builder.dedicatedApplyThread(group -> true).onOpen((node, group) -> {
+            opening.complete(node);
+            cluster.gate.join();
+        });
+        RaftHost host = hosts.start(1);
+        var unused = host.create(0, THREE.subList(0, 1));
+        RaftNode replica = opening.join();
+        host.close();
+
+        cluster.gate.complete(null);
+
+        assertThat(replica.terminated()).succeedsWithin(PATIENCE);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"setup", "build", "hook"})
+    void aReplicaThatFailsBeforeItsStartClosesItsLogger(String step) {
+        CountedLogger logger = new CountedLogger(new AtomicInteger());
+        hosts.settings = builder -> builder.groups((group, replica) -> {
+                    replica.events(logger);
+                    if (step.equals("setup")) {
+                        throw new IllegalStateException(step);
+                    }
+                    if (step.equals("build")) {
+                        replica.selfManaged("address", MembershipPolicy.voters(3));
+                    }
+                })
+                .onOpen((node, group) -> {
+                    throw new IllegalStateException(step);
+                });
+
+        assertThat(hosts.start(1).create(0, THREE)).failsWithin(PATIENCE);
+
+        eventually(() -> assertThat(logger.closes()).hasValue(1));
+    }
+
+    @Test
     void aStoppedLeaderWithABlockedWriterIsReplacedBeforeItIsClosed() {
         hosts.config.closeTimeout(Duration.ofMinutes(1));
         THREE.forEach(member -> cluster.start(member.id().value(), group -> cluster.gated("write")));
@@ -173,6 +219,21 @@ final class HostStoppingTest {
         host.groups().forEach(group -> host.destroy(group).join());
 
         assertThat(host.status().waitingElections()).isZero();
+    }
+
+    private record CountedLogger(AtomicInteger closes) implements EventLogger {
+        @Override
+        public EventLevel level() {
+            return EventLevel.INFO;
+        }
+
+        @Override
+        public void log(RaftEvent event) {}
+
+        @Override
+        public void close() {
+            closes.incrementAndGet();
+        }
     }
 
     /** A leader-only job that stops when the gate opens. */
