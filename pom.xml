@@ -41,6 +41,7 @@
     <module>integrations/raft-spring-boot-starter</module>
     <module>raft-examples</module>
     <module>compatibility</module>
+    <module>concurrency</module>
     <module>benchmarks</module>
   </modules>
 

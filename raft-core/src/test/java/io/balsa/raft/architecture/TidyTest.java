@@ -46,6 +46,7 @@ final class TidyTest {
             "raft-examples",
             "integrations/ledger-example",
             "compatibility",
+            "concurrency",
             "benchmarks",
             "benchmarks/peers");
 

@@ -32,7 +32,10 @@ final class ReadyQueue {
         batches.add(new Batch(agents, nowNanos));
     }
 
-    /** Batches are used up in order, so a thread that takes the last agent of any batch may remove the first batch. */
+    /**
+     * May miss a batch that is added during the call, so a worker must check {@link #isEmpty} before it parks. Batches are used up
+     * in order, so a thread that takes the last agent of any batch may remove the first batch.
+     */
     @SuppressWarnings("ModifyCollectionInEnhancedForLoop") // the queue is concurrent
     @Nullable
     PooledAgent poll() {

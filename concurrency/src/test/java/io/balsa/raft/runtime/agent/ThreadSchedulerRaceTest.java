@@ -1,0 +1,67 @@
+package io.balsa.raft.runtime.agent;
+
+import io.balsa.raft.IdleStrategy;
+import io.balsa.raft.concurrency.Race;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("long")
+class ThreadSchedulerRaceTest {
+
+    @Test
+    void aWakeUpIsNeverLost() {
+        withAgent(TaskAgent::new, (agent, handle) -> agent.call(handle::wake));
+    }
+
+    @Test
+    void aLentThreadLeavesNoWorkBehind() {
+        withAgent(TaskAgent::new, (agent, handle) -> {
+            new Thread(handle::runNow).start();
+            agent.call(handle::runNow);
+        });
+    }
+
+    @Test
+    void workQueuedBeforeTheStopIsDone() {
+        withAgent(TaskAgent::new, (agent, handle) -> agent.put(() -> {}));
+    }
+
+    @Test
+    void aLockInsideTheAgentDoesNotSwallowAWakeUp() {
+        withAgent(LockingAgent::new, (agent, handle) -> agent.call(handle::wake));
+    }
+
+    @Test
+    void aLockInsideTheAgentDoesNotSwallowTheStop() {
+        withAgent(LockingAgent::new, (agent, handle) -> {});
+    }
+
+    private static void withAgent(Supplier<TaskAgent> agents, BiConsumer<TaskAgent, AgentScheduler.Handle> caller) {
+        Race.explore(() -> {
+            TaskAgent agent = agents.get();
+            CountDownLatch ended = new CountDownLatch(1);
+            agent.whenEnded(ended::countDown);
+            return Race.of(() -> {
+                        var handle = new ThreadScheduler("race", IdleStrategy.PARK).start(agent, agent::onFailure);
+                        caller.accept(agent, handle);
+                        handle.stop();
+                        Race.waitFor(ended);
+                    })
+                    .then(agent::assertStopped);
+        });
+    }
+
+    /** Uses up its thread's permit just before the thread parks, as waiting for a contended lock does. */
+    private static final class LockingAgent extends TaskAgent {
+        @Override
+        public long nanosToDeadline() {
+            LockSupport.unpark(Thread.currentThread());
+            LockSupport.park();
+            return Long.MAX_VALUE;
+        }
+    }
+}
