@@ -113,11 +113,15 @@ public final class FileManifest {
      */
     public static FileManifest read(InputStream in) throws IOException {
         byte[] prefix = in.readNBytes(PREFIX_BYTES);
-        byte[] bytes = Arrays.copyOf(prefix, encodedBytes(prefix));
+        int size = encodedBytes(prefix);
+        byte[] rest = in.readNBytes(size - PREFIX_BYTES); // allocates only for the bytes that exist
+        byte[] bytes = ByteBuffer.allocate(PREFIX_BYTES + rest.length)
+                .put(prefix)
+                .put(rest)
+                .array();
         int end = bytes.length - Integer.BYTES;
         ByteBuffer body = ByteBuffer.wrap(bytes, 0, end);
-        if (PREFIX_BYTES + in.readNBytes(bytes, PREFIX_BYTES, bytes.length - PREFIX_BYTES) < bytes.length
-                || ByteBuffer.wrap(bytes).getInt(end) != Crc32c.of(body)) {
+        if (bytes.length < size || ByteBuffer.wrap(bytes).getInt(end) != Crc32c.of(body)) {
             throw new IOException("the snapshot's manifest is truncated or corrupt");
         }
         body.position(PREFIX_BYTES);

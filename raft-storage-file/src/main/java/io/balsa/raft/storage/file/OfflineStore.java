@@ -268,7 +268,7 @@ public final class OfflineStore {
     private static Membership membershipOf(StoredState state) {
         List<LogEntry> logged = state.memberships();
         if (!logged.isEmpty()) {
-            return Membership.decode(logged.get(logged.size() - 1).data());
+            return IdentityFile.membershipIn(logged.get(logged.size() - 1));
         }
         return state.snapshot().map(SnapshotInfo::membership).orElse(state.initialMembership());
     }

@@ -38,10 +38,20 @@ public record IdentityFile(NodeIdentity identity, Membership initialMembership, 
         Membership latest = memberships.stream()
                 .filter(entry -> entry.index() > covered)
                 .reduce((earlier, later) -> later)
-                .map(entry -> Membership.decode(entry.data()))
+                .map(IdentityFile::membershipIn)
                 .or(() -> snapshot.map(SnapshotInfo::membership))
                 .orElse(initialMembership);
         return latest.voters().stream().allMatch(identity.node()::equals);
+    }
+
+    /** Decodes a stored membership entry, or throws a {@link StorageException}. */
+    public static Membership membershipIn(LogEntry entry) {
+        try {
+            return Membership.decode(entry.data());
+        } catch (IllegalArgumentException e) {
+            throw new StorageException(
+                    "the stored membership entry " + entry.position() + " cannot be decoded: " + e.getMessage(), e);
+        }
     }
 
     public IdentityFile withFileSets() {
@@ -94,7 +104,7 @@ public record IdentityFile(NodeIdentity identity, Membership initialMembership, 
             block.get(membership);
             return new IdentityFile(identity, Membership.decode(membership), FileStamp.formatOf(block));
         } catch (IllegalArgumentException | BufferUnderflowException e) {
-            throw corrupt(disk, "the contents cannot be decoded (" + e.getMessage() + ")");
+            throw Corruption.undecodable(disk, FileNames.IDENTITY, 0, e);
         }
     }
 

@@ -33,6 +33,12 @@ public record Corruption(Disk disk, String file, long offset, long index, String
         return new Corruption(disk, file, offset, index, problem, REMEDY).toException();
     }
 
+    /** An essential record whose checksum is valid, but which no release writes. */
+    public static CorruptionException undecodable(Disk disk, String file, long offset, RuntimeException cause) {
+        String reason = Objects.requireNonNullElse(cause.getMessage(), "they are truncated");
+        return of(disk, file, offset, 0, "the contents cannot be decoded (" + reason + ")");
+    }
+
     /** Corruption of a snapshot, which alone does not make the store unusable. */
     public static CorruptionException ofSnapshot(Disk disk, String file, long offset, String problem) {
         return new Corruption(disk, file, offset, 0, problem, SNAPSHOT_REMEDY).toException();

@@ -1,6 +1,5 @@
 package io.balsa.raft.storage.file.log;
 
-import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.storage.HardState;
 import io.balsa.raft.storage.LogEntry;
@@ -132,6 +131,6 @@ public final class Examination {
                 memberships.stream()
                         .reduce((earlier, later) -> later)
                         .map(entry ->
-                                new StoreReport.LoggedMembership(entry.position(), Membership.decode(entry.data()))));
+                                new StoreReport.LoggedMembership(entry.position(), IdentityFile.membershipIn(entry))));
     }
 }

@@ -83,8 +83,12 @@ final class HardStateFile implements Closeable {
             BadBlocks bad = new BadBlocks();
             for (int slotIndex = 0; slotIndex < 2; slotIndex++) {
                 long at = (long) slotIndex * SLOT_DISTANCE;
-                decode(slotIndex, bad.readAll(file, ByteBuffer.allocate(SLOT_BYTES), at), identity)
-                        .ifPresent(slots::add);
+                try {
+                    decode(slotIndex, bad.readAll(file, ByteBuffer.allocate(SLOT_BYTES), at), identity)
+                            .ifPresent(slots::add);
+                } catch (IllegalArgumentException e) { // its checksum is valid, so the slot is not torn
+                    throw Corruption.undecodable(disk, FileNames.HARD_STATE, at, e);
+                }
                 if (!bad.isEmpty()) { // unlike a torn slot, an unreadable one may hold a vote that a peer has received
                     throw Corruption.of(disk, FileNames.HARD_STATE, at, 0, "a term and vote slot cannot be read");
                 }

@@ -93,13 +93,19 @@ public record RepairMarker(LogPosition promised, Phase phase) {
     private static Optional<RepairMarker> decode(ByteBuffer block, NodeIdentity identity) {
         if (block.limit() != BYTES
                 || !FileStamp.isIntact(block, FileStamp.REPAIR_MAGIC)
-                || FileStamp.formatOf(block) != FileStamp.FORMAT
-                || !FileStamp.identityOf(block).equals(identity)) {
+                || FileStamp.formatOf(block) != FileStamp.FORMAT) {
             return Optional.empty();
         }
-        LogPosition promised = new LogPosition(block.getLong(), block.getLong());
-        return Optional.of(block.getInt())
-                .filter(code -> code >= 0 && code < PHASE_CODES.size())
-                .map(code -> new RepairMarker(promised, PHASE_CODES.get(code)));
+        try {
+            if (!FileStamp.identityOf(block).equals(identity)) {
+                return Optional.empty();
+            }
+            LogPosition promised = new LogPosition(block.getLong(), block.getLong());
+            return Optional.of(block.getInt())
+                    .filter(code -> code >= 0 && code < PHASE_CODES.size())
+                    .map(code -> new RepairMarker(promised, PHASE_CODES.get(code)));
+        } catch (IllegalArgumentException e) {
+            return Optional.empty();
+        }
     }
 }

@@ -6,11 +6,11 @@ import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.storage.HardState;
 import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.file.directory.IdentityFile;
+import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -133,9 +133,14 @@ public record CatalogEntry(
                 .array();
     }
 
+    /** Throws {@link IllegalArgumentException} if the entry is invalid, and {@link BufferUnderflowException} if it is truncated. */
     static CatalogEntry decode(ByteBuffer in, NodeId host, Map<Integer, CatalogEntry> earlier) {
         int id = in.getInt();
-        State state = STATE_CODES.get(in.get());
+        int code = Byte.toUnsignedInt(in.get());
+        if (id < 0 || code >= STATE_CODES.size()) {
+            throw new IllegalArgumentException("group " + id + " in state " + code);
+        }
+        State state = STATE_CODES.get(code);
         HardState hardState = new HardState(
                 in.getLong(),
                 Optional.of(in.getLong()).filter(vote -> vote != 0).map(NodeId::of));
@@ -149,12 +154,18 @@ public record CatalogEntry(
             replica = Optional.of(new IdentityFile(
                     new NodeIdentity(name, host, in.getLong()), Membership.decode(readBytes(in, in.getInt()))));
         } else if (state == State.LIVE) {
-            replica = Objects.requireNonNull(earlier.get(id), "a change follows its group's creation").replica;
+            replica = Optional.ofNullable(earlier.get(id)).flatMap(CatalogEntry::replica);
+            if (replica.isEmpty()) {
+                throw new IllegalArgumentException("a change of group " + id + ", which was not created");
+            }
         }
         return new CatalogEntry(id, state, hardState, epoch, base, promised, syncedSnapshot, replica);
     }
 
     private static byte[] readBytes(ByteBuffer in, int length) {
+        if (length < 0 || length > in.remaining()) {
+            throw new BufferUnderflowException();
+        }
         byte[] bytes = new byte[length];
         in.get(bytes);
         return bytes;

@@ -9,6 +9,7 @@ import io.balsa.raft.storage.file.directory.SharedNames;
 import io.balsa.raft.storage.file.io.BadBlocks;
 import io.balsa.raft.storage.file.io.Corruption;
 import java.io.IOException;
+import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -131,9 +132,13 @@ public record CatalogImage(
         for (ByteBuffer batch : newest.batches()) {
             batch.position(MARKS_AT);
             image = new CatalogImage(version, WalMark.decode(batch), WalMark.decode(batch), image.entries, newest.name);
-            while (batch.hasRemaining()) {
-                CatalogEntry entry = CatalogEntry.decode(batch, host.node(), image.entries);
-                image.entries.put(entry.id(), entry);
+            try {
+                while (batch.hasRemaining()) {
+                    CatalogEntry entry = CatalogEntry.decode(batch, host.node(), image.entries);
+                    image.entries.put(entry.id(), entry);
+                }
+            } catch (IllegalArgumentException | BufferUnderflowException e) {
+                throw Corruption.undecodable(disk, newest.name, batch.getInt(POSITION_AT), e);
             }
         }
         return image;

@@ -1,6 +1,5 @@
 package io.balsa.raft.storage.file.shared;
 
-import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.LogEntry;
@@ -120,7 +119,7 @@ public final class GroupExamination {
         entries(index, index, latest::add);
         return latest.stream()
                 .findFirst()
-                .map(entry -> new StoreReport.LoggedMembership(entry.position(), Membership.decode(entry.data())));
+                .map(entry -> new StoreReport.LoggedMembership(entry.position(), IdentityFile.membershipIn(entry)));
     }
 
     public void entries(long from, long to, Consumer<LogEntry> visitor) throws IOException {

@@ -16,6 +16,7 @@ import io.balsa.raft.storage.file.directory.SharedNames;
 import io.balsa.raft.storage.file.directory.StoreDirectory;
 import io.balsa.raft.storage.file.io.BadBlocks;
 import io.balsa.raft.storage.file.io.Closing;
+import io.balsa.raft.storage.file.io.Corruption;
 import io.balsa.raft.storage.file.snapshot.SnapshotRecovery;
 import java.io.Closeable;
 import java.io.IOException;
@@ -134,6 +135,8 @@ public final class SharedOpening {
                     && FileStamp.formatOf(block) == FileStamp.SHARED_FORMAT) {
                 return FileStamp.identityOf(block);
             }
+        } catch (IllegalArgumentException e) {
+            throw Corruption.undecodable(disk, name, 0, e);
         }
         throw new StorageException("the store in " + disk + " holds the single group of "
                 + IdentityFile.read(disk).identity()

@@ -77,7 +77,8 @@ record WalHeader(WalMark at, long synced, long catalogVersion, int length, int b
 
     Optional<EntryRun> runOf(ByteBuffer body) {
         try {
-            return Optional.of(EntryRun.decode(body)).filter(run -> run.checksum() == bodyChecksum);
+            return Optional.of(EntryRun.decode(body))
+                    .filter(run -> run.checksum() == bodyChecksum && label.describes(run));
         } catch (IllegalArgumentException corrupt) {
             return Optional.empty();
         }

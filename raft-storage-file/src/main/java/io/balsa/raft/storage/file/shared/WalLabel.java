@@ -44,6 +44,19 @@ record WalLabel(int kind, int group, int epoch, long first, int count, long term
         return kind == RUN || kind == MOVED;
     }
 
+    /** Whether a run can have these indexes and this term. */
+    boolean isValidRun() {
+        return first >= 1 && term >= 1 && count >= 1 && first <= Long.MAX_VALUE - count;
+    }
+
+    /** Whether the run has the labelled entries. */
+    boolean describes(EntryRun run) {
+        return run.contains(first)
+                && run.contains(first + count - 1)
+                && run.term() == term
+                && membership == (run.kind() == EntryKind.MEMBERSHIP);
+    }
+
     void encode(ByteBuffer out) {
         out.putShort((short) kind)
                 .putInt(group)

@@ -181,6 +181,9 @@ final class WalReplay {
         if (group == null || group.epoch() != label.epoch()) {
             return;
         }
+        if (!label.isValidRun()) {
+            throw corruptionAt(record.offset, "the log record has an invalid index or term");
+        }
         NavigableMap<Long, WalRun> log = runs.computeIfAbsent(label.group(), id -> new TreeMap<>());
         if (label.kind() == WalLabel.RUN) {
             truncate(log, label.first());

@@ -85,6 +85,9 @@ final class IncomingSnapshot implements DraftWriter {
         FileManifest manifest;
         try {
             int size = FileManifest.encodedBytes(bytes);
+            if (size > header.info().sizeBytes()) {
+                throw new DamagedSnapshotException("the manifest is longer than the announced size");
+            }
             if (size > bytes.length) {
                 head = ByteBuffer.allocate(size).put(bytes);
                 return;
