@@ -42,6 +42,7 @@
     <module>raft-examples</module>
     <module>compatibility</module>
     <module>concurrency</module>
+    <module>fuzzing</module>
     <module>benchmarks</module>
   </modules>
 

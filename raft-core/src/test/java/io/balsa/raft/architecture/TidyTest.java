@@ -47,6 +47,7 @@ final class TidyTest {
             "integrations/ledger-example",
             "compatibility",
             "concurrency",
+            "fuzzing",
             "benchmarks",
             "benchmarks/peers");
 

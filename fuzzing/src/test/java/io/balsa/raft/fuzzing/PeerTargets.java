@@ -1,0 +1,297 @@
+package io.balsa.raft.fuzzing;
+
+import static io.balsa.raft.fuzzing.Samples.ONE;
+import static io.balsa.raft.fuzzing.Samples.POSITION;
+import static io.balsa.raft.fuzzing.Samples.TWO;
+
+import io.balsa.raft.cluster.Member;
+import io.balsa.raft.cluster.Membership;
+import io.balsa.raft.divergence.HashSpan;
+import io.balsa.raft.message.AppendEntries;
+import io.balsa.raft.message.AppendEntriesAccepted;
+import io.balsa.raft.message.AppendEntriesRejected;
+import io.balsa.raft.message.ForwardId;
+import io.balsa.raft.message.ForwardedFailure;
+import io.balsa.raft.message.ForwardedProposal;
+import io.balsa.raft.message.ForwardedResult;
+import io.balsa.raft.message.HashReply;
+import io.balsa.raft.message.HashReport;
+import io.balsa.raft.message.HashRequest;
+import io.balsa.raft.message.Heartbeat;
+import io.balsa.raft.message.HeartbeatReply;
+import io.balsa.raft.message.InstallSnapshot;
+import io.balsa.raft.message.InstallSnapshotReply;
+import io.balsa.raft.message.MalformedMessageException;
+import io.balsa.raft.message.Message;
+import io.balsa.raft.message.MessageCodec;
+import io.balsa.raft.message.PreVote;
+import io.balsa.raft.message.PreVoteReply;
+import io.balsa.raft.message.ReadReply;
+import io.balsa.raft.message.ReadRequest;
+import io.balsa.raft.message.RepairReply;
+import io.balsa.raft.message.RepairRequest;
+import io.balsa.raft.message.RequestVote;
+import io.balsa.raft.message.RequestVoteReply;
+import io.balsa.raft.message.SnapshotBytes;
+import io.balsa.raft.message.StateDiverged;
+import io.balsa.raft.message.TimeoutNow;
+import io.balsa.raft.runtime.history.Stamp;
+import io.balsa.raft.runtime.host.HostTargets;
+import io.balsa.raft.runtime.membership.JoinMessage;
+import io.balsa.raft.runtime.state.GroupState;
+import io.balsa.raft.runtime.state.TimeEntry;
+import io.balsa.raft.storage.EntryKind;
+import io.balsa.raft.storage.EntryRun;
+import io.balsa.raft.storage.LogEntry;
+import io.balsa.raft.storage.LogPosition;
+import io.balsa.raft.transport.http.wire.FrameEncoder;
+import io.balsa.raft.transport.http.wire.FrameException;
+import io.balsa.raft.transport.http.wire.FrameReader;
+import io.balsa.raft.transport.http.wire.FrameType;
+import io.balsa.raft.transport.http.wire.Hello;
+import io.balsa.raft.transport.http.wire.KeepAlive;
+import io.balsa.raft.transport.http.wire.ProtocolRange;
+import io.balsa.raft.transport.http.wire.StreamKind;
+import io.balsa.raft.transport.http.wire.WireFrame;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The parsers of what one server sends to another. */
+final class PeerTargets {
+
+    private static final int APPEND_ENTRIES_KIND = 5;
+    private static final int APPEND_ENTRIES_RUNS_AT = 50;
+
+    /** More than twice the reader's buffer, which larger frames bypass. */
+    private static final int MAX_FRAME_BYTES = 160 << 10;
+
+    private static final List<String> HELLO_HEADERS = List.of(
+            Hello.CLUSTER,
+            Hello.FROM,
+            Hello.STORE,
+            Hello.PROTOCOL,
+            Hello.TO,
+            Hello.STREAM,
+            Hello.INCARNATION,
+            Hello.SESSION,
+            Hello.ADDRESS);
+
+    private PeerTargets() {}
+
+    static List<Target<?>> all() {
+        return List.of(
+                message(),
+                entryRun(),
+                joinMessage(),
+                frames(),
+                hello(),
+                HostTargets.bundle(),
+                HostTargets.survey(),
+                Target.ofBuffer("stamp", Stamp::of)
+                        .throwing(MalformedMessageException.class)
+                        .roundTrip(stamp -> Bytes.of(stamp.encode()))
+                        .seededWith(Bytes.of(stamp().encode())),
+                Target.ofBytes("membership", Membership::decode)
+                        .throwing(IllegalArgumentException.class)
+                        .canonical(Membership::encode)
+                        .seededWith(Samples.MEMBERSHIP.encode()),
+                Target.ofBuffer("group-state", GroupState::decode)
+                        .throwing(IllegalArgumentException.class)
+                        .canonical(GroupState::encode)
+                        .seededWith(Samples.GROUP_STATE.encode(), GroupState.BASELINE.encode()),
+                Target.ofBytes("hash-span", HashSpan::decode)
+                        .throwing(IllegalArgumentException.class)
+                        .canonical(HashSpan::encode)
+                        .seededWith(HashSpan.of(4, 11, 12).encode()),
+                Target.ofBuffer("keep-alive", KeepAlive::decode)
+                        .throwing(FrameException.class)
+                        .canonical(keepAlive -> Bytes.of(keepAlive.encode()))
+                        .seededWith(Bytes.of(new KeepAlive(1, List.of(new KeepAlive.Ack(2, 3, 4))).encode())));
+    }
+
+    private static Target<Message> message() {
+        byte[] stamp = Bytes.of(stamp().encode());
+        return Target.ofBuffer("message", MessageCodec::decode)
+                .throwing(MalformedMessageException.class)
+                .checksummedBy(input -> {
+                    int at =
+                            input.length > 1 && input[0] == MessageCodec.STAMPED ? 2 + Byte.toUnsignedInt(input[1]) : 0;
+                    boolean hasRuns = at + 1 < input.length && input[at + 1] == APPEND_ENTRIES_KIND;
+                    return hasRuns ? Bytes.putRunChecksums(input, at + APPEND_ENTRIES_RUNS_AT) : input;
+                })
+                .checking((input, message) -> {
+                    byte[] prefix = Arrays.copyOf(input, MessageCodec.stampBytes(ByteBuffer.wrap(input)));
+                    Target.require(
+                            Arrays.equals(input, Bytes.of(MessageCodec.encode(prefix, message))),
+                            "the encoding differs from the input");
+                })
+                .seededWith(messages().map(message -> Bytes.of(MessageCodec.encode(message))))
+                .seededWith(Bytes.of(MessageCodec.encode(stamp, new TimeoutNow(2, ONE, TWO))));
+    }
+
+    private static Stream<Message> messages() {
+        ForwardId id = new ForwardId(4, 5);
+        return Stream.of(
+                new PreVote(2, ONE, TWO, POSITION),
+                new PreVoteReply(2, ONE, TWO, 3, true, 0),
+                new RequestVote(2, ONE, TWO, POSITION, false),
+                new RequestVoteReply(2, ONE, TWO, true, 77, 0),
+                new AppendEntries(2, ONE, TWO, LogPosition.ZERO, Samples.runs(), 1),
+                new AppendEntriesAccepted(2, ONE, TWO, 9, 77),
+                new AppendEntriesRejected(2, ONE, TWO, 10, POSITION, false),
+                new Heartbeat(2, ONE, TWO, 9, 3),
+                new HeartbeatReply(2, ONE, TWO, 3, 77, 1000),
+                new ReadRequest(2, ONE, TWO, 4),
+                new ReadReply(2, ONE, TWO, 4, 9),
+                new InstallSnapshot(2, ONE, TWO, Samples.SNAPSHOT, 10, SnapshotBytes.of(ByteBuffer.allocate(8))),
+                new InstallSnapshotReply(2, ONE, TWO, POSITION, 18),
+                new TimeoutNow(2, ONE, TWO),
+                new RepairRequest(2, ONE, TWO, 4),
+                new RepairReply(2, ONE, TWO, 4, 9),
+                new ForwardedProposal(2, ONE, TWO, id, EntryKind.COMMAND, Samples.payload()),
+                new ForwardedResult(2, ONE, TWO, id, POSITION, Samples.payload()),
+                ForwardedFailure.invalid(2, ONE, TWO, id),
+                new HashReport(2, ONE, TWO, 9, 11, 4),
+                new HashRequest(2, ONE, TWO, 9),
+                new HashReply(2, ONE, TWO, 4, HashSpan.of(4, 11).encode()),
+                new StateDiverged(2, ONE, TWO, 4, TWO, 9, 5, 6));
+    }
+
+    /** Has only the fields of the first release with stamps, to which the search appends the later ones. */
+    private static Stamp stamp() {
+        ByteBuffer out = ByteBuffer.allocate(256).put(MessageCodec.STAMPED).put((byte) 0);
+        Samples.HISTORY.writeTo(out);
+        out.put((byte) 1)
+                .putInt(2)
+                .putInt(1)
+                .putInt(3)
+                .putInt(1)
+                .putInt(1)
+                .putLong(77)
+                .putLong(78);
+        return Stamp.of(out.put(1, (byte) (out.position() - 2)).flip());
+    }
+
+    /** Also reads the library's own entries, as the apply thread does. */
+    private static Target<EntryRun> entryRun() {
+        return Target.ofBuffer("entry-run", in -> {
+                    EntryRun run = EntryRun.decode(in);
+                    for (long index = run.firstIndex(); index <= run.lastIndex(); index++) {
+                        if (TimeEntry.isAt(run, index)) {
+                            TimeEntry.elapsedMillis(run, index);
+                        } else if (Samples.GROUP_STATE.after(run, index, 1).isPresent()) {
+                            Target.require(!GroupState.isUnchangedBy(run), "a change of the group's state is missed");
+                        }
+                    }
+                    return run;
+                })
+                .throwing(IllegalArgumentException.class)
+                .checksummedBy(input -> Bytes.putRunChecksums(input, 0))
+                .canonical(run -> {
+                    List<byte[]> payloads =
+                            run.entries().stream().map(LogEntry::data).toList();
+                    return Bytes.of(EntryRun.of(run.firstIndex(), run.term(), run.kind(), payloads)
+                            .encoded());
+                })
+                .seededWith(Samples.runs().stream().map(run -> Bytes.of(run.encoded())));
+    }
+
+    private static Target<Optional<JoinMessage>> joinMessage() {
+        return Target.<Optional<JoinMessage>>ofBuffer(
+                        "join-message",
+                        in -> MessageCodec.decode(in) instanceof HashReply envelope
+                                ? JoinMessage.of(envelope)
+                                : Optional.empty())
+                .throwing(MalformedMessageException.class)
+                .roundTrip(message -> encode(message.orElseThrow()))
+                .seededWith(
+                        encode(new JoinMessage.Greeting(Member.of(1, "a"), 4, 5, true, 6, 9, stamp())),
+                        encode(new JoinMessage.Answer(4, 5, true, 6, "no", false, POSITION)));
+    }
+
+    private static byte[] encode(JoinMessage message) {
+        return Bytes.of(message.toFrame(ONE, TWO).parts());
+    }
+
+    private static Target<List<WireFrame>> frames() {
+        WireFrame small = new WireFrame(FrameType.URGENT, 0, Samples.payload());
+        byte[] large = encodeFrames(List.of(new WireFrame(FrameType.BULK, 7, new byte[MAX_FRAME_BYTES])));
+        return Target.ofStream("frames", PeerTargets::readFrames)
+                .throwing(FrameException.class)
+                .checksummedBy(PeerTargets::completeRuns)
+                .roundTrip(PeerTargets::encodeFrames)
+                .seededWith(
+                        encodeFrames(List.of(small, small, new WireFrame(FrameType.KEEP_ALIVE, 0, new byte[8]))),
+                        Arrays.copyOf(large, WireFrame.OVERHEAD_BYTES));
+    }
+
+    private static List<WireFrame> readFrames(InputStream in) throws IOException {
+        FrameReader reader = new FrameReader(in, MAX_FRAME_BYTES);
+        List<WireFrame> frames = new ArrayList<>();
+        for (WireFrame first = reader.next(); first != null; first = reader.next()) {
+            for (WireFrame frame = first; frame != null; frame = reader.nextBuffered()) {
+                Target.require(frame.payload().length <= MAX_FRAME_BYTES, "a frame exceeds the limit");
+                frames.add(frame);
+            }
+        }
+        return frames;
+    }
+
+    private static byte[] encodeFrames(List<WireFrame> frames) {
+        ByteBuffer out = ByteBuffer.allocate(frames.stream()
+                .mapToInt(frame -> frame.payload().length + WireFrame.OVERHEAD_BYTES)
+                .sum());
+        FrameEncoder encoder = new FrameEncoder();
+        for (WireFrame frame : frames) {
+            encoder.write(
+                    frame.type(),
+                    frame.group(),
+                    List.of(ByteBuffer.wrap(frame.payload())),
+                    frame.payload().length,
+                    out);
+        }
+        encoder.finishRunOfFrames(out);
+        return Bytes.of(out.flip());
+    }
+
+    /** Also pads the last run to its announced length, so that a short input can describe a large frame. */
+    private static byte[] completeRuns(byte[] input) {
+        byte[] wire = input;
+        for (long at = 0; at < input.length; ) {
+            long end = at + WireFrame.HEADER_BYTES + Bytes.u32(wire, at) + WireFrame.TRAILER_BYTES;
+            if (end > wire.length && end < 2 * MAX_FRAME_BYTES) {
+                wire = Arrays.copyOf(wire, (int) end);
+            }
+            Bytes.putChecksumAfter(wire, at, end - WireFrame.TRAILER_BYTES);
+            at = end;
+        }
+        return wire;
+    }
+
+    /** The input has one header's value on each line. */
+    private static Target<Hello> hello() {
+        return Target.ofText("hello", text -> {
+                    List<String> values = text.lines().toList();
+                    return Hello.read(name ->
+                            values.stream().skip(HELLO_HEADERS.indexOf(name)).findFirst());
+                })
+                .throwing(IllegalArgumentException.class)
+                .seededWith(String.join(
+                        "\n",
+                        "shop",
+                        "1",
+                        Hello.hex(-77),
+                        ProtocolRange.SUPPORTED.toString(),
+                        "2",
+                        StreamKind.MAIN.label(),
+                        Hello.hex(4),
+                        Hello.hex(5),
+                        "http://a:1"));
+    }
+}
