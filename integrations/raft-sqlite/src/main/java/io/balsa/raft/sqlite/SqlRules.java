@@ -78,9 +78,10 @@ record SqlRules(Set<String> ownFunctions, boolean foreignKeys) {
             return hazards;
         }
         checkKind(sql, scope).ifPresent(hazards::add);
+        int[] ends = sql.ends();
         for (int at = 0; at < sql.tokens().size(); at++) {
             if (scope != Scope.CONFIGURE) { // its views may be meant for queries
-                checkName(sql, at).ifPresent(hazards::add);
+                checkName(sql, at, ends).ifPresent(hazards::add);
             }
             checkClause(sql, at, scope).ifPresent(hazards::add);
         }
@@ -116,7 +117,7 @@ record SqlRules(Set<String> ownFunctions, boolean foreignKeys) {
                 scope == Scope.CONFIGURE ? table : scope != Scope.MIGRATION, "CREATE TEMP", Reason.UNREPLICATED);
     }
 
-    private Optional<Hazard> checkName(SqlStatement sql, int at) {
+    private Optional<Hazard> checkName(SqlStatement sql, int at, int[] ends) {
         String name = sql.name(at);
         if (sql.token(at).startsWith("'") || ownFunctions.contains(name)) {
             return Optional.empty();
@@ -134,20 +135,18 @@ record SqlRules(Set<String> ownFunctions, boolean foreignKeys) {
         } else if (name.equals(TimeFunction.NAME)) {
             return hazardIf(true, "balsa_time()", Reason.UNTIMED); // with log time, it is one of the own functions
         }
-        return DATE_FUNCTIONS.contains(name) ? checkDateCall(sql, name, at + 2) : Optional.empty();
+        return DATE_FUNCTIONS.contains(name) ? checkDateCall(sql, name, at + 2, ends) : Optional.empty();
     }
 
-    private static Optional<Hazard> checkDateCall(SqlStatement sql, String function, int first) {
+    private static Optional<Hazard> checkDateCall(SqlStatement sql, String function, int first, int[] ends) {
         int position = 0;
-        int depth = 0;
-        for (int at = first; at < sql.tokens().size() && depth >= 0; at++) {
+        for (int at = first; at < ends.length && !sql.has(at, ")"); at = ends[at]) {
             String token = sql.token(at);
             boolean whole = (at == first || sql.has(at - 1, ",")) && (sql.has(at + 1, ",") || sql.has(at + 1, ")"));
-            if (depth == 0 && whole && token.startsWith("'") && readsClock(function, position, sql.name(at))) {
+            if (whole && token.startsWith("'") && readsClock(function, position, sql.name(at))) {
                 return Optional.of(clock(function, sql.name(at)));
             }
-            position += depth == 0 && token.equals(",") ? 1 : 0;
-            depth += token.equals("(") ? 1 : token.equals(")") ? -1 : 0;
+            position += token.equals(",") ? 1 : 0;
         }
         int arguments = sql.has(first, ")") ? 0 : position + 1;
         return lacksTimeValue(function, arguments) ? Optional.of(clock(function, "")) : Optional.empty();

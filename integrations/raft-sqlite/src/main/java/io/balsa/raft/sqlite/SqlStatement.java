@@ -51,6 +51,22 @@ record SqlStatement(String text, List<String> tokens) {
         return true;
     }
 
+    /** For each token, the position after it. An opening parenthesis reaches to its closing one, or to the end. */
+    int[] ends() {
+        int[] ends = new int[tokens.size()];
+        for (int at = ends.length - 1; at >= 0; at--) {
+            int last = at;
+            if (token(at).equals("(")) {
+                last++;
+                while (last < ends.length && !token(last).equals(")")) {
+                    last = ends[last];
+                }
+            }
+            ends[at] = Math.min(last + 1, ends.length);
+        }
+        return ends;
+    }
+
     /** The pragma's name in lower case, or an empty string for another statement. */
     String pragma() {
         return has(0, "PRAGMA") ? name(pragmaPosition()).toLowerCase(Locale.ROOT) : "";
