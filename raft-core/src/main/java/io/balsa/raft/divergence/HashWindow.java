@@ -186,7 +186,10 @@ public final class HashWindow {
         long lastHash = in.readLong();
         int count = in.readInt();
         check(
-                lastIndex >= 0 && count >= 0 && count <= Math.min(lastIndex, HashSpan.MAX_COUNT),
+                lastIndex >= 0
+                        && lastIndex < Long.MAX_VALUE
+                        && count >= 0
+                        && count <= Math.min(lastIndex, HashSpan.MAX_COUNT),
                 "there are " + count + " hashes up to index " + lastIndex);
         HashWindow window = new HashWindow(interval, lastIndex, lastHash, /* isKnown= */ true);
         window.growTo(count);

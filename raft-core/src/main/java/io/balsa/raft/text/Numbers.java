@@ -1,6 +1,7 @@
 package io.balsa.raft.text;
 
 import java.math.BigDecimal;
+import java.math.RoundingMode;
 import java.util.regex.Pattern;
 
 /**
@@ -50,8 +51,10 @@ public final class Numbers {
 
     /** Whether a match of {@link #DECIMAL} is unambiguously a whole number. */
     static boolean isWhole(String number) {
+        BigDecimal value = decimal(number);
+        // Not remainder(), which divides once for each trailing zero.
         return !GROUPED_BY_DOT.matcher(number).matches()
-                && decimal(number).remainder(BigDecimal.ONE).signum() == 0;
+                && value.setScale(0, RoundingMode.DOWN).compareTo(value) == 0;
     }
 
     /** The value of a match of {@link #DECIMAL}. */
