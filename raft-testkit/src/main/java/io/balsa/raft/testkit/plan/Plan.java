@@ -373,6 +373,10 @@ public record Plan(
 
     /** A membership with this many voters and learners, numbered from 1. */
     public static Membership members(int voters, int learners) {
+        if (voters < 0 || learners < 0 || voters > Membership.MAX_MEMBERS - learners) {
+            throw new IllegalArgumentException(
+                    "a membership cannot have " + voters + " voters and " + learners + " learners");
+        }
         SortedMap<NodeId, Member> members = new TreeMap<>();
         TreeSet<NodeId> voting = new TreeSet<>();
         TreeSet<NodeId> learning = new TreeSet<>();

@@ -32,6 +32,7 @@ import java.util.stream.Collectors;
 final class Options {
 
     private static final String NONE = "none";
+    private static final Options DEFAULTS = faultFree(0);
 
     private final Map<String, String> values; // in the order in which they are written
 
@@ -178,7 +179,7 @@ final class Options {
     /** Validates an option as it is read, so that an error can name its line. */
     private void validate(String key) {
         String value = get(key);
-        boolean isFlag = List.of("true", "false").contains(faultFree(0).get(key));
+        boolean isFlag = List.of("true", "false").contains(DEFAULTS.get(key));
         if (key.equals("faults")) {
             var unused = faults();
         } else if (key.equals("acts")) {

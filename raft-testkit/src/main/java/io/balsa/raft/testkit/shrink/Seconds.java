@@ -21,7 +21,8 @@ final class Seconds {
      */
     static long nanos(String seconds) {
         try {
-            return new BigDecimal(seconds).movePointRight(DIGITS).longValueExact();
+            // Unlike movePointRight(), this does not multiply out a huge exponent.
+            return new BigDecimal(seconds).scaleByPowerOfTen(DIGITS).longValueExact();
         } catch (ArithmeticException | NumberFormatException e) {
             throw new IllegalArgumentException("'" + seconds + "' is not a number of seconds", e);
         }
