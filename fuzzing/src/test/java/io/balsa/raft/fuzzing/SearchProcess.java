@@ -24,7 +24,7 @@ public final class SearchProcess {
     private SearchProcess() {}
 
     /** Whether this process is a search, whose classes are instrumented. */
-    public static boolean isCurrent() {
+    static boolean isCurrent() {
         return System.getProperty("fuzz.family") != null;
     }
 

@@ -26,6 +26,12 @@ public final class Target<T> {
 
     private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
+    /** Garbage counts too. */
+    private static final int ALLOCATION_PER_BYTE = 1 << 10;
+
+    /** Jazzer's hooks allocate at each comparison of strings, and that cannot be told from the parser's allocation. */
+    private static final int ALLOCATION_PER_TEXT_BYTE = (SearchProcess.isCurrent() ? 32 : 1) * ALLOCATION_PER_BYTE;
+
     /** A function that may throw. */
     public interface Conversion<A, B> {
         B apply(A argument) throws Exception;
@@ -43,7 +49,7 @@ public final class Target<T> {
     private final List<Check<T>> checks = new ArrayList<>();
     private UnaryOperator<byte[]> checksums = UnaryOperator.identity();
     private long fixedAllocationBytes = 256 << 10;
-    private long allocationPerInputByte = 1 << 10; // garbage counts too
+    private long allocationPerInputByte = ALLOCATION_PER_BYTE;
 
     private Target(String name, Conversion<byte[], T> parser) {
         this.name = name;
@@ -64,21 +70,23 @@ public final class Target<T> {
     }
 
     public static <T> Target<T> ofText(String name, Conversion<String, T> parser) {
-        return ofBytes(name, input -> parser.apply(new String(input, UTF_8)));
+        return ofBytes(name, input -> parser.apply(new String(input, UTF_8)))
+                .allocatingPerInputByte(ALLOCATION_PER_TEXT_BYTE);
     }
 
-    /** For a parser that reads a file, which is in memory where the system allows it. */
+    /** For a parser that reads a text file, which is in memory where the system allows it. */
     public static <T> Target<T> ofFile(String name, Conversion<Path, T> parser) {
         Path memory = Path.of("/dev/shm");
         Path directory = Files.isWritable(memory) ? memory : Path.of(System.getProperty("java.io.tmpdir"));
         return ofBytes(name, input -> {
-            Path file = Files.createTempFile(directory, "balsa-fuzz-", "");
-            try {
-                return parser.apply(Files.write(file, input));
-            } finally {
-                Files.delete(file);
-            }
-        });
+                    Path file = Files.createTempFile(directory, "balsa-fuzz-", "");
+                    try {
+                        return parser.apply(Files.write(file, input));
+                    } finally {
+                        Files.delete(file);
+                    }
+                })
+                .allocatingPerInputByte(ALLOCATION_PER_TEXT_BYTE);
     }
 
     /** Declares an error that the parser documents. */

@@ -1,6 +1,5 @@
 package io.balsa.raft.sqlite;
 
-import io.balsa.raft.fuzzing.SearchProcess;
 import io.balsa.raft.fuzzing.Target;
 import java.util.List;
 import java.util.Set;
@@ -12,16 +11,15 @@ public final class SqlTargets {
 
     public static Target<?> statements() {
         SqlRules rules = new SqlRules(Set.of("OWN"), true);
+        List<Scope> scopes = List.of(Scope.values());
         return Target.ofText("sql", text -> {
                     List<SqlStatement> statements = SqlStatement.split(text);
                     for (SqlStatement statement : statements) {
                         SqlRules.onlyReads(statement);
-                        rules.check(statement, Scope.values()[text.length() % Scope.values().length]);
+                        rules.check(statement, scopes.get(text.length() % scopes.size()));
                     }
                     return statements;
                 })
-                // Jazzer's hooks allocate at each comparison with a keyword.
-                .allocatingPerInputByte(SearchProcess.isCurrent() ? 32 << 10 : 1 << 10)
                 .seededWith(
                         "EXPLAIN SELECT date(date(:a), 'utc'), 'it''s', [b], `c` /* d */ FROM \"t\"; -- e",
                         "CREATE TEMP TRIGGER t AFTER INSERT ON a BEGIN SELECT RAISE(ROLLBACK, 'no'); END;",
