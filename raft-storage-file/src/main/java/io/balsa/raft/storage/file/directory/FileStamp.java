@@ -35,6 +35,7 @@ public final class FileStamp {
     public static final int SNAPSHOT_MAGIC = 0x42414c50; // "BALP"
     public static final int REPAIR_MAGIC = 0x42414c4d; // "BALM"
 
+    private static final long MAX_VERSION = 1L << 62;
     private static final int CRC_AT = 4;
     private static final int CHECKED_FROM = 8;
     private static final int FORMAT_AT = 8;
@@ -73,6 +74,19 @@ public final class FileStamp {
     /** Whether an intact identity or snapshot header has a format that this release reads. */
     public static boolean isSupported(ByteBuffer block) {
         return formatOf(block) == FORMAT || formatOf(block) == FILE_SET_FORMAT;
+    }
+
+    /**
+     * Checks the stored version of a hard state or a catalog. No real one comes close to overflowing, after which a newer
+     * state would compare as older.
+     *
+     * @throws IllegalArgumentException if it is out of range
+     */
+    public static long requireValidVersion(long version) {
+        if (version < 1 || version > MAX_VERSION) {
+            throw new IllegalArgumentException("implausible version " + version);
+        }
+        return version;
     }
 
     public static int formatOf(ByteBuffer block) {

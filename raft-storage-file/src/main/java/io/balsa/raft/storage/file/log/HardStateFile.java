@@ -182,7 +182,7 @@ final class HardStateFile implements Closeable {
                 || !FileStamp.identityOf(block).equals(identity)) {
             return Optional.empty();
         }
-        long version = block.getLong();
+        long version = FileStamp.requireValidVersion(block.getLong());
         long term = block.getLong();
         long vote = block.getLong();
         HardState state = new HardState(term, vote == 0 ? Optional.empty() : Optional.of(NodeId.of(vote)));

@@ -5,6 +5,7 @@ import io.balsa.raft.storage.StorageException;
 import io.balsa.raft.storage.file.CorruptionException;
 import io.balsa.raft.storage.file.Disk;
 import io.balsa.raft.storage.file.DiskFile;
+import io.balsa.raft.storage.file.directory.FileStamp;
 import io.balsa.raft.storage.file.directory.SharedNames;
 import io.balsa.raft.storage.file.io.BadBlocks;
 import io.balsa.raft.storage.file.io.Corruption;
@@ -133,6 +134,7 @@ public record CatalogImage(
             batch.position(MARKS_AT);
             image = new CatalogImage(version, WalMark.decode(batch), WalMark.decode(batch), image.entries, newest.name);
             try {
+                FileStamp.requireValidVersion(version);
                 while (batch.hasRemaining()) {
                     CatalogEntry entry = CatalogEntry.decode(batch, host.node(), image.entries);
                     image.entries.put(entry.id(), entry);
