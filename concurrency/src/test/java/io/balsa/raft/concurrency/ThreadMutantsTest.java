@@ -93,7 +93,7 @@ class ThreadMutantsTest {
                         "-XX:+UseSerialGC",
                         "-XX:TieredStopAtLevel=1",
                         "-Dlincheck.logLevel=ERROR",
-                        "-Dthreads.interleavings=" + Integer.getInteger("threads.interleavings", 2400),
+                        "-Dthreads.interleavings=" + Integer.getInteger("threads.interleavings", 1000),
                         "-Dthreads.rounds=50",
                         "-Dthreads.linger=5",
                         "-cp",

@@ -19,9 +19,16 @@ class ThreadSchedulerRaceTest {
 
     @Test
     void aLentThreadLeavesNoWorkBehind() {
-        withAgent(TaskAgent::new, (agent, handle) -> {
-            new Thread(handle::runNow).start();
-            agent.call(handle::runNow);
+        withAgent(IdlingAgent::new, (agent, handle) -> {
+            CountDownLatch done = new CountDownLatch(1);
+            Thread second = new Thread(() -> {
+                agent.put(done::countDown);
+                handle.runNow();
+            });
+            Race.waitFor(agent.idle);
+            agent.put(second::start);
+            handle.runNow();
+            Race.waitFor(done);
         });
     }
 
@@ -40,9 +47,10 @@ class ThreadSchedulerRaceTest {
         withAgent(LockingAgent::new, (agent, handle) -> {});
     }
 
-    private static void withAgent(Supplier<TaskAgent> agents, BiConsumer<TaskAgent, AgentScheduler.Handle> caller) {
+    private static <A extends TaskAgent> void withAgent(
+            Supplier<A> agents, BiConsumer<A, AgentScheduler.Handle> caller) {
         Race.explore(() -> {
-            TaskAgent agent = agents.get();
+            A agent = agents.get();
             CountDownLatch ended = new CountDownLatch(1);
             agent.whenEnded(ended::countDown);
             return Race.of(() -> {
@@ -53,6 +61,17 @@ class ThreadSchedulerRaceTest {
                     })
                     .then(agent::assertStopped);
         });
+    }
+
+    /** Signals that its thread is about to park, so that a race can begin there. */
+    private static final class IdlingAgent extends TaskAgent {
+        final CountDownLatch idle = new CountDownLatch(1);
+
+        @Override
+        public long nanosToDeadline() {
+            idle.countDown();
+            return Long.MAX_VALUE;
+        }
     }
 
     /** Uses up its thread's permit just before the thread parks, as waiting for a contended lock does. */

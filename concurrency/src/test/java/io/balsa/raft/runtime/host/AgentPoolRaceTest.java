@@ -100,7 +100,7 @@ class AgentPoolRaceTest {
     }
 
     private static void withWorkers(int count, Consumer<Pool> caller) {
-        Race.explore(3 * count, () -> {
+        Race.explore(count * count, () -> {
             Pool pool = new Pool(count);
             AgentGroup workers = new AgentGroup(() -> 0, pool.agents.workers());
             ThreadScheduler scheduler = new ThreadScheduler("race", IdleStrategy.PARK);
