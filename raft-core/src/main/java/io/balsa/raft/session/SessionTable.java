@@ -388,6 +388,7 @@ public final class SessionTable {
         }
         for (Session changes : SessionSection.readFrom(in, limits)) {
             Session session = sessions.get(changes.id());
+            requireContinuation(session, changes);
             if (session == null) {
                 add(changes);
             } else {
@@ -397,6 +398,18 @@ public final class SessionTable {
             }
         }
         markSaved();
+    }
+
+    /** Changes that are valid by themselves could otherwise leave a table whose snapshot cannot be restored. */
+    private void requireContinuation(@Nullable Session session, Session changes) throws IOException {
+        if (session != null
+                && (changes.lastUsed() < session.lastUsed()
+                        || changes.acknowledgedUpTo() < session.acknowledgedUpTo())) {
+            throw new IOException("it moves session " + changes.id() + " backwards");
+        }
+        if (byLastUse.contains(changes) && (session == null || session.lastUsed() != changes.lastUsed())) {
+            throw new IOException("two sessions were used by entry " + changes.lastUsed());
+        }
     }
 
     private void markSaved() {
