@@ -224,7 +224,9 @@ public sealed interface SessionRequest {
     private static void checkLength(ByteBuffer in, int expected) {
         if (in.remaining() != expected) {
             throw new IllegalArgumentException(
-                    "a session request has " + (in.remaining() - expected) + " trailing bytes");
+                    in.remaining() < expected
+                            ? "a session request is truncated"
+                            : "a session request has " + (in.remaining() - expected) + " trailing bytes");
         }
     }
 

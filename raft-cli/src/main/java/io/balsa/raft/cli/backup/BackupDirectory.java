@@ -114,7 +114,7 @@ final class BackupDirectory {
     /** Reads the first line of the marker or the manifest. */
     static Origin readOrigin(Path file) throws CommandFailure {
         try (BufferedReader in = Manifest.reader(file)) {
-            return Origin.parse(Objects.requireNonNullElse(in.readLine(), ""));
+            return Origin.parse(Objects.requireNonNullElse(Manifest.readLine(in), ""));
         } catch (IOException e) {
             throw new CommandFailure("cannot use " + file + ": " + e.getMessage());
         }

@@ -35,6 +35,8 @@ import tools.jackson.databind.JsonNode;
  */
 record Manifest(Origin origin, List<Long> withoutHosts, SortedMap<Integer, Entry> groups) {
 
+    private static final int MAX_LINE_LENGTH = 1 << 22;
+
     /** What identifies a group's snapshot. */
     record Entry(long index, long term, long bytes, String checksum) {
 
@@ -45,17 +47,17 @@ record Manifest(Origin origin, List<Long> withoutHosts, SortedMap<Integer, Entry
 
     static Manifest read(Path file) throws IOException {
         try (BufferedReader in = reader(file)) {
-            String first = Objects.requireNonNullElse(in.readLine(), "");
+            String first = Objects.requireNonNullElse(readLine(in), "");
             Origin origin = Origin.parse(first);
             SortedMap<Integer, Entry> groups = new TreeMap<>();
             CRC32C checksum = new CRC32C();
             checksum.update(bytesOf(first));
-            for (String line = in.readLine(); line != null; line = in.readLine()) {
+            for (String line = readLine(in); line != null; line = readLine(in)) {
                 JsonNode json = StrictJson.readObject(bytesOf(line));
                 if (json.has("groups")) {
                     if (!StrictJson.text(json, "checksum").equals(hex((int) checksum.getValue()))
                             || requiredNumber(json, "groups") != groups.size()
-                            || in.readLine() != null) {
+                            || readLine(in) != null) {
                         throw new IOException("it does not match its checksum");
                     }
                     return new Manifest(origin, withoutHosts(first), groups);
@@ -72,6 +74,22 @@ record Manifest(Origin origin, List<Long> withoutHosts, SortedMap<Integer, Entry
     /** Replaces malformed UTF-8, so that corruption in a later line does not hide the first. */
     static BufferedReader reader(Path file) throws IOException {
         return new BufferedReader(new InputStreamReader(Files.newInputStream(file), StandardCharsets.UTF_8));
+    }
+
+    /** Like {@link BufferedReader#readLine}, in bounded memory. */
+    static @Nullable String readLine(BufferedReader in) throws IOException {
+        StringBuilder line = new StringBuilder();
+        int next = in.read();
+        for (; next >= 0 && next != '\n' && next != '\r'; next = in.read()) {
+            if (line.append((char) next).length() > MAX_LINE_LENGTH) {
+                throw new IOException("one of its lines is too long");
+            }
+        }
+        in.mark(1);
+        if (next == '\r' && in.read() != '\n') {
+            in.reset();
+        }
+        return next < 0 && line.isEmpty() ? null : line.toString();
     }
 
     private static List<Long> withoutHosts(String firstLine) {

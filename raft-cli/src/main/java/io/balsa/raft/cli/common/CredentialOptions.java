@@ -5,7 +5,6 @@ import io.balsa.raft.remote.admin.AdminClient;
 import io.balsa.raft.transport.http.credential.CredentialFile;
 import java.io.IOException;
 import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -71,7 +70,7 @@ final class CredentialOptions {
 
     /** A token may begin with {@code #}, so a file's only line is never a comment. Errors never quote the file. */
     static String tokenIn(Path file) throws IOException {
-        List<String> lines = CredentialFile.text(Files.readAllBytes(file))
+        List<String> lines = CredentialFile.text(CredentialFile.readAllBytes(file))
                 .lines()
                 .map(String::strip)
                 .filter(line -> !line.isEmpty())

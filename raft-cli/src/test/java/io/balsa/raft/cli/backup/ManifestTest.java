@@ -66,6 +66,17 @@ class ManifestTest {
     }
 
     @Test
+    void isReadWithAnyLineEnding() throws IOException {
+        assertThat(List.of(read(golden().replace("\n", "\r\n")), read(golden().replace("\n", "\r"))))
+                .containsOnly(read(golden()));
+    }
+
+    @Test
+    void anEndlessLineIsRefused() {
+        assertThatIOException().isThrownBy(() -> read("\0".repeat(5 << 20))).withMessageContaining("too long");
+    }
+
+    @Test
     @Tag("long")
     void everyTruncationAndEveryChangedCharacterIsRefused() throws IOException {
         String whole = golden().strip();

@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.balsa.raft.transport.http.credential.CredentialFile;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
@@ -268,8 +267,9 @@ public final class AccessControl {
          * {@code certificate RIGHTS NAME}, {@code anonymous RIGHTS}, blank, or comments that start with {@code #}.
          */
         public Builder file(Path file) throws IOException {
-            List<String> lines =
-                    CredentialFile.text(Files.readAllBytes(file)).lines().toList();
+            List<String> lines = CredentialFile.text(CredentialFile.readAllBytes(file))
+                    .lines()
+                    .toList();
             int granted = 0;
             for (int i = 0; i < lines.size(); i++) {
                 String line = lines.get(i).strip();

@@ -1,6 +1,7 @@
 package io.balsa.raft.transport.http.credential;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
@@ -13,12 +14,35 @@ public final class CredentialFile {
     /** The mark that Windows editors put at the start of a file. */
     public static final String BYTE_ORDER_MARK = "\uFEFF";
 
+    private static final int MAX_MEBIBYTES = 16;
+
+    private static final class TooLarge extends IOException {
+        private static final long serialVersionUID = 1;
+
+        TooLarge(Path file) {
+            super(file + ": a file of credentials cannot be larger than " + MAX_MEBIBYTES + " MiB");
+        }
+    }
+
     private CredentialFile() {}
+
+    /** Like {@link Files#readAllBytes}, but refuses a huge file, which was probably named by mistake. */
+    public static byte[] readAllBytes(Path file) throws IOException {
+        try (InputStream in = Files.newInputStream(file)) {
+            byte[] bytes = in.readNBytes(MAX_MEBIBYTES << 20);
+            if (bytes.length == MAX_MEBIBYTES << 20 && in.read() >= 0) {
+                throw new TooLarge(file);
+            }
+            return bytes;
+        }
+    }
 
     /** Reads the file. An exception's message includes the path. */
     public static byte[] read(Path file) throws IOException {
         try {
-            return Files.readAllBytes(file);
+            return readAllBytes(file);
+        } catch (TooLarge e) {
+            throw e;
         } catch (IOException e) {
             throw new IOException(
                     file + ": the file cannot be read (" + e.getClass().getSimpleName() + ")", e);

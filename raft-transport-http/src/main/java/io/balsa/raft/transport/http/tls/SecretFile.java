@@ -105,7 +105,8 @@ final class SecretFile {
         if (secret.contains("\uFFFD")) {
             throw new IOException(where + "the secret is not UTF-8 text; create it with 'openssl rand -hex 32'");
         }
-        if (secret.length() < MIN_LENGTH) {
+        // A crash can leave a new file filled with zeros.
+        if (secret.replace("\0", "").length() < MIN_LENGTH) {
             throw new IOException(where + "a secret needs at least " + MIN_LENGTH + " random characters");
         }
         return secret;

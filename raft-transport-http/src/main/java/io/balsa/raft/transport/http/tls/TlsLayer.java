@@ -5,9 +5,9 @@ import com.sun.net.httpserver.HttpsParameters;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.transport.http.CertificateRule;
+import io.balsa.raft.transport.http.credential.CredentialFile;
 import io.balsa.raft.transport.http.wire.Address;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
@@ -142,7 +142,7 @@ public final class TlsLayer {
         try {
             MessageDigest digest = MessageDigest.getInstance("SHA-256");
             for (Path file : source.files()) {
-                digest.update(Files.readAllBytes(file));
+                digest.update(CredentialFile.readAllBytes(file));
             }
             return digest.digest();
         } catch (GeneralSecurityException | IOException e) {

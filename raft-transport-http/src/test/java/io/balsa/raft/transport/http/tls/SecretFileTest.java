@@ -58,6 +58,19 @@ class SecretFileTest {
         assertThat(read(MARK + SECRET)).containsExactly(MARK + SECRET, SECRET);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"", "5f1d", SECRET + "\n"})
+    void doesNotCountZerosAsASecret(String written) {
+        assertThatThrownBy(() -> read(written + "\0".repeat(65))).hasMessageContaining("at least 32 random characters");
+    }
+
+    @Test
+    void isRefusedIfItIsHuge() {
+        assertThatThrownBy(() -> read(new byte[(16 << 20) + 1]))
+                .isInstanceOf(IOException.class)
+                .hasMessageContaining("larger than 16 MiB");
+    }
+
     @Test
     void joinsAllLinesOfAKeyIntoOneSecret() throws IOException {
         String header = "A".repeat(64);
