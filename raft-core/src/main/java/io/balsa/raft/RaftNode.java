@@ -54,6 +54,7 @@ public interface RaftNode extends AutoCloseable {
      * @throws io.balsa.raft.storage.StorageException if the storage cannot be opened
      * @throws io.balsa.raft.transport.TransportException if the transport cannot listen
      * @throws IllegalStateException if the node was started before
+     * @throws NodeStoppedException if another thread's {@link #close} gave up waiting for this call
      */
     void start();
 
@@ -319,6 +320,7 @@ public interface RaftNode extends AutoCloseable {
      * Stops the node: rejects new requests, finishes queued writes, fails pending requests, stops its threads and
      * closes transport and storage. Idempotent. Takes at most about {@link RaftConfig#closeTimeout}; a thread still
      * blocked then is interrupted. Before that, a leader waits for its {@linkplain #onLeadership listeners}.
+     * If {@link #start} is still running after the timeout, that call closes the node when it ends.
      * Must not be called by the node's own threads.
      */
     @Override

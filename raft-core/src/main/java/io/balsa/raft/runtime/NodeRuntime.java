@@ -39,6 +39,7 @@ import io.balsa.raft.runtime.agent.Hosting;
 import io.balsa.raft.runtime.agent.NodeParts;
 import io.balsa.raft.runtime.agent.Probe;
 import io.balsa.raft.runtime.agent.Seams;
+import io.balsa.raft.runtime.agent.Startup;
 import io.balsa.raft.runtime.consensus.FeatureCoordinator;
 import io.balsa.raft.runtime.health.AddressReport;
 import io.balsa.raft.runtime.health.HealthCheck;
@@ -94,6 +95,7 @@ public final class NodeRuntime implements RaftNode, Watchable {
     private final ClientDirectory clients;
     private final AtomicReference<@Nullable Failure> failure = new AtomicReference<>();
     private final Termination terminated = new Termination();
+    private final Startup startup = new Startup("node");
     private final Object lifecycle = new Object(); // held by start and close only, never by an agent
     private long phaseSinceNanos; // of starting or stopping; guarded by lifecycle
     private volatile State state = State.NEW;
@@ -135,10 +137,11 @@ public final class NodeRuntime implements RaftNode, Watchable {
 
     /** Starts the node. If it appends the first entry of its group, the group starts at these levels or above. */
     public void start(Levels lowest) {
+        startup.run(() -> open(lowest), this::close);
+    }
+
+    private void open(Levels lowest) {
         synchronized (lifecycle) {
-            if (state != State.NEW) {
-                throw new IllegalStateException("a node is started once; build another one");
-            }
             phaseSinceNanos = seams.clock().nanoTime();
             if (events.emits(EventLevel.INFO)) {
                 events.emit(
@@ -237,6 +240,10 @@ public final class NodeRuntime implements RaftNode, Watchable {
 
     /** The rest of {@link #close}, for a host that has waited for the listeners itself. */
     public void closeAfterListeners() {
+        if (!startup.awaitBeforeClose(parts.config().closeTimeout())) {
+            parts.log().warn("is still starting, and will close when start() returns");
+            return;
+        }
         end();
         // Outside the lock, because this runs user callbacks.
         terminated.complete(Optional.ofNullable(failure.get()).map(Failure::cause));

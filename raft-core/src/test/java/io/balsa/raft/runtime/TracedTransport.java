@@ -31,6 +31,7 @@ public final class TracedTransport implements Transport {
     private String failing = "";
     List<Member> peers = List.of();
     String advertised = "";
+    Runnable onStart = () -> {};
     Runnable onClose = () -> {};
     int maxFrameBytes = Frame.MAX_BYTES;
     Optional<String> failure = Optional.empty();
@@ -88,6 +89,7 @@ public final class TracedTransport implements Transport {
 
     @Override
     public void start(NodeIdentity self, Receiver receiver) {
+        onStart.run();
         enter("start");
         this.receiver = receiver;
     }

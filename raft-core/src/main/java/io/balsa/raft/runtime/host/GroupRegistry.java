@@ -49,6 +49,7 @@ final class GroupRegistry extends AbstractAgent {
     private final Queue<Request> requests = new LinkedBlockingQueue<>(MAX_REQUESTS);
     private final Inbox<HostedGroup> failed = new Inbox<>();
     private final Map<Integer, Stopping> stopping = new ConcurrentSkipListMap<>();
+    private volatile @Nullable Request runningRequest;
     private volatile @Nullable NodeStoppedException refusal = new NodeStoppedException("the host was not started");
 
     GroupRegistry(HostResources host) {
@@ -71,7 +72,7 @@ final class GroupRegistry extends AbstractAgent {
     private void isolate(int id, String verb, Runnable action) {
         try {
             action.run();
-        } catch (Exception | LinkageError e) {
+        } catch (Exception | LinkageError | AssertionError | StackOverflowError e) {
             storage.checkIntact();
             host.parts().log().error("could not {} group {}", verb, id, e);
         }
@@ -174,7 +175,7 @@ final class GroupRegistry extends AbstractAgent {
             groups.put(id, group);
             unopened.remove(id);
             return group.node;
-        } catch (Exception | LinkageError e) {
+        } catch (Exception | LinkageError | AssertionError | StackOverflowError e) {
             if (storage.initialMembership(id).isPresent()) {
                 unopened.put(id, e);
                 groups.remove(id);
@@ -318,7 +319,7 @@ final class GroupRegistry extends AbstractAgent {
 
     private void close(Stopping stop) {
         boolean ended = stop.group.hasEnded();
-        stop.group.node.closeAfterListeners();
+        stop.group.closeWithoutWaiting();
         stopping.remove(stop.group.id);
         if (ended) {
             stop.group.closeStorage();
@@ -332,6 +333,7 @@ final class GroupRegistry extends AbstractAgent {
     }
 
     private void run(Request request) {
+        runningRequest = request;
         try {
             Thread.interrupted(); // a callback's interrupt would close shared files
             requireRunning();
@@ -341,6 +343,18 @@ final class GroupRegistry extends AbstractAgent {
             }
         } catch (Throwable e) {
             request.future.completeExceptionally(e);
+        } finally {
+            runningRequest = null;
+        }
+    }
+
+    /** Fails a request that is still blocked when the host stops waiting for this agent. It may yet take effect. */
+    void failRunningRequest() {
+        Request request = runningRequest;
+        if (request != null) {
+            request.future.completeExceptionally(
+                    new NodeStoppedException("the host was closed during a request for group " + request.group
+                            + ", which may still take effect"));
         }
     }
 

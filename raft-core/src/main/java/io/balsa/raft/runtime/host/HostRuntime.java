@@ -20,6 +20,7 @@ import io.balsa.raft.runtime.agent.AgentGroup;
 import io.balsa.raft.runtime.agent.Clock;
 import io.balsa.raft.runtime.agent.NodeParts;
 import io.balsa.raft.runtime.agent.Seams;
+import io.balsa.raft.runtime.agent.Startup;
 import io.balsa.raft.runtime.health.HealthCheck;
 import io.balsa.raft.transport.TransportException;
 import java.util.ArrayList;
@@ -55,9 +56,9 @@ public final class HostRuntime implements RaftHost {
     private final AgentGroup control;
     private final Termination terminated = new Termination();
     private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
+    private final Startup startup = new Startup("host");
     private final Object lifecycle = new Object();
     private volatile NodeIdentity identity;
-    private boolean started;
     private boolean closed;
 
     /** A host that does nothing before {@link #start}. */
@@ -76,11 +77,11 @@ public final class HostRuntime implements RaftHost {
 
     @Override
     public void start() {
+        startup.run(this::open, this::close);
+    }
+
+    private void open() {
         synchronized (lifecycle) {
-            if (started || closed) {
-                throw new IllegalStateException("a host is started once; build another one");
-            }
-            started = true;
             try {
                 Seams seams = shared.seams();
                 parts.transport().bind();
@@ -139,7 +140,13 @@ public final class HostRuntime implements RaftHost {
 
     @Override
     public void close() {
+        boolean startEnded = startup.awaitBeforeClose(parts.config().closeTimeout());
         stopListeners();
+        if (!startEnded) {
+            parts.log().warn("is still starting, and will close when start() returns");
+            groups.opened().forEach(group -> group.halt(Optional.empty()));
+            return;
+        }
         synchronized (lifecycle) {
             if (!closed) {
                 closed = true;
@@ -181,6 +188,7 @@ public final class HostRuntime implements RaftHost {
             groups.refuse(new NodeStoppedException("the host is closed"));
         }
         List<AbstractAgent> late = new ArrayList<>(control.stopInOrder(deadline - clock.nanoTime()));
+        groups.failRunningRequest();
         balancer.failIfStopped();
         upkeep.stop();
         groups.opened().forEach(group -> group.halt(Optional.empty()));
@@ -208,7 +216,7 @@ public final class HostRuntime implements RaftHost {
     private void closeGroups(long deadlineNanos) {
         for (HostedGroup group : groups.opened()) {
             group.stopOwnThread(deadlineNanos - shared.seams().clock().nanoTime());
-            group.node.closeAfterListeners();
+            group.closeWithoutWaiting();
         }
     }
 

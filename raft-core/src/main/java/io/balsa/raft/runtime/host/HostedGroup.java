@@ -42,6 +42,7 @@ final class HostedGroup implements Hosting {
     private volatile Optional<Set<NodeId>> quiescentWith = Optional.empty();
     private volatile boolean turn;
     private volatile boolean halted;
+    private volatile boolean closedByHost;
 
     HostedGroup(int id, Membership initial, HostResources host, GroupRegistry registry) {
         this.id = id;
@@ -115,7 +116,7 @@ final class HostedGroup implements Hosting {
 
         @Override
         public boolean mayWait() {
-            return !halted;
+            return !closedByHost;
         }
     }
 
@@ -127,10 +128,16 @@ final class HostedGroup implements Hosting {
         host.transfers().release(id);
     }
 
-    /** Stops the agents without waiting. Closing the node does not wait for them either from now on. */
+    /** Stops the agents without waiting. */
     void halt(Optional<Throwable> cause) {
         halted = true;
         node.halt(cause);
+    }
+
+    /** Closes the node after {@link #halt}, once the host has waited for its listeners and agents. */
+    void closeWithoutWaiting() {
+        closedByHost = true;
+        node.closeAfterListeners();
     }
 
     /** Waits for a dedicated apply thread, after {@link #halt}. */

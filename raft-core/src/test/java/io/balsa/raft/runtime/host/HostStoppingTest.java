@@ -9,12 +9,14 @@ import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.LeadershipListener;
 import io.balsa.raft.MembershipPolicy;
+import io.balsa.raft.NodeStoppedException;
 import io.balsa.raft.RaftHealth;
 import io.balsa.raft.RaftHost;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.event.EventLevel;
 import io.balsa.raft.event.EventLogger;
 import io.balsa.raft.event.RaftEvent;
+import io.balsa.raft.runtime.GatedDatabase;
 import io.balsa.raft.storage.HostStorage;
 import java.time.Duration;
 import java.util.List;
@@ -140,13 +142,76 @@ final class HostStoppingTest {
             cluster.gate.join();
         });
         RaftHost host = hosts.start(1);
-        var unused = host.create(0, THREE.subList(0, 1));
+        CompletableFuture<RaftNode> created = host.create(0, THREE.subList(0, 1));
         RaftNode replica = opening.join();
         host.close();
+        assertThatThrownBy(() -> created.getNow(null)).hasCauseInstanceOf(NodeStoppedException.class);
 
         cluster.gate.complete(null);
 
         assertThat(replica.terminated()).succeedsWithin(PATIENCE);
+    }
+
+    @Test
+    void aHostWhoseStartOutlastsTheCloseIsClosedAfterwards() {
+        cluster.store(1, 1);
+        hosts.config.closeTimeout(Duration.ofMillis(50));
+        CompletableFuture<Void> blocked = new CompletableFuture<>();
+        cluster.settings = builder -> builder.onOpen((node, group) -> {
+            if (group == 1) {
+                blocked.complete(null);
+                cluster.gate.join();
+            }
+        });
+        var started = Stop.inBackground(() -> cluster.start(1, group -> new GatedDatabase(1)));
+        blocked.join();
+        RaftHost host = hosts.host(1);
+
+        host.close();
+
+        cluster.awaitCall(0, "close");
+        assertThat(host.terminated()).isNotDone();
+        cluster.gate.complete(null);
+        assertThatThrownBy(started::join).hasCauseInstanceOf(NodeStoppedException.class);
+        assertThat(host.terminated()).isCompleted();
+        cluster.awaitCall(1, "close");
+    }
+
+    @Test
+    void closingAReplicaThatIsBeingRestartedWaitsForItsThreads() {
+        cluster.store(1);
+        hosts.config.closeTimeout(Duration.ofMinutes(1));
+        RaftHost host = cluster.start(1, group -> cluster.gated("restore"));
+        cluster.awaitCall(0, "restore");
+        var calls = cluster.calls(0);
+        RaftNode node = host.group(0);
+        var restarted = host.restart(0);
+        eventually(() -> assertThat(host.status().stopped()).isOne());
+
+        var closed = Stop.inBackground(node::close);
+
+        await().pollInterval(Duration.ofMillis(5))
+                .during(Duration.ofMillis(100))
+                .until(() -> !closed.isDone());
+        cluster.gate.complete(null);
+        assertThat(closed).succeedsWithin(PATIENCE);
+        assertThat(calls).endsWith("close");
+        assertThat(restarted).succeedsWithin(PATIENCE);
+    }
+
+    @Test
+    void aFailedAssertionWhileOpeningStopsOnlyItsGroup() {
+        cluster.store(1, 1);
+        cluster.settings = builder -> builder.onOpen((node, group) -> {
+            if (group == 0) {
+                throw new AssertionError("a bug in the hook");
+            }
+        });
+
+        RaftHost host = cluster.start(1, group -> new GatedDatabase(1));
+
+        assertThatThrownBy(() -> host.group(0)).hasMessageContaining("a bug in the hook");
+        assertThat(hosts.leader(1).propose(new byte[1])).succeedsWithin(PATIENCE);
     }
 
     @ParameterizedTest
