@@ -22,6 +22,7 @@ final class GroupTransport implements Transport {
     private volatile @Nullable Receiver receiver;
     private volatile List<Member> peers = List.of();
     private List<Member> own = List.of();
+    private boolean closed; // a consensus cycle can outlast the close timeout
 
     GroupTransport(HostedGroup group, Multiplexer shared, NodeId self) {
         this.group = group;
@@ -47,6 +48,9 @@ final class GroupTransport implements Transport {
 
     @Override
     public synchronized void advertise(String address) {
+        if (closed) {
+            return;
+        }
         List<Member> before = own;
         own = List.of(new Member(self, address));
         shared.directory.replace(before, own);
@@ -54,6 +58,9 @@ final class GroupTransport implements Transport {
 
     @Override
     public synchronized void members(Collection<Member> members) {
+        if (closed) {
+            return;
+        }
         List<Member> before = peers;
         peers = List.copyOf(members);
         shared.directory.replace(before, peers);
@@ -86,6 +93,7 @@ final class GroupTransport implements Transport {
         members(List.of());
         shared.directory.replace(own, List.of());
         own = List.of();
+        closed = true;
         group.release();
     }
 

@@ -13,11 +13,15 @@ import io.balsa.raft.NodeStoppedException;
 import io.balsa.raft.RaftHealth;
 import io.balsa.raft.RaftHost;
 import io.balsa.raft.RaftNode;
+import io.balsa.raft.cluster.Member;
 import io.balsa.raft.event.EventLevel;
 import io.balsa.raft.event.EventLogger;
 import io.balsa.raft.event.RaftEvent;
 import io.balsa.raft.runtime.GatedDatabase;
+import io.balsa.raft.runtime.agent.NodeParts;
 import io.balsa.raft.storage.HostStorage;
+import io.balsa.raft.transport.Transport;
+import java.lang.reflect.Field;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -197,6 +201,21 @@ final class HostStoppingTest {
         assertThat(closed).succeedsWithin(PATIENCE);
         assertThat(calls).endsWith("close");
         assertThat(restarted).succeedsWithin(PATIENCE);
+    }
+
+    @Test
+    void aConsensusCycleThatOutlastsTheCloseLeavesNoAddressInTheHost() throws ReflectiveOperationException {
+        RaftHost host = hosts.start(1);
+        RaftNode replica = host.create(0, THREE).join();
+        Field parts = replica.getClass().getDeclaredField("parts");
+        parts.setAccessible(true);
+        Transport transport = ((NodeParts) parts.get(replica)).transport();
+        replica.close();
+
+        transport.advertise("outdated:1");
+        transport.members(List.of(Member.of(2, "outdated:2")));
+
+        assertThat(host.create(1, THREE)).succeedsWithin(PATIENCE);
     }
 
     @Test
