@@ -54,18 +54,6 @@ class CoordinationSimulationTest {
 
     @Test
     @Tag("soak")
-    void anEarlyPreVoteMayKeepADeadlineFromAnEarlierMembership() {
-        simulation.seeds(943818662133L, 1).run().assertPassed();
-    }
-
-    @Test
-    @Tag("soak")
-    void aMajorityElectsOnceAStoppedLeadersDelayedHeartbeatsEnd() {
-        simulation.seeds(943818662159L, 1).run().assertPassed();
-    }
-
-    @Test
-    @Tag("soak")
     void aSeedRepeatsItsRun() {
         assertThat(simulation.trace(1)).isEqualTo(simulation.trace(1));
     }

@@ -296,21 +296,6 @@ public final class ClusterRun {
         return condition.getAsBoolean();
     }
 
-    /**
-     * Like {@link #advanceUntil}, but the bound counts from the last delayed heartbeat. Copies of a dead leader's heartbeats can
-     * arrive for a minute after the faults, and each rightly restarts an election timer.
-     */
-    boolean awaitElection(BooleanSupplier elected, long boundNanos) {
-        long fromNanos = world.nowNanos();
-        while (!advanceUntil(elected, fromNanos + boundNanos - world.nowNanos())) {
-            if (network.lastDelayedHeartbeatNanos() <= fromNanos) {
-                return false;
-            }
-            fromNanos = network.lastDelayedHeartbeatNanos();
-        }
-        return true;
-    }
-
     private void throwPendingViolation() {
         throwIfPresent(violationWhileBlocked);
         throwIfPresent(nemesis.supervisor().violation());

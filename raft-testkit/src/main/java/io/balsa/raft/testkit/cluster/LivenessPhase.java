@@ -191,8 +191,14 @@ final class LivenessPhase {
         return run.plan().config().checkQuorum() && (run.plan().config().preVote() || !prioritiesMayDiffer);
     }
 
+    /** Copies of a dead leader's heartbeats can arrive for another minute, and each rightly restarts an election timer. */
     private void requireLeader() {
-        require("L1", run.awaitElection(() -> leader().isPresent(), boundNanos), "no leader is elected");
+        long fromNanos = run.world().nowNanos();
+        while (!run.advanceUntil(
+                () -> leader().isPresent(), fromNanos + boundNanos - run.world().nowNanos())) {
+            require("L1", run.network().lastDelayedHeartbeatNanos() > fromNanos, "no leader is elected");
+            fromNanos = run.network().lastDelayedHeartbeatNanos();
+        }
     }
 
     /** Waits for stalled disks, because a leader correctly steps down if its disk stalls for too long. */

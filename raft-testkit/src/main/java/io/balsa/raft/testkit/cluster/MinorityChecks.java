@@ -121,7 +121,7 @@ final class MinorityChecks {
     }
 
     private boolean servesNewWrite(List<SimulatedServer> running) {
-        if (!run.awaitElection(
+        if (!run.advanceUntil(
                 () -> run.nemesis().leader().filter(running::contains).isPresent(), boundNanos)) {
             return false;
         }

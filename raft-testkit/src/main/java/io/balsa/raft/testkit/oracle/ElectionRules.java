@@ -181,9 +181,7 @@ final class ElectionRules {
         mustRefuseVote = false;
         long latest = nowNanos + Math.max(maxWaitNanos, maxWaitNanos(core));
         if (!wasFollower) {
-            // An early pre-vote keeps the regular deadline, which may date from when more voters had a higher priority.
-            boolean keepsDeadline = roleBefore == RaftRole.PRE_CANDIDATE && latestDeadlineNanos - latest > 0;
-            latestDeadlineNanos = keepsDeadline ? latestDeadlineNanos : latest;
+            latestDeadlineNanos = latest;
         } else if (granted && latest - latestDeadlineNanos > 0) {
             // Only ever postpone the limit. The core refuses a repeated request if its log has grown since the vote,
             // and then keeps a deadline that may date from a time when more voters had a higher priority.
