@@ -266,9 +266,16 @@ final class Candidacy {
         return expedited && core.nowNanos() - regularDeadlineNanos < 0;
     }
 
-    /** The regular election deadline: the one saved when the campaign was expedited, or else {@code deadlineNanos}. */
+    /**
+     * The regular election deadline: the one saved when the campaign was expedited, or else {@code deadlineNanos}. The
+     * saved one is capped, because it may include a delay for a preferred voter that has since been removed.
+     */
     long regularDeadline(long deadlineNanos) {
-        return isExpedited() ? regularDeadlineNanos : deadlineNanos;
+        if (!isExpedited()) {
+            return deadlineNanos;
+        }
+        long maxWaitNanos = core.settings().electionTimeoutNanos() * (2 + priorityDelays());
+        return core.nowNanos() + Math.min(regularDeadlineNanos - core.nowNanos(), maxWaitNanos);
     }
 
     /** Cancels an expedited or queued campaign, to await the outcome of an election that is under way. */

@@ -190,16 +190,36 @@ class ElectionRulesTest {
             RealServer server = new RealServer(WITHOUT_LEASES, CoreOptions.DEFAULT, SELF_HAS_LOWEST_PRIORITY);
             RequestVote request = new RequestVote(1, OTHER, SELF, LogPosition.ZERO);
             server.receive(request);
-            Membership equalPriorities =
-                    Membership.ofVoters(List.of(new Member(SELF, "a"), new Member(OTHER, "b"), new Member(THIRD, "c")));
-            EntryRun entry = EntryRun.of(1, 1, EntryKind.MEMBERSHIP, List.of(equalPriorities.encode()));
-            server.receive(new AppendEntries(1, OTHER, SELF, LogPosition.ZERO, List.of(entry), 0));
+            equalizePriorities(server);
 
             server.receive(request);
             server.advanceTime(1);
 
             assertThat(server.core.votedFor()).contains(OTHER);
             assertThat(server.core.nextDeadlineNanos() - server.now()).isGreaterThan(2 * TIMEOUT);
+        }
+
+        @Test
+        @DisplayName("accept a pre-candidate that steps down after the preferred voters have lost their priority")
+        void returnsToItsRegularDeadline() {
+            RealServer server = new RealServer(WITHOUT_LEASES, CoreOptions.DEFAULT, SELF_HAS_LOWEST_PRIORITY);
+            equalizePriorities(server);
+            server.step(new Input.PeerGone(OTHER));
+            server.advanceToDeadline();
+            assertThat(server.core.role()).isEqualTo(RaftRole.PRE_CANDIDATE);
+
+            server.receive(new RequestVote(2, THIRD, SELF, LogPosition.ZERO));
+            server.advanceTime(1);
+
+            assertThat(server.core.role()).isEqualTo(RaftRole.FOLLOWER);
+            assertThat(server.core.nextDeadlineNanos() - server.now()).isBetween(TIMEOUT, 2 * TIMEOUT);
+        }
+
+        private void equalizePriorities(RealServer server) {
+            Membership equalPriorities =
+                    Membership.ofVoters(List.of(new Member(SELF, "a"), new Member(OTHER, "b"), new Member(THIRD, "c")));
+            EntryRun entry = EntryRun.of(1, 1, EntryKind.MEMBERSHIP, List.of(equalPriorities.encode()));
+            server.receive(new AppendEntries(1, OTHER, SELF, LogPosition.ZERO, List.of(entry), 0));
         }
 
         private RealServer withStalledDisk(Duration maxSyncDelay) {
