@@ -3,6 +3,7 @@ package io.balsa.raft.core;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.RaftRole;
+import io.balsa.raft.message.Heartbeat;
 import io.balsa.raft.message.HeartbeatReply;
 import io.balsa.raft.message.Message;
 import io.balsa.raft.message.PreVote;
@@ -39,6 +40,7 @@ public final class RaftCore implements Input.Handler {
     private final SuccessorWatch successors;
     private final Snapshots snapshots;
     private final Candidacy candidacy;
+    private final HeartbeatFilter heartbeats = new HeartbeatFilter();
     private HardState hardState;
     private boolean hardStateUnwritten;
     private Role role;
@@ -443,6 +445,10 @@ public final class RaftCore implements Input.Handler {
             long deadlineNanos = candidacy.regularDeadline(role.deadlineAfterStepDown());
             setHardState(new HardState(message.term(), Optional.empty()));
             become(new Follower(this, null, deadlineNanos));
+        }
+        if (message instanceof Heartbeat heartbeat
+                && !heartbeats.admit(heartbeat, nowNanos, settings.electionTimeoutNanos())) {
+            return;
         }
         message.dispatch(role);
         if (input.readiness() != Readiness.READY && message instanceof HeartbeatReply reply) {

@@ -191,14 +191,8 @@ final class LivenessPhase {
         return run.plan().config().checkQuorum() && (run.plan().config().preVote() || !prioritiesMayDiffer);
     }
 
-    /** Copies of a dead leader's heartbeats can arrive for another minute, and each rightly restarts an election timer. */
     private void requireLeader() {
-        long fromNanos = run.world().nowNanos();
-        while (!run.advanceUntil(
-                () -> leader().isPresent(), fromNanos + boundNanos - run.world().nowNanos())) {
-            require("L1", run.network().lastDelayedHeartbeatNanos() > fromNanos, "no leader is elected");
-            fromNanos = run.network().lastDelayedHeartbeatNanos();
-        }
+        require("L1", run.advanceUntil(() -> leader().isPresent(), boundNanos), "no leader is elected");
     }
 
     /** Waits for stalled disks, because a leader correctly steps down if its disk stalls for too long. */

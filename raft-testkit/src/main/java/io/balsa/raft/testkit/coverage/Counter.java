@@ -137,6 +137,8 @@ public enum Counter {
     MESSAGES_A_TERM_LATE("messages delivered >= 1 term late", 5_000),
     /** A message arrived at a server that was two or more terms ahead. */
     MESSAGES_TERMS_LATE("messages delivered >= 2 terms late", 500),
+    /** A heartbeat arrived an election timeout or more after the newest round of its term. */
+    HEARTBEATS_OUTDATED("outdated heartbeats", 100),
     /** A link let messages through in one direction and stopped some in the other. */
     ONE_WAY_PARTITIONS("one-way partitions", 100),
     /** The network was partitioned into two halves that share one server. */

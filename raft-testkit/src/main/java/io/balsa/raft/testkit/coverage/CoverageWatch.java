@@ -255,9 +255,18 @@ public final class CoverageWatch {
             onReadRequested(core);
         } else if (message instanceof InstallSnapshot chunk) {
             snapshots.onArrived(server, core, chunk);
-        } else if (message instanceof Heartbeat && termsLate <= 0 && message.term() != server.heartbeatTerm) {
-            server.heartbeatTerm = message.term();
-            if (!core.membership().contains(message.from())) {
+        } else if (message instanceof Heartbeat heartbeat && termsLate <= 0) {
+            onHeartbeat(server, core, heartbeat);
+        }
+    }
+
+    private void onHeartbeat(WatchedServer server, RaftCore core, Heartbeat heartbeat) {
+        if (server.rounds.arrivesOutdated(heartbeat, server.nowNanos, electionTimeoutNanos)) {
+            coverage.count(Counter.HEARTBEATS_OUTDATED);
+        }
+        if (heartbeat.term() != server.heartbeatTerm) {
+            server.heartbeatTerm = heartbeat.term();
+            if (!core.membership().contains(heartbeat.from())) {
                 boolean isMember = core.membership().contains(server.id);
                 coverage.count(isMember ? Counter.LEADERS_UNKNOWN_TO_MEMBER : Counter.LEADERS_UNKNOWN_TO_JOINER);
             }

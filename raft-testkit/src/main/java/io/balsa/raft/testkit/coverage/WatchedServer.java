@@ -8,6 +8,7 @@ import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.HardState;
 import io.balsa.raft.storage.SnapshotInfo;
 import io.balsa.raft.storage.StoredState;
+import io.balsa.raft.testkit.oracle.HeartbeatRounds;
 import io.balsa.raft.testkit.oracle.LoggedMemberships;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -38,6 +39,7 @@ final class WatchedServer {
     long commitIndex;
     long nowNanos;
     long storeId;
+    HeartbeatRounds rounds = new HeartbeatRounds();
     long heartbeatTerm; // the term of the last heartbeat that it received
     long acknowledgedTerm; // the term of its last AppendEntriesAccepted
     long acknowledgedIndex; // the match index in that reply
@@ -129,6 +131,7 @@ final class WatchedServer {
 
     /** Discards the volatile state, because the process has ended. */
     void onStopped() {
+        rounds = new HeartbeatRounds();
         unsynced.clear();
         preVoteRefusalCounters.clear();
         hardStatesWritten = 0;

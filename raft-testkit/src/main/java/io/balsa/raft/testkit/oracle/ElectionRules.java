@@ -42,6 +42,7 @@ final class ElectionRules {
     private final NodeId self;
     private final TimeLimits limits;
     private final ElectionEligibility eligibility;
+    private final HeartbeatRounds rounds = new HeartbeatRounds();
     private final List<GrantablePreVote> grantable = new ArrayList<>();
     private @Nullable Membership rankedMembership; // the membership for which prioritiesAbove was computed
     private int prioritiesAbove;
@@ -55,6 +56,7 @@ final class ElectionRules {
     private boolean timePassed; // whether the last input was TimePassed
     private RaftRole roleBefore = RaftRole.FOLLOWER;
     private long termBefore;
+    private Optional<NodeId> voteBefore = Optional.empty();
     private boolean mustKeepTerm;
     private boolean mustRefuseVote;
     private boolean mustCampaign;
@@ -92,6 +94,7 @@ final class ElectionRules {
         timePassed = input instanceof Input.TimePassed;
         roleBefore = core.role();
         termBefore = core.currentTerm();
+        voteBefore = core.votedFor();
     }
 
     /**
@@ -123,6 +126,11 @@ final class ElectionRules {
 
     private void receive(RaftCore core, Message message) {
         uncheckedMessage = message;
+        if (message instanceof Heartbeat heartbeat
+                && message.term() >= core.currentTerm()
+                && rounds.arrivesOutdated(heartbeat, nowNanos, limits.timeoutNanos())) {
+            return;
+        }
         boolean isFromLeader =
                 message instanceof AppendEntries || message instanceof Heartbeat || message instanceof InstallSnapshot;
         if (isFromLeader && message.term() >= core.currentTerm()) {
@@ -175,8 +183,8 @@ final class ElectionRules {
         boolean granted = message instanceof RequestVote
                 && core.currentTerm() == message.term()
                 && core.votedFor().equals(Optional.of(message.from()));
-        if (granted && mustRefuseVote) {
-            throw new Violation("R3", self + " is bound by its leader's lease and votes for " + message);
+        if (granted && message instanceof RequestVote request) {
+            checkVote(core, request);
         }
         mustRefuseVote = false;
         long latest = nowNanos + Math.max(maxWaitNanos, maxWaitNanos(core));
@@ -194,6 +202,16 @@ final class ElectionRules {
         boolean hasPendingReads = !view.commitIndexAtRequest.isEmpty(); // their deadlines would hide the election timer
         if (core.role() == RaftRole.FOLLOWER && timeIsKnown && !hasPendingReads && !core.isQuiescent()) {
             checkTimer(core, message, granted);
+        }
+    }
+
+    private void checkVote(RaftCore core, RequestVote request) {
+        if (mustRefuseVote) {
+            throw new Violation("R3", self + " is bound by its leader's lease and votes for " + request);
+        }
+        boolean isNewVote = core.currentTerm() > termBefore || !core.votedFor().equals(voteBefore);
+        if (isNewVote && !isUpToDate(core, request.last())) {
+            throw new Violation("S4", self + " has a more up-to-date log but votes for " + request);
         }
     }
 

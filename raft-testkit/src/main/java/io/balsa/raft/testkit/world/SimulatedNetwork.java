@@ -3,7 +3,6 @@ package io.balsa.raft.testkit.world;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.NodeIdentity;
-import io.balsa.raft.message.Heartbeat;
 import io.balsa.raft.message.LevelProbe;
 import io.balsa.raft.message.Message;
 import io.balsa.raft.message.MessageCodec;
@@ -81,7 +80,6 @@ public final class SimulatedNetwork {
     private final boolean inOrder;
     private boolean faultFree;
     private long highestDelayedTerm;
-    private long lastDelayedHeartbeatNanos;
 
     public SimulatedNetwork(World world, Fates fates, NetworkProfile networkProfile, int servers, Watcher watcher) {
         this.world = world;
@@ -182,11 +180,6 @@ public final class SimulatedNetwork {
      */
     public long highestDelayedTerm() {
         return highestDelayedTerm;
-    }
-
-    /** When the latest heartbeat arrived that was sent before the faults ended and delivered afterwards; 0 if none has. */
-    public long lastDelayedHeartbeatNanos() {
-        return lastDelayedHeartbeatNanos;
     }
 
     /** Whether the network's faults have ended. */
@@ -341,9 +334,6 @@ public final class SimulatedNetwork {
             if (sequence <= lastSentUnderFaults[link]
                     && !(message instanceof PreVote || message instanceof RequestVote)) {
                 highestDelayedTerm = Math.max(highestDelayedTerm, message.term());
-                if (message instanceof Heartbeat) {
-                    lastDelayedHeartbeatNanos = world.nowNanos();
-                }
             }
             watcher.onDelivered(message, link, sequence);
             transport.receive(message.from(), advertised, 0, payload);
