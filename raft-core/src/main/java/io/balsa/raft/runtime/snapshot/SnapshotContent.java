@@ -37,11 +37,17 @@ import java.util.zip.InflaterInputStream;
  *   state     the rest  what the state machine wrote
  * </pre>
  *
- * <p>Sections hold the library's state. A reader rejects an unknown section: ignoring it would cause divergence.
+ * <p>Sections hold the library's state. A reader rejects an unknown section: ignoring it would cause divergence. It
+ * holds the sections in memory, and limits their number and size, because a deflated stream can grow a thousandfold.
  *
  * <p>A {@linkplain FileManifest file set} holds the above, with an empty state, as its first file.
  */
 public final class SnapshotContent {
+
+    /** The limit for all sections together. Full sessions, hashes and group state take less than 12 MiB. */
+    static final int MAX_SECTION_BYTES_IN_ALL = 16 << 20;
+
+    static final int MAX_SECTIONS = 64;
 
     private static final int MAGIC = 0x424C5353;
     private static final int VERSION = 1;
@@ -210,11 +216,18 @@ public final class SnapshotContent {
 
     private static List<Section> readSections(DataInputStream in) throws IOException {
         List<Section> sections = new ArrayList<>();
+        int bytesLeft = MAX_SECTION_BYTES_IN_ALL;
         for (int id = in.readUnsignedShort(); id != 0; id = in.readUnsignedShort()) {
             int length = in.readInt();
             if (length < 0 || id > Short.MAX_VALUE) {
                 throw new IOException("invalid section " + id + " of " + length + " bytes");
             }
+            if (length > bytesLeft || sections.size() == MAX_SECTIONS) {
+                throw new IOException("section " + id + " of " + length + " bytes exceeds the limit of " + MAX_SECTIONS
+                        + " sections and " + MAX_SECTION_BYTES_IN_ALL
+                        + " bytes in all; the snapshot is corrupt, or a later version wrote it");
+            }
+            bytesLeft -= length;
             byte[] bytes = in.readNBytes(length);
             if (bytes.length < length) {
                 throw new IOException("section " + id + " ends after " + bytes.length + " of " + length + " bytes");

@@ -8,6 +8,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.SupportedLevels;
+import io.balsa.raft.cluster.Membership;
+import io.balsa.raft.divergence.HashSpan;
 import io.balsa.raft.runtime.divergence.Quarantine;
 import io.balsa.raft.runtime.divergence.ResultHashes;
 import io.balsa.raft.runtime.state.ReplicatedState;
@@ -16,6 +18,7 @@ import io.balsa.raft.storage.LogPosition;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.DisplayName;
@@ -85,6 +88,31 @@ class SnapshotContentTest {
 
         assertThatThrownBy(() -> SnapshotContent.open(new ByteArrayInputStream(bytes)))
                 .isInstanceOf(IOException.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, SnapshotContent.MAX_SECTION_BYTES_IN_ALL / SnapshotContent.MAX_SECTIONS + 1})
+    @DisplayName("is refused if its sections inflate beyond the limit of their number or total size")
+    void inflatesTooFar(int length) throws IOException {
+        int count = SnapshotContent.MAX_SECTIONS + (length == 0 ? 1 : 0);
+        byte[] bytes =
+                written(true, Collections.nCopies(count, SnapshotContent.Captured.of(2, new byte[length])), out -> {});
+
+        assertThatThrownBy(() -> SnapshotContent.open(new ByteArrayInputStream(bytes)))
+                .isInstanceOf(IOException.class)
+                .hasMessageContaining("exceeds the limit");
+    }
+
+    @Test
+    @DisplayName("has space for the largest sections that a node writes")
+    void largestSections() {
+        SessionLimits limits = SessionLimits.STANDARD;
+        long recordBytes = 64; // more than a session, a result's header or an enrolled member takes
+        int records = limits.maxSessions() + limits.maxUnacknowledgedInAll() + Membership.MAX_MEMBERS;
+
+        long bytes = recordBytes * records + limits.maxResultBytesInAll() + (long) Long.BYTES * HashSpan.MAX_COUNT;
+
+        assertThat(bytes).isLessThan(SnapshotContent.MAX_SECTION_BYTES_IN_ALL);
     }
 
     @Test
