@@ -4,16 +4,9 @@ import io.balsa.raft.cli.common.CommandFailure;
 import io.balsa.raft.cli.common.ExitCode;
 import io.balsa.raft.remote.admin.HostClient;
 import io.balsa.raft.remote.admin.HttpCallException;
-import io.balsa.raft.text.Lists;
-import io.balsa.raft.text.Numbers;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -33,28 +26,7 @@ import picocli.CommandLine.Parameters;
         })
 public final class GroupCommands {
 
-    private static final int MAX_GROUPS = 1_000_000;
-    private static final Pattern RANGE = Pattern.compile("(\\d{1,10})(?:-(\\d{1,10}))?");
-
     private GroupCommands() {}
-
-    private static Set<Integer> parseIds(String text) {
-        Set<Integer> ids = new TreeSet<>();
-        for (String item : Lists.parse(text)) {
-            Matcher range = RANGE.matcher(item);
-            if (!range.matches()) {
-                throw new IllegalArgumentException("'" + item + "' is not a group id or a range such as 0-99");
-            }
-            int first = Numbers.parseInt(range.group(1));
-            int last = range.group(2) == null ? first : Numbers.parseInt(range.group(2));
-            if (last < first || last - first >= MAX_GROUPS - ids.size()) {
-                throw new IllegalArgumentException(
-                        "the range " + item + " must ascend, and one command takes at most " + MAX_GROUPS + " groups");
-            }
-            IntStream.rangeClosed(first, last).forEach(ids::add);
-        }
-        return ids;
-    }
 
     /** A replica that is already deleted counts as done, so that an interrupted command can be repeated. */
     private static Step unlessDeleted(Step deletion) {
@@ -98,7 +70,7 @@ public final class GroupCommands {
 
         @Override
         public final Integer call() throws CommandFailure, InterruptedException {
-            Set<Integer> ids = parseIds(groups);
+            int[] ids = GroupIds.parse(groups).toArray();
             Step step = prepare(Hosts.find(options));
             Tally tally = new Tally();
             for (int group : ids) {
