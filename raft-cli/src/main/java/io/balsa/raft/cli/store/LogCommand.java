@@ -189,8 +189,10 @@ public final class LogCommand extends Subcommand {
         private void print(StoreInspection store, long first, long last) {
             Function<LogEntry, String> format =
                     output().json() ? entry -> StrictJson.line(LogJson.entry(entry)) : LogText::entry;
-            for (long next = first; next <= last && !out().checkError(); next += AT_ONCE) {
-                store.entries(next, Math.min(last, next + AT_ONCE - 1), entry -> out().println(format.apply(entry)));
+            for (long next = first; next <= last && !out().checkError(); ) {
+                long end = next + Math.min(last - next, AT_ONCE - 1);
+                store.entries(next, end, entry -> out().println(format.apply(entry)));
+                next = end + 1;
             }
         }
     }

@@ -5,6 +5,7 @@ import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.file.Disk;
 import io.balsa.raft.storage.file.DiskFile;
 import io.balsa.raft.storage.file.directory.FileStamp;
+import io.balsa.raft.storage.file.directory.LogBase;
 import io.balsa.raft.storage.file.io.BadBlocks;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -68,7 +69,7 @@ public record SegmentHeader(NodeIdentity identity, long base, LogPosition previo
         try {
             NodeIdentity identity = FileStamp.identityOf(block);
             long base = block.getLong();
-            LogPosition previousEntry = new LogPosition(block.getLong(), block.getLong());
+            LogPosition previousEntry = LogBase.decode(block);
             return Optional.of(new SegmentHeader(identity, base, previousEntry, block.getInt(), block.getInt() == 1));
         } catch (IllegalArgumentException e) {
             return Optional.empty();

@@ -6,6 +6,7 @@ import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.storage.HardState;
 import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.file.directory.IdentityFile;
+import io.balsa.raft.storage.file.directory.LogBase;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -145,7 +146,7 @@ public record CatalogEntry(
                 in.getLong(),
                 Optional.of(in.getLong()).filter(vote -> vote != 0).map(NodeId::of));
         int epoch = in.getInt();
-        LogPosition base = new LogPosition(in.getLong(), in.getLong());
+        LogPosition base = LogBase.decode(in);
         LogPosition promised = new LogPosition(in.getLong(), in.getLong());
         long syncedSnapshot = in.getLong();
         String name = new String(readBytes(in, in.get()), StandardCharsets.US_ASCII);

@@ -6,6 +6,7 @@ import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.SnapshotInfo;
 import io.balsa.raft.storage.file.DiskFile;
 import io.balsa.raft.storage.file.directory.FileStamp;
+import io.balsa.raft.storage.file.directory.LogBase;
 import io.balsa.raft.storage.file.io.BadBlocks;
 import java.io.IOException;
 import java.nio.BufferUnderflowException;
@@ -89,7 +90,7 @@ record SnapshotHeader(NodeIdentity identity, SnapshotInfo info, int format) {
         }
         try {
             NodeIdentity identity = FileStamp.identityOf(block);
-            LogPosition last = new LogPosition(block.getLong(), block.getLong());
+            LogPosition last = LogBase.decode(block);
             long membershipIndex = block.getLong();
             long sizeBytes = block.getLong();
             int checksum = block.getInt();
