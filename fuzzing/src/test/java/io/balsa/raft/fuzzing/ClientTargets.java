@@ -2,6 +2,7 @@ package io.balsa.raft.fuzzing;
 
 import io.balsa.raft.coordination.CoordinationTargets;
 import io.balsa.raft.remote.admin.AdminTargets;
+import io.balsa.raft.remote.http.PathTargets;
 import io.balsa.raft.remote.protocol.Batch;
 import io.balsa.raft.remote.protocol.Item;
 import io.balsa.raft.remote.protocol.Reply;
@@ -31,6 +32,7 @@ final class ClientTargets {
         all.addAll(sessions());
         all.addAll(CoordinationTargets.protocol());
         all.addAll(AdminTargets.all());
+        all.add(PathTargets.requestPath());
         return all;
     }
 

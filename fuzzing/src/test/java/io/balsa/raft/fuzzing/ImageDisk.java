@@ -54,6 +54,13 @@ final class ImageDisk implements Disk {
         }
     }
 
+    ImageDisk copy() {
+        ImageDisk copy = new ImageDisk();
+        files.forEach(
+                (name, file) -> copy.files.computeIfAbsent(name, any -> new MemoryFile()).bytes = file.bytes.clone());
+        return copy;
+    }
+
     byte[] image() {
         return Bytes.written(out -> {
             for (String name : list()) {

@@ -22,6 +22,7 @@ import io.balsa.raft.storage.StorageException;
 import io.balsa.raft.storage.StoredState;
 import io.balsa.raft.storage.file.Disk;
 import io.balsa.raft.storage.file.FileStorage;
+import io.balsa.raft.storage.file.Inspections;
 import io.balsa.raft.storage.file.SharedFileStorage;
 import io.balsa.raft.storage.file.directory.FileNames;
 import io.balsa.raft.storage.file.log.SegmentHeader;
@@ -49,7 +50,12 @@ final class LogTargets {
     private LogTargets() {}
 
     static List<Target<?>> all() {
-        return List.of(store("store").seededWith(stores()), sharedStore(), journal());
+        return List.of(
+                store("store").seededWith(stores()),
+                sharedStore(),
+                journal(),
+                ofDisk("inspection", Inspections::ofStore).seededWith(stores()).seededWith(SnapshotTargets.stores()),
+                ofDisk("shared-inspection", Inspections::ofGroups).seededWith(sharedStores()));
     }
 
     static Target<Optional<StoredState>> store(String name) {
@@ -94,7 +100,7 @@ final class LogTargets {
         return SharedFileStorage.builder(disk).segmentBytes(SEGMENT_BYTES).build();
     }
 
-    private static StoredState read(Storage storage) {
+    static StoredState read(Storage storage) {
         StoredState state = storage.open(IDENTITY, MEMBERSHIP);
         LogPosition last = state.base();
         if (last.index() < state.last().index()) {

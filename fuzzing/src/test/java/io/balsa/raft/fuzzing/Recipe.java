@@ -62,15 +62,18 @@ final class Recipe {
             if (kind == REPEAT) {
                 return repeated(Arrays.copyOf(out.array(), seed.length), at, 1 + (argument & 15));
             }
-            long nearBoundary = BOUNDARIES[Math.floorMod(argument >> 2, BOUNDARIES.length)] + (argument & 3) - 2;
             switch (kind & 3) {
                 case 0 -> out.put(at, (byte) (out.get(at) + argument));
                 case 1 -> out.put(at, argument);
-                case 2 -> out.putInt(at, (int) nearBoundary);
-                default -> out.putLong(at, nearBoundary);
+                case 2 -> out.putInt(at, (int) nearBoundary(argument));
+                default -> out.putLong(at, nearBoundary(argument));
             }
         }
         return Arrays.copyOf(out.array(), seed.length);
+    }
+
+    static long nearBoundary(byte argument) {
+        return BOUNDARIES[Math.floorMod(argument >> 2, BOUNDARIES.length)] + (argument & 3) - 2;
     }
 
     private static byte[] repeated(byte[] input, int at, int maxLength) {

@@ -25,6 +25,16 @@ record Search(Family family, Path directory) {
     static final int TIMEOUT_SECONDS = 20;
 
     private static final int MAX_INPUT_BYTES = 8 << 10;
+    private static final String ONLY_TARGET = System.getProperty("fuzz.target", "");
+
+    /** The family's targets, or only the one that {@code fuzz.target} names. */
+    static List<Target<?>> targetsOf(Family family) {
+        List<Target<?>> targets = family.targets().stream()
+                .filter(target -> ONLY_TARGET.isEmpty() || target.name().equals(ONLY_TARGET))
+                .toList();
+        Target.require(!targets.isEmpty(), "the family " + family + " has no target " + ONLY_TARGET);
+        return targets;
+    }
 
     /** Classes in this directory replace those of the build. */
     Path patchedClasses() {
@@ -33,7 +43,7 @@ record Search(Family family, Path directory) {
 
     /** Returns the findings' files, each in a directory with its target's name. */
     List<Path> run(long seed, Duration duration, int maxFindings) throws IOException, InterruptedException {
-        List<Target<?>> targets = family.targets();
+        List<Target<?>> targets = targetsOf(family);
         writeCorpus(targets);
         Path fatal = Files.createDirectories(directory.resolve("fatal"));
         Path findings = Files.createDirectories(directory.resolve(FINDINGS));
@@ -87,6 +97,7 @@ record Search(Family family, Path directory) {
                 "-XX:+IgnoreUnrecognizedVMOptions",
                 "-XX:+CriticalJNINatives", // speeds up the instrumentation, on JDK 17 only
                 "-Dfuzz.family=" + family,
+                "-Dfuzz.target=" + ONLY_TARGET,
                 "-Dfuzz.findings=" + maxFindings,
                 "-cp",
                 patchedClasses() + File.pathSeparator + System.getProperty("java.class.path"),

@@ -29,7 +29,7 @@ public final class SearchProcess {
     }
 
     public static void fuzzerInitialize() {
-        targets = Family.valueOf(System.getProperty("fuzz.family")).targets();
+        targets = Search.targetsOf(Family.valueOf(System.getProperty("fuzz.family")));
         directory = Path.of("").toAbsolutePath();
         maxFindings = Integer.getInteger("fuzz.findings");
         executed = new long[targets.size()];

@@ -77,11 +77,16 @@ final class SnapshotTargets {
                         .allocating(8 << 20)
                         .checksummedBy(SnapshotTargets::putManifestChecksum)
                         .seededWith(hashes(), fileSet(Samples.files())),
-                LogTargets.store("stored-snapshot")
-                        .seededWith(Stream.of(hashes(), fileSet(Samples.files()))
-                                .map(stream -> receive(new ImageDisk(), stream).image())),
+                LogTargets.store("stored-snapshot").seededWith(stores()),
+                BlockTargets.snapshotBlocks(),
                 CoordinationTargets.snapshot(),
                 BackupTargets.manifest());
+    }
+
+    /** The images of a store with a snapshot in one file, and of one with a file set. */
+    static Stream<byte[]> stores() {
+        return Stream.of(hashes(), fileSet(Samples.files()))
+                .map(stream -> receive(new ImageDisk(), stream).image());
     }
 
     private static ReplicatedState.Sections readContent(InputStream in) throws IOException {
@@ -123,7 +128,7 @@ final class SnapshotTargets {
         }
     }
 
-    private static byte[] fileSet(List<SnapshotFile> files) {
+    static byte[] fileSet(List<SnapshotFile> files) {
         return Bytes.written(out -> FileManifest.writeStream(files, block -> out.write(Bytes.of(block)), () -> {}));
     }
 

@@ -6,12 +6,14 @@ import io.balsa.raft.storage.file.directory.HeaderChecksum;
 import io.balsa.raft.storage.file.directory.SharedNames;
 import io.balsa.raft.storage.file.log.RecordHeader;
 import io.balsa.raft.storage.file.log.SegmentHeader;
+import io.balsa.raft.storage.file.snapshot.SnapshotBlock;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.zip.CRC32C;
 
 /**
  * Recomputes the checksums of a store's image. It finds the records by their magic numbers. The offsets are those of
@@ -22,7 +24,7 @@ final class StoreChecksums {
     private static final int RECORD_MAGIC = 0x42414c52;
     private static final int SHARED_RECORD_MAGIC = 0x42414c57;
     private static final int CATALOG_MAGIC = 0x42414c43;
-    private static final int SNAPSHOT_HEADER_BYTES = 512;
+    static final int SNAPSHOT_HEADER_BYTES = 512;
 
     /** Maps a header's old checksum to its new one, for the later records that chain to it. */
     private final Map<Integer, Integer> chain = new HashMap<>();
@@ -32,9 +34,11 @@ final class StoreChecksums {
     private StoreChecksums() {}
 
     static byte[] recompute(byte[] image) {
-        return ImageDisk.of(image)
-                .map(disk -> new StoreChecksums().visit(disk).image())
-                .orElse(image);
+        return ImageDisk.of(image).map(disk -> recomputeOn(disk).image()).orElse(image);
+    }
+
+    static ImageDisk recomputeOn(ImageDisk disk) {
+        return new StoreChecksums().visit(disk);
     }
 
     private ImageDisk visit(ImageDisk disk) {
@@ -89,7 +93,6 @@ final class StoreChecksums {
         header(at, 80);
     }
 
-    /** Handles a manifest, or a single block. */
     private void snapshot(int at) {
         int body = at + SNAPSHOT_HEADER_BYTES;
         long size = file.getLong(at + 120);
@@ -98,12 +101,23 @@ final class StoreChecksums {
             SnapshotInfo info = SnapshotTargets.describe(manifest);
             file.put(body, manifest).putLong(at + 120, info.sizeBytes()).putInt(at + 128, info.checksum());
         } else if (fits(body + 4, size)) {
-            Bytes.putChecksum(file.array(), body + 4L, body + 4L + size, at + 128L);
-            byte[] covered = Bytes.of(
-                    List.of(file.slice(at + 96, 16), ByteBuffer.allocate(8), file.slice(body + 4, (int) size)));
-            file.putInt(body, new HeaderChecksum(file.getLong(at + 24)).of(ByteBuffer.wrap(covered)));
+            blocks(at, (int) size);
         }
         stamp(at, SNAPSHOT_HEADER_BYTES);
+    }
+
+    private void blocks(int header, int size) {
+        CRC32C whole = new CRC32C();
+        int at = header + SNAPSHOT_HEADER_BYTES;
+        for (int number = 0, left = size; left > 0; number++, left -= SnapshotBlock.PAYLOAD_BYTES) {
+            ByteBuffer payload = file.slice(at + 4, Math.min(left, SnapshotBlock.PAYLOAD_BYTES));
+            byte[] covered = Bytes.of(
+                    List.of(file.slice(header + 96, 16), ByteBuffer.allocate(8).putLong(0, number), payload));
+            file.putInt(at, new HeaderChecksum(file.getLong(header + 24)).of(ByteBuffer.wrap(covered)));
+            whole.update(payload);
+            at += 4 + payload.limit();
+        }
+        file.putInt(header + 128, (int) whole.getValue());
     }
 
     private boolean fits(int at, long length) {

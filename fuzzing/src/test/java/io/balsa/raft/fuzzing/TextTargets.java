@@ -3,6 +3,7 @@ package io.balsa.raft.fuzzing;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.balsa.raft.cli.doctor.EventTargets;
+import io.balsa.raft.cli.host.GroupTargets;
 import io.balsa.raft.event.EventLogConfig;
 import io.balsa.raft.remote.admin.ServerUrls;
 import io.balsa.raft.remote.admin.json.AdminJson;
@@ -81,6 +82,7 @@ final class TextTargets {
                 CredentialTargets.secrets(),
                 CredentialTargets.privateKey(),
                 CredentialTargets.pem(),
+                GroupTargets.ranges(),
                 SqlTargets.statements(),
                 EventTargets.eventLog());
     }

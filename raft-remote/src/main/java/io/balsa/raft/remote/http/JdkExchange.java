@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.InetAddress;
+import java.net.URI;
 import java.security.cert.X509Certificate;
 import java.util.Map;
 import java.util.Objects;
@@ -39,14 +40,17 @@ public record JdkExchange(HttpExchange exchange) implements Exchange {
 
     @Override
     public String path() {
+        return pathBelow(exchange.getHttpContext().getPath(), exchange.getRequestURI());
+    }
+
+    /** The server passes a context only the requests whose decoded path starts with its mount point. */
+    static String pathBelow(String mountPoint, URI uri) {
         // The JDK reads the start of "//x/admin" as a host name, but a proxy in front reads it as a path.
-        String target = exchange.getRequestURI().toString();
+        String target = uri.toString();
         if (target.startsWith("//")) {
             return target.split("\\?", 2)[0];
         }
-        String below = exchange.getRequestURI()
-                .getPath()
-                .substring(exchange.getHttpContext().getPath().length());
+        String below = uri.getPath().substring(mountPoint.length());
         return below.startsWith("/") ? below : "/" + below;
     }
 

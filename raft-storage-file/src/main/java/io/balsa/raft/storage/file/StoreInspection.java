@@ -109,7 +109,11 @@ public final class StoreInspection implements AutoCloseable {
      * @throws StorageException if there is no such store, or its catalog cannot be read
      */
     public static SortedSet<Integer> groups(Path directory) {
-        Disk disk = new FileNameInErrorsDisk(new ReadOnlyDirectory(Objects.requireNonNull(directory, "directory")));
+        return groupsOn(
+                new FileNameInErrorsDisk(new ReadOnlyDirectory(Objects.requireNonNull(directory, "directory"))));
+    }
+
+    static SortedSet<Integer> groupsOn(Disk disk) {
         try {
             StoreDirectory.requireNotRestoring(disk, disk.list());
             SortedMap<Integer, CatalogEntry> entries = CatalogImage.read(
@@ -127,7 +131,7 @@ public final class StoreInspection implements AutoCloseable {
         return on(disk, OptionalInt.empty());
     }
 
-    private static StoreInspection on(Disk disk, OptionalInt id) {
+    static StoreInspection on(Disk disk, OptionalInt id) {
         Disk named = new FileNameInErrorsDisk(disk);
         Optional<Closeable> lock = Optional.empty();
         boolean opened = false;
