@@ -1,11 +1,11 @@
 package io.balsa.raft.cli.doctor;
 
 import io.balsa.raft.remote.admin.json.StrictJson;
-import java.io.BufferedReader;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
+import java.io.Reader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,6 +42,7 @@ final class EventLogAnalysis {
             "warning",
             "error");
 
+    private static final int MAX_LINE_CHARS = 4 << 20;
     private static final int SLOWEST = 10;
     private static final int MAX_TIMELINE = 100_000;
 
@@ -57,16 +58,37 @@ final class EventLogAnalysis {
     void read(Path file) throws IOException {
         try (InputStream in = Files.newInputStream(file);
                 InputStream plain = file.toString().endsWith(".gz") ? new GZIPInputStream(in) : in;
-                BufferedReader lines = new BufferedReader(new InputStreamReader(plain, StandardCharsets.UTF_8))) {
-            for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-                add(line);
-            }
+                Reader text = new InputStreamReader(plain, StandardCharsets.UTF_8)) {
+            addLines(text);
         } catch (EOFException e) {
             skipped++; // whoever compressed it did not get to its end
         }
     }
 
+    /** Keeps only the start of an overlong line, such as the zeros that a crash can leave in a file. */
+    private void addLines(Reader text) throws IOException {
+        StringBuilder line = new StringBuilder();
+        char[] buffer = new char[8192];
+        for (int count = text.read(buffer); count >= 0; count = text.read(buffer)) {
+            for (int i = 0; i < count; i++) {
+                if (buffer[i] == '\n') {
+                    add(line.toString());
+                    line.setLength(0);
+                } else if (line.length() <= MAX_LINE_CHARS) {
+                    line.append(buffer[i]);
+                }
+            }
+        }
+        if (!line.isEmpty()) {
+            add(line.toString());
+        }
+    }
+
     private void add(String line) {
+        if (line.length() > MAX_LINE_CHARS) {
+            skipped++;
+            return;
+        }
         try {
             JsonNode event = StrictJson.readObject(line.getBytes(StandardCharsets.UTF_8));
             String type = event.path("event_type").asString("");
