@@ -128,9 +128,10 @@ build_jars() {
 }
 
 # run_tests TAGS [MAVEN_ARGUMENT...]: fails if no test ran, so that renaming a class cannot empty a step.
+# It takes one module at a time, because the tests tagged "alone" must not share the CPUs.
 run_tests() {
     mkdir -p target
-    maven verify -Dtest.tags="$1" -Dtest.jit=4 -D{surefire,failsafe}.failIfNoSpecifiedTests=false "${@:2}" | tee target/tests.log
+    maven verify -T 1 -Dtest.tags="$1" -Dtest.jit=4 -D{surefire,failsafe}.failIfNoSpecifiedTests=false "${@:2}" | tee target/tests.log
     grep -qE 'Tests run: [1-9]' target/tests.log || fail "No test matches: $*"
 }
 

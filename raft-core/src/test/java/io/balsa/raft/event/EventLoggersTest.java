@@ -25,6 +25,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -231,6 +232,7 @@ class EventLoggersTest {
 
     @Test
     @DisplayName("with a thread of its own can make whoever logs wait instead of dropping anything")
+    @Tag("long")
     void blocks() {
         EventLogger logger = EventLoggers.async(
                 EventLoggers.lines(EventLevel.INFO, EventFormat.text(), out), 10, EventLoggers.WhenFull.BLOCK);

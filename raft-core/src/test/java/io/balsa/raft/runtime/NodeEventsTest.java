@@ -35,6 +35,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -85,6 +86,7 @@ class NodeEventsTest {
 
     @Test
     @DisplayName("are of every type there is, in a life with elections, snapshots, changes, cut links and a failure")
+    @Tag("long")
     void tellOfALife() throws Exception {
         try (LocalCluster cluster =
                 new LocalCluster(3).config(CONFIG).events(recorder).startAll()) {

@@ -27,11 +27,13 @@ import java.util.function.IntFunction;
 import java.util.function.IntUnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Clients that reach two nodes only through a TCP load balancer. */
 @Timeout(30)
+@Tag("long")
 class LoadBalancerTest {
 
     private static final int FOLLOWER = 0;

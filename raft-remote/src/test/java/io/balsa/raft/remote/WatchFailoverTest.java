@@ -34,6 +34,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Watches of three nodes. The leader is first, and clients reach it through a relay that can fall silent. */
 @Timeout(60)
+@Tag("long")
 class WatchFailoverTest {
 
     private static final byte[] TOTAL = "total".getBytes(UTF_8);
@@ -117,7 +118,6 @@ class WatchFailoverTest {
     }
 
     @Test
-    @Tag("long")
     void aWatchLeavesAPartitionedNode() throws Exception {
         var watch = client(0).group(0).awaitChange(TOTAL, total(0), Duration.ofHours(1));
         await().until(() -> holdsWatch(0));

@@ -18,6 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @DisplayName("A bit flip in synced data")
+@Tag("long")
 class BitRotTest {
 
     private static final int SEEDS = 4000;
@@ -43,7 +44,6 @@ class BitRotTest {
         return times;
     }
 
-    @Tag("long")
     @ParameterizedTest(name = "only where something was written: {0}")
     @ValueSource(booleans = {true, false})
     @DisplayName("in a closed store is detected, or loses nothing")

@@ -104,6 +104,7 @@ class SimulationTest {
 
     @Test
     @DisplayName("passes on seven servers")
+    @Tag("long")
     void passesOnSevenServers() {
         SimulationReport report = counting().servers(7).seeds(1, 10).threads(2).run();
 

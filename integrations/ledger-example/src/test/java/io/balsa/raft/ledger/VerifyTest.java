@@ -81,6 +81,7 @@ class VerifyTest {
     }
 
     @Test
+    @Tag("long")
     void comparesEveryGroupOfHostsWhileWritesContinue() throws Exception {
         for (int id = 1; id <= 3; id++) {
             String host = "host-" + id;

@@ -32,6 +32,7 @@ import org.rocksdb.Status;
  * Runs a random program on an untuned RocksDB and on two replicas, each with its own tunings, batches, snapshots, installs and
  * restarts. It uses only released API, so it also runs on the jars of a baseline.
  */
+@Tag("long")
 final class RocksDifferentialTest {
 
     private static final int ROUNDS = 40;

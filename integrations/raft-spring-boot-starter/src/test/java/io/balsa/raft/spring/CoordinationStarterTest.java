@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -99,6 +100,7 @@ class CoordinationStarterTest {
 
     @Test
     @DisplayName("works on a follower, whose lock passes on when its application closes")
+    @Tag("long")
     void handsOverBetweenEmbeddedNodes() {
         LocalNetwork network = new LocalNetwork(1);
         List<ApplicationContextRunner> runners = IntStream.rangeClosed(1, 3)

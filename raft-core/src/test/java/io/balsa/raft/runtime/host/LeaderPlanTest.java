@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs every host's plan on a model of a cluster. */
@@ -33,6 +34,7 @@ class LeaderPlanTest {
     private int refusals;
 
     @Test
+    @Tag("long")
     void randomPlacementsEndAsEvenAsTheyCanBe() {
         for (int seed = 0; seed < SEEDS; seed++) {
             Random random = new Random(seed);

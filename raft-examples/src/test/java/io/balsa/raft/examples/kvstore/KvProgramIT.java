@@ -25,6 +25,7 @@ class KvProgramIT {
 
     @Test
     @DisplayName("demo: tells its story and every check holds")
+    @Tag("long")
     void demo() throws Exception {
         Jar.Run run = Jar.run(directory, "demo");
 
@@ -59,7 +60,6 @@ class KvProgramIT {
         assertThat(Jar.run(directory, status).out()).contains("does not answer").doesNotContain(ESCAPE);
     }
 
-    @Tag("long")
     @Test
     @DisplayName("keys expire in time, although the leader that took them is dead")
     void expiresAfterAFailOver() throws Exception {

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Backs up and restores all groups of real hosts with balsa.jar's commands. */
+@Tag("long")
 class ClusterBackupTest {
 
     /** Also limits how long the command retries a failing group. */
@@ -132,7 +133,6 @@ class ClusterBackupTest {
     }
 
     @Test
-    @Tag("long")
     void resumesAfterOneGroupFailed() throws IOException {
         hosts.start(1);
         hosts.createRange(0, 3, 1);
@@ -162,7 +162,6 @@ class ClusterBackupTest {
     }
 
     @Test
-    @Tag("long")
     void aHostThatIsDownMayHideGroups() {
         hosts.start(1, 2, 3);
         hosts.createRange(0, 0, 1, 2, 3);
@@ -180,7 +179,6 @@ class ClusterBackupTest {
     }
 
     @Test
-    @Tag("long")
     void obsoleteReplicasAreNeverExported() {
         hosts.start(1, 2, 3);
         hosts.createRange(0, 1, 1, 2, 3);

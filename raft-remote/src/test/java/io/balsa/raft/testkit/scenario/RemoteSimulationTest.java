@@ -34,6 +34,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Real clients against real nodes on virtual time. In this package to reach the simulated cluster. */
+@Tag("long")
 class RemoteSimulationTest {
 
     private final Set<String> seen = new TreeSet<>();

@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 @DisplayName("The operator of a simulated cluster")
+@Tag("long")
 class OperatorTest {
 
     private static final int RUNS = 3;
@@ -42,7 +43,6 @@ class OperatorTest {
         return coverage;
     }
 
-    @Tag("long")
     @ParameterizedTest(name = "{0}")
     @EnumSource(ActionKind.class)
     @DisplayName("violates nothing with any kind of action when there are no faults")

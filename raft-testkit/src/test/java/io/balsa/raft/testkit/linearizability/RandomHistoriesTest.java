@@ -17,11 +17,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 @DisplayName("The linearizability checker, given random histories,")
+@Tag("long")
 class RandomHistoriesTest {
 
     private static final long FIRST_SEED = Long.getLong("seed", 1);

@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -30,6 +31,7 @@ import picocli.CommandLine;
 import tools.jackson.databind.JsonNode;
 
 @DisplayName("The commands of clients")
+@Tag("long")
 class ClientCommandsTest extends FakeServerFixture {
 
     ClientCommandsTest() {

@@ -48,6 +48,7 @@ import tools.jackson.databind.JsonNode;
 /** Each time a real cluster is broken in one way, and {@code kvstore doctor} is asked. {@code KvFullDiskIT} has the full disk. */
 @DisplayName("The doctor")
 @Timeout(180)
+@Tag("long")
 class DoctorTest {
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -134,7 +135,6 @@ class DoctorTest {
         awaitFinding(Finding.WRONG_CLUSTER, "{balsa=[1, 2], other=[3]}");
     }
 
-    @Tag("long")
     @Test
     @DisplayName("says whose disk does not answer")
     void stalledDisk() throws Exception {
@@ -211,7 +211,6 @@ class DoctorTest {
         }
     }
 
-    @Tag("long")
     @Test
     @DisplayName("says who lags behind")
     void lags() throws Exception {

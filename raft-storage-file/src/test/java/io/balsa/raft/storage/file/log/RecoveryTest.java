@@ -30,6 +30,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @DisplayName("The recovery report")
@@ -222,6 +223,7 @@ class RecoveryTest {
 
     @Test
     @DisplayName("shows every possible outcome at least once when two scripts crash at each operation")
+    @Tag("long")
     void everyOutcomeOccurs() {
         Map<String, Integer> seen = new TreeMap<>();
         for (Crash mode : Crash.values()) {

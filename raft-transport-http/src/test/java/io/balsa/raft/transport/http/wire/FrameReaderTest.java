@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Random;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -140,6 +141,7 @@ class FrameReaderTest {
 
     @Test
     @DisplayName("is either decoded or refused after any mutation")
+    @Tag("long")
     void survivesHundredThousandMutations() {
         Random random = new Random(20_261_123);
         int frames = 0;
