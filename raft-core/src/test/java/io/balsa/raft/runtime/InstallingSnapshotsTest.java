@@ -39,6 +39,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.AfterEach;
@@ -507,10 +508,11 @@ class InstallingSnapshotsTest {
     void slowRestore() {
         byte[] large = content("x".repeat(2500)); // four buffers
         List<RaftHealth> seen = new ArrayList<>();
+        AtomicLong round = new AtomicLong();
         node.recorder.afterRestoreRead = () -> {
             for (int i = 0; i < (seen.size() < 3 ? 30 : 60); i++) {
                 node.pause(Duration.ofMillis(100));
-                node.transport.receive(new Heartbeat(3, TWO, ONE, 0, 1));
+                node.transport.receive(new Heartbeat(3, TWO, ONE, 0, round.incrementAndGet()));
                 node.agents.step("consensus");
             }
             seen.add(node.node.health());

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("Beyond the dissertation: heartbeats that a later round has overtaken")
+@DisplayName("Beyond the dissertation: overtaken and duplicated heartbeats")
 class OutdatedHeartbeatTest {
 
     private static final long NEWEST_ROUND = 100;
@@ -63,6 +63,17 @@ class OutdatedHeartbeatTest {
     void neitherPreventNorEndACampaign() {
         receiveOldRoundsFor(3);
 
+        assertThat(server.core().role()).isEqualTo(RaftRole.PRE_CANDIDATE);
+    }
+
+    @Test
+    void includeCopiesOfTheNewestRound() {
+        for (int copy = 0; copy < 12; copy++) {
+            server.advanceTime(ELECTION_TIMEOUT / 4);
+            receiveRound(NEWEST_ROUND);
+        }
+
+        assertThat(server.takeSent(HeartbeatReply.class)).hasSize(3);
         assertThat(server.core().role()).isEqualTo(RaftRole.PRE_CANDIDATE);
     }
 

@@ -10,11 +10,11 @@ public final class HeartbeatRounds {
     private long arrivalNanos;
 
     /**
-     * Records a heartbeat that is not from an earlier term than the receiver's. Returns whether it is outdated: the
-     * newest round is a later one, and is itself an election timeout old.
+     * Records a heartbeat that is not from an earlier term than the receiver's. Returns whether it is outdated: it
+     * starts no new round, and the newest is an election timeout old.
      */
     public boolean arrivesOutdated(Heartbeat heartbeat, long nowNanos, long timeoutNanos) {
-        if (newest == null || heartbeat.term() > newest.term() || heartbeat.round() >= newest.round()) {
+        if (newest == null || heartbeat.term() > newest.term() || heartbeat.round() > newest.round()) {
             newest = heartbeat;
             arrivalNanos = nowNanos;
         }
