@@ -1,12 +1,9 @@
 package io.balsa.raft.cli.doctor;
 
 import io.balsa.raft.remote.admin.json.StrictJson;
-import java.io.EOFException;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InputStreamReader;
-import java.io.Reader;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.DateTimeException;
@@ -42,7 +39,7 @@ final class EventLogAnalysis {
             "warning",
             "error");
 
-    private static final int MAX_LINE_CHARS = 4 << 20;
+    private static final int MAX_LINE_BYTES = 4 << 20;
     private static final int SLOWEST = 10;
     private static final int MAX_TIMELINE = 100_000;
 
@@ -54,43 +51,46 @@ final class EventLogAnalysis {
     private long skipped;
     private long leftOff;
 
-    /** Reads one more log, compressed or not. */
+    /** Reads one more log, compressed or not. If that fails, the events before the failure are kept. */
     void read(Path file) throws IOException {
         try (InputStream in = Files.newInputStream(file);
-                InputStream plain = file.toString().endsWith(".gz") ? new GZIPInputStream(in) : in;
-                Reader text = new InputStreamReader(plain, StandardCharsets.UTF_8)) {
-            addLines(text);
-        } catch (EOFException e) {
-            skipped++; // whoever compressed it did not get to its end
+                InputStream plain = file.toString().endsWith(".gz") ? new GZIPInputStream(in) : in) {
+            addLines(plain);
         }
     }
 
-    /** Keeps only the start of an overlong line, such as the zeros that a crash can leave in a file. */
-    private void addLines(Reader text) throws IOException {
-        StringBuilder line = new StringBuilder();
-        char[] buffer = new char[8192];
-        for (int count = text.read(buffer); count >= 0; count = text.read(buffer)) {
+    /** Keeps only the start of an overlong line. A run of zeros, which a crash can leave in a file, ends a line. */
+    private void addLines(InputStream in) throws IOException {
+        ByteArrayOutputStream line = new ByteArrayOutputStream();
+        byte[] buffer = new byte[8192];
+        int previous = -1;
+        for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
             for (int i = 0; i < count; i++) {
-                if (buffer[i] == '\n') {
-                    add(line.toString());
-                    line.setLength(0);
-                } else if (line.length() <= MAX_LINE_CHARS) {
-                    line.append(buffer[i]);
+                byte next = buffer[i];
+                if (next == '\n' || next == '\r' || next == 0) {
+                    boolean sameEnd = previous == 0 || (previous == '\r' && next == '\n');
+                    if (!sameEnd) {
+                        add(line.toByteArray());
+                        line.reset();
+                    }
+                } else if (line.size() <= MAX_LINE_BYTES) {
+                    line.write(next);
                 }
+                previous = next;
             }
         }
-        if (!line.isEmpty()) {
-            add(line.toString());
+        if (line.size() > 0) {
+            add(line.toByteArray());
         }
     }
 
-    private void add(String line) {
-        if (line.length() > MAX_LINE_CHARS) {
+    private void add(byte[] line) {
+        if (line.length > MAX_LINE_BYTES) {
             skipped++;
             return;
         }
         try {
-            JsonNode event = StrictJson.readObject(line.getBytes(StandardCharsets.UTF_8));
+            JsonNode event = StrictJson.readObject(line);
             String type = event.path("event_type").asString("");
             Instant time = Instant.parse(event.path("timestamp").asString(""));
             if (type.isEmpty()) {

@@ -1,6 +1,5 @@
 package io.balsa.raft.cli.doctor;
 
-import io.balsa.raft.cli.common.CommandFailure;
 import io.balsa.raft.cli.common.ExitCode;
 import io.balsa.raft.cli.common.Subcommand;
 import io.balsa.raft.remote.admin.json.StrictJson;
@@ -33,13 +32,15 @@ public final class EventsCommand extends Subcommand {
     private boolean json;
 
     @Override
-    public Integer call() throws CommandFailure {
+    public Integer call() {
+        boolean complete = true;
         EventLogAnalysis analysis = new EventLogAnalysis();
         for (Path file : files) {
             try {
                 analysis.read(file);
             } catch (IOException e) {
-                throw new CommandFailure(file + " cannot be read: " + e);
+                warn(file + " cannot be read: " + e + ". Its events may be missing or wrong in the summary.");
+                complete = false;
             }
         }
         PrintWriter out = out();
@@ -63,7 +64,7 @@ public final class EventsCommand extends Subcommand {
             print(out, analysis);
         }
         out.flush();
-        return ExitCode.OK;
+        return complete ? ExitCode.OK : ExitCode.FAILED;
     }
 
     private static void print(PrintWriter out, EventLogAnalysis analysis) {

@@ -5,24 +5,64 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintWriter;
 import java.io.RandomAccessFile;
+import java.io.StringWriter;
 import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Map;
+import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
 
 class EventLogAnalysisTest {
 
     private static final String EVENT = "{\"event_type\":\"warning\",\"timestamp\":\"2026-01-01T00:00:00Z\"}";
-    private static final long HOLE_BYTES = 96 << 20;
+    private static final int LINE_BYTES = 32 << 20;
+
+    @Test
+    void readsEventsAfterEveryLineEndAndAfterZeros(@TempDir Path directory) throws IOException {
+        String text = EVENT + "\r" + EVENT + "\r\n" + EVENT + "\n" + "\0".repeat(10_000) + EVENT;
+        EventLogAnalysis analysis = new EventLogAnalysis();
+
+        analysis.read(Files.writeString(directory.resolve("events.log"), text));
+
+        assertThat(analysis.counts()).isEqualTo(Map.of("warning", 4L));
+        assertThat(analysis.skipped()).isEqualTo(1);
+    }
+
+    @Test
+    void summarizesWhatIsReadableAndFailsForTheRest(@TempDir Path directory) throws IOException {
+        Path zeros = Files.write(directory.resolve("zeros.gz"), new byte[4096]);
+        Path truncated = directory.resolve("truncated.gz");
+        try (OutputStream zipped = new GZIPOutputStream(Files.newOutputStream(truncated))) {
+            zipped.write((EVENT + "\n").repeat(3).getBytes(UTF_8));
+        }
+        byte[] whole = Files.readAllBytes(truncated);
+        Files.write(truncated, Arrays.copyOf(whole, whole.length - 4));
+        StringWriter out = new StringWriter();
+        StringWriter err = new StringWriter();
+
+        int exitCode = new CommandLine(new EventsCommand())
+                .setOut(new PrintWriter(out))
+                .setErr(new PrintWriter(err))
+                .execute(zeros.toString(), truncated.toString());
+
+        assertThat(exitCode).isEqualTo(1);
+        assertThat(out.toString()).containsPattern("warning +3\\R");
+        assertThat(err.toString()).contains(zeros + " cannot be read", truncated + " cannot be read");
+    }
 
     @Test
     void skipsAHugeLineWithoutHoldingIt(@TempDir Path directory) throws IOException {
         Path log = directory.resolve("events.log");
         try (RandomAccessFile file = new RandomAccessFile(log.toFile(), "rw")) {
             file.write((EVENT + "\r\n").getBytes(UTF_8));
-            file.seek(HOLE_BYTES);
+            file.write("x".repeat(LINE_BYTES).getBytes(UTF_8));
             file.write(("\n" + EVENT).getBytes(UTF_8));
         }
         EventLogAnalysis analysis = new EventLogAnalysis();
@@ -31,7 +71,7 @@ class EventLogAnalysisTest {
 
         analysis.read(log);
 
-        assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(HOLE_BYTES);
+        assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(LINE_BYTES);
         assertThat(analysis.counts()).isEqualTo(Map.of("warning", 2L));
         assertThat(analysis.skipped()).isEqualTo(1);
     }
