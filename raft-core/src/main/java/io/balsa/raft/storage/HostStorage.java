@@ -29,7 +29,10 @@ public interface HostStorage extends AutoCloseable {
     /** The ids of the stored groups, without deleted ones. */
     SortedSet<Integer> groups();
 
-    /** The membership that a stored group was first opened with; empty if it is not stored. */
+    /**
+     * The membership that a stored group was first opened with, or its latest {@linkplain
+     * Storage#replaceInitialMembership replacement}; empty if the group is not stored.
+     */
     Optional<Membership> initialMembership(int group);
 
     /**

@@ -86,6 +86,17 @@ public final class MemoryStorage implements Storage {
         storeToDiscard = OptionalLong.of(storeId);
     }
 
+    @Override
+    public synchronized boolean replaceInitialMembership(Membership membership) {
+        requireOpen();
+        Objects.requireNonNull(membership, "membership");
+        if (lastAcknowledged().index() > 0 || snapshots.newest().isPresent()) {
+            return false;
+        }
+        initialMembership = membership;
+        return true;
+    }
+
     private void discardUnlessOnlyVoter(SnapshotInfo newest, NodeIdentity self) {
         List<LogEntry> logged = written.memberships();
         Membership membership = logged.isEmpty()

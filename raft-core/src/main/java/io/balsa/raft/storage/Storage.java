@@ -49,6 +49,23 @@ public interface Storage extends AutoCloseable {
     default void discardOnOpen(long storeId) {}
 
     /**
+     * Atomically replaces the initial membership of an empty store: a store whose log ends at index 0 and that has no
+     * committed snapshot. Identity, term and vote are kept. Durable when this returns, and later calls of {@link #open}
+     * report the new membership, including its store ids. Called by the starting thread right after {@code open}, or
+     * later on the log thread.
+     *
+     * <p>A store that lost its entries to corruption or {@link #discardOnOpen} is not empty until it has been repaired.
+     *
+     * @return false, with nothing changed, if the store is not empty or the storage does not support this, which is
+     *     the default
+     * @throws StorageFullException if the disk is full; nothing was changed
+     * @throws StorageException on failure; recovery finds either the old membership or the new one
+     */
+    default boolean replaceInitialMembership(Membership membership) {
+        return false;
+    }
+
+    /**
      * Records that a leader has resent all entries that were lost to corruption, and that they are synced. Later
      * calls of {@link #open} then report the log's last entry as {@link StoredState#promised}. Called on the log
      * thread, possibly more than once, and only after a loss of unknown extent, for which the index of {@code promised}

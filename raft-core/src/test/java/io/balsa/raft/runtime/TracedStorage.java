@@ -75,6 +75,12 @@ public class TracedStorage implements Storage {
     }
 
     @Override
+    public boolean replaceInitialMembership(Membership membership) {
+        enter("replace initial membership");
+        return storage.replaceInitialMembership(membership);
+    }
+
+    @Override
     public void writeHardState(HardState hardState) {
         enter("term " + hardState.currentTerm());
         storage.writeHardState(hardState);

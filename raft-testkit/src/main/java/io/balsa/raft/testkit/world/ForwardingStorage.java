@@ -40,6 +40,11 @@ public abstract class ForwardingStorage implements Storage {
     }
 
     @Override
+    public boolean replaceInitialMembership(Membership membership) {
+        return delegate.replaceInitialMembership(membership);
+    }
+
+    @Override
     public void writeHardState(HardState hardState) {
         delegate.writeHardState(hardState);
     }
