@@ -119,6 +119,16 @@ public final class FileStorage implements Storage {
         request = new OpenRequest(request.resumeIndex(), OptionalLong.of(storeId));
     }
 
+    @Override
+    public boolean replaceInitialMembership(Membership membership) {
+        Objects.requireNonNull(membership, "membership");
+        if (!requireOpen().isEmpty()) {
+            return false;
+        }
+        write("the initial membership", opened -> opened.replaceInitialMembership(membership));
+        return true;
+    }
+
     /** The recovery report: empty until {@link #open} returns, and kept after {@link #close}. Thread-safe. */
     public Optional<Recovery> recovery() {
         return Optional.ofNullable(recovery);

@@ -16,9 +16,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The file that makes a directory a store. It holds the owner and the initial membership, and only its format version
- * ever changes. After the {@linkplain FileStamp stamp} come the length of the membership (u32) and
- * {@link Membership#encode its encoding}.
+ * The file that makes a directory a store. It holds the owner and the initial membership, and the owner never changes.
+ * After the {@linkplain FileStamp stamp} come the length of the membership (u32) and {@link Membership#encode its
+ * encoding}.
  */
 public record IdentityFile(NodeIdentity identity, Membership initialMembership, int format) {
 
@@ -58,14 +58,8 @@ public record IdentityFile(NodeIdentity identity, Membership initialMembership, 
         return new IdentityFile(identity, initialMembership, FileStamp.FILE_SET_FORMAT);
     }
 
-    /** Atomically upgrades the stored format to the one with file sets; durable once the directory is synced. */
-    public void upgrade(Disk disk) throws IOException {
-        if (format == FileStamp.FILE_SET_FORMAT) {
-            return;
-        }
-        NewFile.deleteLeftover(disk, FileNames.IDENTITY);
-        NewFile.prepare(disk, FileNames.IDENTITY, withFileSets().encode(), 0).close();
-        NewFile.publish(disk, FileNames.IDENTITY);
+    public IdentityFile withInitialMembership(Membership membership) {
+        return new IdentityFile(identity, membership, format);
     }
 
     public ByteBuffer encode() {

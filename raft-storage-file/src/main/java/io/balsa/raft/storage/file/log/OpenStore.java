@@ -1,11 +1,13 @@
 package io.balsa.raft.storage.file.log;
 
+import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.HardState;
 import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.StoredState;
 import io.balsa.raft.storage.file.Recovery;
 import io.balsa.raft.storage.file.directory.FileWatch;
+import io.balsa.raft.storage.file.directory.StoredIdentity;
 import io.balsa.raft.storage.file.io.Closing;
 import io.balsa.raft.storage.file.snapshot.Snapshots;
 import java.io.Closeable;
@@ -23,6 +25,7 @@ import java.util.Deque;
 public record OpenStore(
         StoredState state,
         Recovery recovery,
+        StoredIdentity identity,
         HardStateFile hardState,
         StoredLog log,
         Snapshots snapshots,
@@ -30,6 +33,18 @@ public record OpenStore(
         FileWatch watch,
         Deque<Closeable> open)
         implements Closeable {
+
+    /** Whether the store has no entries and no snapshot, and has lost none. */
+    public boolean isEmpty() {
+        return log.lastIndex() == 0
+                && snapshots.newest().isEmpty()
+                && state.promised().index() == 0;
+    }
+
+    public void replaceInitialMembership(Membership membership) throws IOException {
+        watch.check(); // check first: the directory may have been replaced by another store's
+        identity.replaceInitialMembership(membership);
+    }
 
     public void writeHardState(HardState next) throws IOException {
         if (!next.equals(hardState.state())) {

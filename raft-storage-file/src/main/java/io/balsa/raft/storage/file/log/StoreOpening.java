@@ -15,6 +15,7 @@ import io.balsa.raft.storage.file.directory.IdentityFile;
 import io.balsa.raft.storage.file.directory.OpenRequest;
 import io.balsa.raft.storage.file.directory.Settings;
 import io.balsa.raft.storage.file.directory.StoreDirectory;
+import io.balsa.raft.storage.file.directory.StoredIdentity;
 import io.balsa.raft.storage.file.io.Closing;
 import io.balsa.raft.storage.file.io.Corruption;
 import io.balsa.raft.storage.file.snapshot.SnapshotRecovery;
@@ -49,7 +50,7 @@ public final class StoreOpening {
         this.watch = new FileWatch(disk);
     }
 
-    private record SnapshotOwner(Disk disk, IdentityFile identity, StoredLog log) implements Snapshots.Owner {
+    private record SnapshotOwner(StoredIdentity identity, StoredLog log) implements Snapshots.Owner {
 
         @Override
         public boolean freeSpace() throws IOException {
@@ -58,7 +59,7 @@ public final class StoreOpening {
 
         @Override
         public void allowFileSets() throws IOException {
-            identity.upgrade(disk);
+            identity.allowFileSets();
         }
     }
 
@@ -136,13 +137,14 @@ public final class StoreOpening {
                 snapshots.report(logRestarted),
                 examined.report(last, promised));
         StoredState state = stateOf(found.identity(), hardState.state(), log.summary(), snapshots.newest(), promised);
-        Snapshots.Owner owner = new SnapshotOwner(disk, found.identity(), stored);
+        StoredIdentity identityFile = new StoredIdentity(disk, found.identity());
+        Snapshots.Owner owner = new SnapshotOwner(identityFile, stored);
         Snapshots openSnapshots =
                 new Snapshots(disk, identity, settings.snapshotsToKeep(), snapshots.published(), owner);
         open.push(openSnapshots);
         Scrubber scrubber = new Scrubber(disk, identity, stored, openSnapshots, settings.scrubBytesPerSecond());
         open.push(scrubber);
-        return new OpenStore(state, recovery, hardState, stored, openSnapshots, scrubber, watch, open);
+        return new OpenStore(state, recovery, identityFile, hardState, stored, openSnapshots, scrubber, watch, open);
     }
 
     /**

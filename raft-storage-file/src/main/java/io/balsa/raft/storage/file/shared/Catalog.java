@@ -1,5 +1,6 @@
 package io.balsa.raft.storage.file.shared;
 
+import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.storage.file.directory.Preallocation;
 import io.balsa.raft.storage.file.io.DiskFullException;
 import io.balsa.raft.storage.file.io.IoStep;
@@ -32,10 +33,11 @@ public final class Catalog implements Closeable {
     private final CatalogFiles files; // also the lock for I/O; acquire it before this object's lock
     private final Map<Integer, CatalogEntry> entries;
     private final SortedSet<Integer> changed = new TreeSet<>();
-    private final Set<Integer> created = new TreeSet<>();
+    private final Set<Integer> newReplicas = new TreeSet<>(); // changed entries that must be written in full
     private final SortedSet<Integer> deleting = new ConcurrentSkipListSet<>();
     private long nextVersion;
     private long imageBytes; // an upper bound on the size of all entries
+    private int reservedBytes; // for the group that is being added
     private WalMark logStart;
     private volatile WalMark logSynced;
     private volatile long durableVersion;
@@ -83,7 +85,8 @@ public final class Catalog implements Closeable {
         CatalogEntry before = entry(group);
         CatalogEntry after = change.apply(before);
         if (after.isLive() && !before.isLive()) {
-            created.add(group);
+            newReplicas.add(group);
+            reservedBytes = 0;
             imageBytes += after.encode().length;
         }
         entries.put(group, after);
@@ -104,22 +107,51 @@ public final class Catalog implements Closeable {
         logSynced = mark;
     }
 
-    /** Grows the files before a group is added, so that later changes never need more disk space. */
+    /** Grows the files before a group is added, so that its later changes need no more disk space. */
     void reserve(CatalogEntry entry) {
         int bytes = entry.encode().length + WalHeader.ALIGNMENT;
         write(() -> {
-            if (!hasCapacityFor(bytes)) {
-                planImage(bytes);
-                files.runPlannedSteps();
-            }
-            if (!hasCapacityFor(bytes)) {
-                throw new DiskFullException(new IOException("it cannot grow for group " + entry.id()));
-            }
+            setReservedBytes(0);
+            growFor(entry.id(), bytes);
+            setReservedBytes(bytes);
         });
     }
 
+    private synchronized void setReservedBytes(int bytes) {
+        reservedBytes = bytes;
+    }
+
+    /** Durably replaces a group's initial membership. Changes nothing if a full disk has no space for a larger one. */
+    void replaceInitialMembership(int group, Membership membership) {
+        int growth = membership.encode().length
+                - entry(group).identityFile().initialMembership().encode().length;
+        write(() -> {
+            if (growth > 0) {
+                growFor(group, growth + WalHeader.ALIGNMENT);
+            }
+            planReplacement(group, membership, Math.max(0, growth));
+        });
+    }
+
+    private synchronized void planReplacement(int group, Membership membership, int growth) {
+        update(group, entry -> entry.withInitialMembership(membership));
+        newReplicas.add(group);
+        imageBytes += growth;
+        planChanges();
+    }
+
+    private void growFor(int group, int bytes) throws IOException {
+        if (!hasCapacityFor(bytes)) {
+            planImage(bytes);
+            files.runPlannedSteps();
+        }
+        if (!hasCapacityFor(bytes)) {
+            throw new DiskFullException(new IOException("it cannot grow for group " + group));
+        }
+    }
+
     private synchronized boolean hasCapacityFor(int bytes) {
-        return imageBytes + bytes <= files.capacity();
+        return imageBytes + reservedBytes + bytes <= files.capacity();
     }
 
     /** Blocks until this version is durable in both copies. */
@@ -158,7 +190,7 @@ public final class Catalog implements Closeable {
     private synchronized void planChanges() {
         ByteBuffer batch = encode(
                 changed.stream()
-                        .map(id -> created.contains(id)
+                        .map(id -> newReplicas.contains(id)
                                 ? entry(id).encode()
                                 : entry(id).encodeChange()),
                 files.position());
@@ -173,7 +205,7 @@ public final class Catalog implements Closeable {
     private synchronized void planImage(int extraBytes) {
         ByteBuffer image = encode(new TreeMap<>(entries).values().stream().map(CatalogEntry::encode), 0);
         imageBytes = image.limit();
-        files.planReplace(image, 2 * (imageBytes + extraBytes) + slackBytes);
+        files.planReplace(image, 2 * (imageBytes + reservedBytes + extraBytes) + slackBytes);
         endVersion();
     }
 
@@ -184,7 +216,7 @@ public final class Catalog implements Closeable {
     private void endVersion() {
         long version = nextVersion++;
         changed.clear();
-        created.clear();
+        newReplicas.clear();
         files.plan(() -> durableVersion = version);
     }
 

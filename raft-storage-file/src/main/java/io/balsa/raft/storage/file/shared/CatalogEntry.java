@@ -65,6 +65,11 @@ public record CatalogEntry(
                 id, next, hardState, epoch + 1, LogPosition.ZERO, LogPosition.ZERO, 0, Optional.empty());
     }
 
+    CatalogEntry withInitialMembership(Membership next) {
+        Optional<IdentityFile> replaced = Optional.of(identityFile().withInitialMembership(next));
+        return new CatalogEntry(id, state, hardState, epoch, base, promised, syncedSnapshot, replaced);
+    }
+
     CatalogEntry withHardState(HardState next) {
         return new CatalogEntry(id, state, next, epoch, base, promised, syncedSnapshot, replica);
     }

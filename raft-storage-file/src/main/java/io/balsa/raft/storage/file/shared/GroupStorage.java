@@ -91,6 +91,19 @@ public final class GroupStorage implements Storage, Snapshots.Owner {
     }
 
     @Override
+    public boolean replaceInitialMembership(Membership membership) {
+        Objects.requireNonNull(membership, "membership");
+        Opened group = requireOpen();
+        if (group.index.lastIndex() > 0
+                || group.snapshots.newest().isPresent()
+                || store.catalog.entry(id).promised().index() > 0) {
+            return false;
+        }
+        store.catalog.replaceInitialMembership(id, membership);
+        return true;
+    }
+
+    @Override
     public void deferSnapshotVerification(long appliedIndex) {
         request = new OpenRequest(appliedIndex, request.discardedStore());
     }
