@@ -2,18 +2,28 @@ package io.balsa.raft.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.Levels;
 import java.io.File;
 import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
-/** A version of Balsa, as a class path that also holds the driver programs. */
-record Build(String name, String classPath) {
+/**
+ * A version of Balsa, as a class path that also holds the driver programs.
+ *
+ * @param libraryLevel the highest level that it supports
+ */
+record Build(String name, String classPath, int libraryLevel) {
 
-    static final Build CURRENT = new Build("current", System.getProperty("java.class.path"));
+    static final Build CURRENT = new Build("current", System.getProperty("java.class.path"), Levels.LATEST_LIBRARY);
+
+    /** The level of the third release, which introduced log time, watches, coordination and self-managed nodes. */
+    static final int THIRD_LEVEL = 3;
 
     /** The releases that have hosts, databases and remote clients, oldest first. The first release has none. */
     static List<Build> releases() throws IOException {
@@ -24,11 +34,51 @@ record Build(String name, String classPath) {
                 String jars = Files.readString(Path.of(tree, "classpath")).strip();
                 String drivers =
                         Path.of("target", "test-classes").toAbsolutePath().toString();
-                releases.add(new Build(Path.of(tree).getFileName().toString(), drivers + File.pathSeparator + jars));
+                String name = Path.of(tree).getFileName().toString();
+                releases.add(new Build(name, drivers + File.pathSeparator + jars, libraryLevelOf(jars)));
             }
         }
         assertThat(releases).as("releases in %s", trees).isNotEmpty();
         return releases;
+    }
+
+    static Build latestRelease() throws IOException {
+        List<Build> releases = releases();
+        return releases.get(releases.size() - 1);
+    }
+
+    /** The {@link #releases} without the latest. */
+    static List<Build> earlierReleases() throws IOException {
+        List<Build> releases = releases();
+        return releases.subList(0, releases.size() - 1);
+    }
+
+    static Build secondRelease() throws IOException {
+        return releases().get(0);
+    }
+
+    static List<Build> sinceThirdRelease() throws IOException {
+        return releases().stream().filter(Build::hasThirdRelease).toList();
+    }
+
+    /** Whether this is the third release or a later version. */
+    boolean hasThirdRelease() {
+        return libraryLevel >= THIRD_LEVEL;
+    }
+
+    private static int libraryLevelOf(String classPath) throws IOException {
+        List<URL> jars = new ArrayList<>();
+        for (String jar : classPath.split(File.pathSeparator, -1)) {
+            jars.add(Path.of(jar).toUri().toURL());
+        }
+        try (URLClassLoader release =
+                new URLClassLoader(jars.toArray(URL[]::new), ClassLoader.getPlatformClassLoader())) {
+            return release.loadClass(Levels.class.getName())
+                    .getField("LATEST_LIBRARY")
+                    .getInt(null);
+        } catch (ReflectiveOperationException e) {
+            throw new LinkageError("no library level in " + classPath, e);
+        }
     }
 
     @Override

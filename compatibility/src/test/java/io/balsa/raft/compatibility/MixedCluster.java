@@ -60,6 +60,7 @@ final class MixedCluster implements AutoCloseable {
         }
         for (int group : kind == Server.Kind.HOST ? List.of(0, 1, 2) : List.of(0)) {
             addGroup(group);
+            eventually(() -> assertThat(libraryLevel(group)).isEqualTo(build.libraryLevel()));
         }
     }
 

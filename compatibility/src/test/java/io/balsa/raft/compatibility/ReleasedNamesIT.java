@@ -27,8 +27,7 @@ class ReleasedNamesIT {
     @TestFactory
     Stream<DynamicTest> keepsNames() throws IOException {
         if (Boolean.getBoolean("names.record")) {
-            List<Build> releases = Build.releases();
-            addToRecorded(collect(releases.get(releases.size() - 1)));
+            addToRecorded(collect(Build.latestRelease()));
         }
 
         Path current = collect(Build.CURRENT);

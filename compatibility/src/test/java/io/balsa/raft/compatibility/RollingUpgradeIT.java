@@ -71,7 +71,7 @@ class RollingUpgradeIT {
 
         upgrade(1);
         upgrade(2);
-        assertThat(verify()).containsExactly("agrees", "agrees", "outdated");
+        assertThat(verify()).containsExactly("agrees", "agrees", release.hasThirdRelease() ? "agrees" : "outdated");
         if (kind == Server.Kind.HOST) {
             cluster.addGroup(4); // bootstrapped by both versions
         }

@@ -15,12 +15,11 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
-/** A cluster that a release has run must never become strict: its nodes would refuse SQL that the release accepted. */
+/** A cluster that the second release has run must never become strict: its nodes would refuse SQL that the release accepted. */
 @Tag("soak")
 @DisplayName("With SQL that a strict database refuses")
 class SqliteRulesIT {
@@ -39,10 +38,10 @@ class SqliteRulesIT {
         servers.values().forEach(Program::close);
     }
 
-    @ParameterizedTest(name = "{0}")
-    @MethodSource("io.balsa.raft.compatibility.Build#releases")
+    @Test
     @DisplayName("old, new and wiped nodes agree, before and after library level 3")
-    void mixedNodesAgree(Build release) throws IOException {
+    void mixedNodesAgree() throws IOException {
+        Build release = Build.secondRelease();
         peers = LocalCluster.freeAddresses(3);
         start(1, CURRENT);
         start(2, CURRENT);
@@ -62,10 +61,10 @@ class SqliteRulesIT {
         expect("61 62 63 orders=2 failed=0");
     }
 
-    @ParameterizedTest(name = "{0}")
-    @MethodSource("io.balsa.raft.compatibility.Build#releases")
+    @Test
     @DisplayName("this build replays a release's log, and the release restores this build's snapshot")
-    void replayAndRollback(Build release) throws IOException {
+    void replayAndRollback() throws IOException {
+        Build release = Build.secondRelease();
         peers = LocalCluster.freeAddresses(1);
         start(1, release);
         addUser("a");

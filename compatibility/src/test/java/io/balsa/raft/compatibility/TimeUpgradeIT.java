@@ -57,7 +57,7 @@ class TimeUpgradeIT {
     @EnumSource
     @DisplayName("replaces it server by server under load, and starts the time at the activation")
     void upgradesAndUsesTime(Server.Kind servers) throws IOException {
-        Build release = Build.releases().get(0);
+        Build release = Build.secondRelease();
         bootstrap(servers, release);
         cluster.groups().forEach(group -> propose(group, Alarms.SET));
 

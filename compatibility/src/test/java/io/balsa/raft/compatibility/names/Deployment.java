@@ -25,9 +25,23 @@ import java.util.stream.Stream;
  */
 final class Deployment {
 
-    /** {@code kv2} and {@code kv3} wait to join {@code kv1}. Nothing listens at {@code absent}. */
-    private static final List<String> SERVERS =
-            List.of("kv1", "kv2", "kv3", "node", "host1", "host2", "host3", "absent");
+    /**
+     * {@code kv2} and {@code kv3} wait to join {@code kv1}. The {@code managed} servers form a self-managed cluster, and
+     * {@code waiting} cannot form one. Nothing listens at {@code absent}.
+     */
+    private static final List<String> SERVERS = List.of(
+            "kv1",
+            "kv2",
+            "kv3",
+            "node",
+            "host1",
+            "host2",
+            "host3",
+            "managed1",
+            "managed2",
+            "managed3",
+            "waiting",
+            "absent");
 
     private static final Pattern VARIABLE = Pattern.compile("\\$(\\w+)");
 
@@ -48,6 +62,10 @@ final class Deployment {
         variables.put("kv2_alias", "http://localhost:" + uri("kv2_peer").getPort());
         Files.writeString(directory.resolve("batch"), "{\"commands\": [{\"op\": \"increment\", \"key\": \"n\"}]}");
         Stream.of(1, 2, 3).forEach(this::startKvStore);
+        for (int id = 1; id <= 3; id++) {
+            startSelfManaged("managed" + id, id, "1=$managed1_peer,2=$managed2_peer,3=$managed3_peer");
+        }
+        startSelfManaged("waiting", 1, "1=$waiting_peer,2=$absent_peer,3=$absent");
         node = new Server(
                 Server.Kind.MEMORY_NODE, 1, directory.resolve("node"), uri("node"), List.of(uri("node_peer")));
         List<URI> peers = List.of(uri("host1_peer"), uri("host2_peer"), uri("host3_peer"));
@@ -57,16 +75,27 @@ final class Deployment {
     }
 
     private void startKvStore(int id) {
-        String name = "kv" + id;
-        String line =
-                "server --json --ui --lease-reads --id %d --peers 1=$kv1_peer --listen %s --http %s --data $dir/%s"
-                        .formatted(
-                                id,
-                                uri(name + "_peer").getAuthority(),
-                                uri(name).getAuthority(),
-                                name);
-        String[] arguments = words(id == 1 ? line : line + " --join");
-        PrintWriter out = new PrintWriter(id == 1 ? kvStoreOutput : new StringWriter(), true);
+        String options = "--json --ui --lease-reads --peers 1=$kv1_peer";
+        if (id == 1) {
+            startKvStore("kv1", id, options, kvStoreOutput);
+        } else {
+            startKvStore("kv" + id, id, options + " --join", new StringWriter());
+        }
+    }
+
+    private void startSelfManaged(String name, int id, String peers) {
+        startKvStore(name, id, "--self-managed --voters 5 --peers " + peers, new StringWriter());
+    }
+
+    private void startKvStore(String name, int id, String options, StringWriter output) {
+        String[] arguments = words("server %s --id %d --listen %s --http %s --data $dir/%s"
+                .formatted(
+                        options,
+                        id,
+                        uri(name + "_peer").getAuthority(),
+                        uri(name).getAuthority(),
+                        name));
+        PrintWriter out = new PrintWriter(output, true);
         new Thread(() -> KvStoreMain.commandLine().setOut(out).execute(arguments), name).start();
     }
 

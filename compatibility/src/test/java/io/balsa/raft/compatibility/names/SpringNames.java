@@ -1,5 +1,6 @@
 package io.balsa.raft.compatibility.names;
 
+import io.balsa.raft.RaftHost;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.examples.kvstore.demo.LocalCluster;
@@ -28,6 +29,7 @@ final class SpringNames {
     private static final List<String> BUILDER_SECTIONS =
             List.of("balsa.config", "balsa.snapshots", "balsa.storage", "balsa.transport");
     private static final Pattern ALTERNATIVES = Pattern.compile("use one of \\[(.*)]");
+    private static final StateMachine STATELESS = command -> new byte[0];
 
     private SpringNames() {}
 
@@ -37,12 +39,18 @@ final class SpringNames {
         for (String section : BUILDER_SECTIONS) {
             list.add(section, settingsOf(section, directory));
         }
-        try (AnnotationConfigApplicationContext context = context(directory.resolve("spring"), Map.of())) {
+        try (AnnotationConfigApplicationContext context = nodeContext(directory.resolve("spring"), Map.of())) {
             context.refresh();
             context.getBean(RaftNode.class).awaitLeader().join();
             context.getBeansOfType(HealthIndicator.class)
                     .forEach((bean, indicator) ->
                             list.add(bean, indicator.health().getDetails().keySet()));
+        }
+        try (AnnotationConfigApplicationContext context = hostContext(directory.resolve("spring-host"))) {
+            context.refresh();
+            context.getBeansOfType(HealthIndicator.class)
+                    .forEach((bean, indicator) -> list.add(
+                            bean + " of a host", indicator.health().getDetails().keySet()));
         }
         return list;
     }
@@ -64,7 +72,7 @@ final class SpringNames {
     /** The metadata shows these sections as maps. The starter lists their settings when it refuses an unknown one. */
     private static List<String> settingsOf(String section, Path directory) throws IOException {
         try (AnnotationConfigApplicationContext context =
-                context(directory.resolve(section), Map.of(section + ".unknown", "1"))) {
+                nodeContext(directory.resolve(section), Map.of(section + ".unknown", "1"))) {
             context.refresh();
         } catch (BeansException e) {
             Matcher alternatives = ALTERNATIVES.matcher(String.valueOf(e.getMessage()));
@@ -76,16 +84,30 @@ final class SpringNames {
         throw new AssertionError(section + " accepts an unknown setting");
     }
 
-    private static AnnotationConfigApplicationContext context(Path data, Map<String, String> more) throws IOException {
+    private static AnnotationConfigApplicationContext nodeContext(Path data, Map<String, String> more)
+            throws IOException {
+        Map<String, String> properties = new HashMap<>(more);
+        properties.put(
+                "balsa.node.members.1", LocalCluster.freeAddresses(1).get(0).toString());
+        AnnotationConfigApplicationContext context = context(data, properties);
+        context.registerBean(StateMachine.class, () -> STATELESS);
+        return context;
+    }
+
+    private static AnnotationConfigApplicationContext hostContext(Path data) throws IOException {
+        String listen = LocalCluster.freeAddresses(1).get(0).getAuthority();
+        AnnotationConfigApplicationContext context = context(data, Map.of("balsa.peers.listen", listen));
+        context.registerBean(RaftHost.GroupSetup.class, () -> (group, replica) -> replica.stateMachine(STATELESS));
+        return context;
+    }
+
+    private static AnnotationConfigApplicationContext context(Path data, Map<String, String> more) {
         Map<String, Object> properties = new HashMap<>(more);
         properties.put("balsa.cluster", "spring");
         properties.put("balsa.node.id", "1");
         properties.put("balsa.node.data", data.toString());
-        properties.put(
-                "balsa.node.members.1", LocalCluster.freeAddresses(1).get(0).toString());
         AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
         context.getEnvironment().getPropertySources().addFirst(new MapPropertySource("test", properties));
-        context.registerBean(StateMachine.class, () -> command -> new byte[0]);
         context.register(RaftNodeAutoConfiguration.class, RaftMonitoringAutoConfiguration.class);
         return context;
     }
