@@ -33,7 +33,7 @@ public enum ChangeRefusal {
     TOO_MANY_MEMBERS,
     /** The membership would not change. */
     NOTHING_TO_CHANGE,
-    /** The server is too far behind to vote or lead. */
+    /** The server is too far behind to vote or lead, or is too unhealthy to be promoted. */
     LAGS,
     /** The server to be added did not catch up in time. It has stayed a learner. */
     CATCH_UP_TIMED_OUT,

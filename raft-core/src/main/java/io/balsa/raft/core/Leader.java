@@ -475,7 +475,8 @@ final class Leader extends Role {
         return follower != null
                 && !follower.hasLostStore()
                 && core.nowNanos() - follower.lastHeardNanos() < core.settings().electionTimeoutNanos()
-                && follower.hasCaughtUp(log.lastIndex(), core.nowNanos());
+                && follower.hasCaughtUp(log.lastIndex(), core.nowNanos())
+                && transfer.ranking().reported(follower) != Readiness.UNABLE;
     }
 
     /** Sends heartbeats now, and returns their round. */
@@ -501,7 +502,7 @@ final class Leader extends Role {
 
     @Override
     List<PeerProgress> followerProgress() {
-        return replicator.progress();
+        return replicator.progress(transfer.ranking());
     }
 
     Collection<Progress> followers() {

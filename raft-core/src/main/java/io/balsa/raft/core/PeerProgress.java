@@ -12,6 +12,7 @@ import io.balsa.raft.cluster.NodeId;
  * @param storeId the store that it last replied from; 0 if unknown
  * @param confirmedRound the latest heartbeat round that it replied to
  * @param leaseRound the latest round that it replied to with a lease promise
+ * @param readiness what it last reported; {@link Readiness#UNABLE} if its process has ended since
  */
 public record PeerProgress(
         NodeId id,
@@ -21,4 +22,5 @@ public record PeerProgress(
         boolean isLeaving,
         long storeId,
         long confirmedRound,
-        long leaseRound) {}
+        long leaseRound,
+        Readiness readiness) {}

@@ -313,7 +313,7 @@ final class Replicator {
         }
     }
 
-    List<PeerProgress> progress() {
+    List<PeerProgress> progress(SuccessorRanking ranking) {
         List<PeerProgress> all = new ArrayList<>();
         for (Progress follower : followers.values()) {
             all.add(new PeerProgress(
@@ -324,7 +324,8 @@ final class Replicator {
                     follower.isLeaving(),
                     follower.storeId(),
                     follower.confirmedRound(),
-                    follower.leaseRound()));
+                    follower.leaseRound(),
+                    ranking.reported(follower)));
         }
         return all;
     }

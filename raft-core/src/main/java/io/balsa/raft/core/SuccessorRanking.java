@@ -41,7 +41,12 @@ final class SuccessorRanking {
                 || !log.membership().voters().contains(id)) {
             return Readiness.UNABLE;
         }
-        Report report = notReady.get(id);
+        return reported(follower);
+    }
+
+    /** What a voter or learner last reported, unless its process has ended since. */
+    Readiness reported(Progress follower) {
+        Report report = notReady.get(follower.id());
         return report != null && report.round >= follower.confirmedRound() ? report.readiness : Readiness.READY;
     }
 

@@ -15,6 +15,9 @@ public final class Observer {
     /** A learner must keep up for this many election timeouts before it is a spare, so that a flapping one gets no vote. */
     private static final int STABLE_TIMEOUTS = 3;
 
+    /** A spare must have replied within this many heartbeat intervals. A longer silence only delays its promotion. */
+    private static final int RECENT_HEARTBEATS = 2;
+
     private final RaftCore core;
     private final long timeoutNanos;
     private final Map<NodeId, Long> currentSinceNanos = new TreeMap<>();
@@ -63,9 +66,10 @@ public final class Observer {
         for (PeerProgress follower : core.followers()) {
             boolean responds = follower.storeId() != 0 && follower.silentNanos() < timeoutNanos;
             boolean stable = false;
-            if (responds && follower.matchIndex() >= goalIndex && !diverged.contains(follower.id())) {
+            if (responds && isHealthy(follower) && !diverged.contains(follower.id())) {
                 stable = nowNanos - currentSinceNanos.computeIfAbsent(follower.id(), id -> nowNanos)
                         >= (demoted.contains(follower.id()) ? 2L : 1L) * STABLE_TIMEOUTS * timeoutNanos;
+                stable &= hasJustReplied(follower);
             } else {
                 currentSinceNanos.remove(follower.id());
             }
@@ -75,6 +79,14 @@ public final class Observer {
         currentSinceNanos.keySet().retainAll(peers.keySet());
         peers.put(core.self(), new Planner.Peer(Duration.ZERO, true, true));
         return peers;
+    }
+
+    private boolean isHealthy(PeerProgress follower) {
+        return follower.matchIndex() >= goalIndex && follower.readiness().canServe();
+    }
+
+    private boolean hasJustReplied(PeerProgress follower) {
+        return follower.silentNanos() <= RECENT_HEARTBEATS * core.heartbeatIntervalNanos();
     }
 
     private void restart(long nowNanos) {

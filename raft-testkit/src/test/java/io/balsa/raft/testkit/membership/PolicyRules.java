@@ -216,8 +216,20 @@ final class PolicyRules {
                     "N4",
                     change.term.hasHeard(id) && change.term.silentNanos(id) <= 2 * Template.TIMEOUT,
                     "although " + id + " does not reply");
+            requireHealth(change, id);
             change.expect("promote", id);
         }
+    }
+
+    /** The policy allows two heartbeat intervals. Half of another covers the drift of the leader's clock. */
+    private void requireHealth(Change change, NodeId id) {
+        Fitness fitness = change.term.fitness;
+        long recentNanos = cluster.template.config().heartbeatInterval().toNanos() * 5 / 2;
+        change.require(
+                "N4",
+                fitness.hasHeardSince(id, cluster.world.nowNanos() - recentNanos),
+                "although " + id + " has missed the latest heartbeats");
+        change.require("N4", !fitness.isUnfit(id), "although " + id + " is known to be dead or unable to serve");
     }
 
     private void requireSilence(Change change, NodeId id, long nanos) {

@@ -35,6 +35,7 @@ final class Term {
     private final Map<NodeId, Long> rounds = new HashMap<>();
     private final Map<Long, Long> operatorRequests = new TreeMap<>(); // the unanswered ones, with their start times
     private final Set<Long> overtaken = new TreeSet<>(); // those that were unanswered at a change of the policy
+    final Fitness fitness = new Fitness();
     private Optional<Request> stepping = Optional.empty();
     private long listensSinceNanos;
 
@@ -76,6 +77,7 @@ final class Term {
     }
 
     void onStep(Input input) {
+        fitness.onStep(input, number, cluster.world.nowNanos());
         if (input instanceof Input.ChangeRequested request) {
             if (cluster.rules.isByOperator(request.change())) {
                 operatorRequests.put(request.request(), cluster.world.nowNanos());

@@ -5,6 +5,7 @@ import static io.balsa.raft.testkit.oracle.ScriptedCluster.N2;
 import static io.balsa.raft.testkit.oracle.ScriptedCluster.assertViolates;
 
 import io.balsa.raft.core.PeerProgress;
+import io.balsa.raft.core.Readiness;
 import io.balsa.raft.message.AppendEntriesAccepted;
 import io.balsa.raft.message.AppendEntriesRejected;
 import io.balsa.raft.message.HeartbeatReply;
@@ -70,6 +71,14 @@ class ProgressRulesTest {
 
     private static PeerProgress progress(long match, long confirmedRound, long leaseRound) {
         return new PeerProgress(
-                N2, match, 0, /* receivesSnapshot= */ false, /* isLeaving= */ false, STORE, confirmedRound, leaseRound);
+                N2,
+                match,
+                0,
+                /* receivesSnapshot= */ false,
+                /* isLeaving= */ false,
+                STORE,
+                confirmedRound,
+                leaseRound,
+                Readiness.READY);
     }
 }
