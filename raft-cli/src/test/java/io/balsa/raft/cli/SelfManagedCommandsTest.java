@@ -7,11 +7,14 @@ import com.sun.net.httpserver.HttpServer;
 import io.balsa.raft.MembershipPolicy;
 import io.balsa.raft.RaftHealth;
 import io.balsa.raft.cli.common.ExitCode;
+import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.remote.admin.AdminClient;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -117,6 +120,72 @@ class SelfManagedCommandsTest {
         awaitDoctor(3, 0, "all 3 servers are healthy");
         assertThat(cluster.node(3).status().membership().voters()).hasSize(3);
         assertThat(cluster.increment()).isEqualTo(2);
+    }
+
+    @Test
+    @Tag("long")
+    @DisplayName("warns of what the policy will undo or leave, and refuses a replacement that it has overtaken")
+    void warnings() throws IOException {
+        startThree();
+        long old = follower();
+        long leader = cluster.leader().identity().node().value();
+        cluster.start(4, POLICY);
+        cluster.start(5, POLICY);
+        awaitDoctor(leader, 0, "all 5 servers are healthy");
+
+        assertThat(admin(leader, "demote", old).err())
+                .contains("has 2 voters", "will promote server " + old + " again");
+        awaitDoctor(leader, 0, "all 5 servers are healthy");
+        long promoted = cluster.leader().status().membership().isVoter(NodeId.of(4)) ? 4 : 5;
+        long spare = 9 - promoted;
+
+        Run overtaken = admin(leader, "replace", old, spare, CounterCluster.peer(spare));
+        assertThat(overtaken.err()).contains("NOT_A_VOTER", "would leave 4 voters");
+        assertThat(overtaken.exitCode()).isEqualTo(ExitCode.FAILED);
+        assertThat(admin(leader, "replace", old, promoted, CounterCluster.peer(promoted))
+                        .err())
+                .contains("ALREADY_A_MEMBER", "may have replaced it");
+        assertThat(admin(leader, "remove", old).err()).contains("again if it is restarted");
+        assertThat(admin(leader, "replace", old, spare, CounterCluster.peer(spare))
+                        .err())
+                .contains("would leave 4 voters");
+        assertThat(cluster.leader().status().membership().voters()).hasSize(3);
+
+        cluster.stop(old);
+        assertThat(admin(leader, "promote", spare).err()).contains("has 4 voters", "never lowers");
+        assertThat(admin(leader, "add", spare, CounterCluster.peer(spare)).err())
+                .contains("has 4 voters");
+        awaitDoctor(leader, 0, "note: pending: the cluster has 4 voters");
+    }
+
+    @Test
+    @Tag("long")
+    @DisplayName("does not present a removed replica's state as the group's")
+    void removedReplica() throws IOException {
+        startThree();
+        long removed = follower();
+        long leader = cluster.leader().identity().node().value();
+        assertThat(admin(leader, "remove", removed).exitCode()).isZero();
+        await().until(() -> cluster.node(removed).health().has(RaftHealth.Kind.NO_MEMBER));
+        assertThat(admin(leader, "upgrade", "--application", 2).exitCode()).isZero();
+        AdminClient client = AdminClient.builder()
+                .servers(List.of(URI.create(cluster.url(removed))))
+                .group(CounterCluster.GROUP)
+                .token(CounterCluster.token("admin"))
+                .build();
+
+        await().until(() -> client.features().at("/active/application").asInt() == 2);
+        assertThat(admin(removed, "features").out()).contains("application level 2");
+        assertThat(admin(removed, "members").out()).contains("reported by server " + leader);
+        assertThat(admin(removed, "status").out()).contains("server " + removed + " is not a member");
+        assertThat(admin(removed, "snapshot", "--local", "--export", directory.resolve("stale"))
+                        .err())
+                .contains("is not a member");
+
+        cluster.stop(leader);
+        cluster.stop(6 - leader - removed);
+        assertThat(admin(removed, "members").err()).contains("is not a member, so its state may be outdated");
+        assertThat(admin(removed, "features", "--timeout", "1s").exitCode()).isNotZero();
     }
 
     @Test

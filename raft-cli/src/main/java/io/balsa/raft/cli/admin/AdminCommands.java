@@ -22,6 +22,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Function;
@@ -83,6 +84,7 @@ public final class AdminCommands {
                         member.path("voter").asBoolean(false) ? "voter" : "learner"));
             }
             print(answer, text.toString());
+            answer.path("warnings").forEach(warning -> warn(warning.asString()));
             return ExitCode.OK;
         }
     }
@@ -243,7 +245,17 @@ public final class AdminCommands {
         private final ProgressOption progress = new ProgressOption();
 
         final int list() throws CommandFailure {
-            return allGroups.isGiven(options) ? ofAllGroups().show() : show(options.client()::features);
+            return allGroups.isGiven(options) ? ofAllGroups().show() : show(this::features);
+        }
+
+        /** Any replica would reply, including one that was removed while it was partitioned. */
+        private JsonNode features() {
+            AdminClient client = options.client();
+            Optional<Survey.Response> source = Reports.freshest(options.briefSurvey(AdminClient::members));
+            source.ifPresent(response -> client.http().beginWith(response.server()));
+            JsonNode answer = client.features();
+            source.flatMap(Survey.Response::report).flatMap(Reports::caveat).ifPresent(this::warn);
+            return answer;
         }
 
         private ClusterUpgrade ofAllGroups() throws CommandFailure {
@@ -344,7 +356,7 @@ public final class AdminCommands {
         final int export(URI server, Path file) {
             SnapshotInfo info = client().backup(server, file, policy(), progress.start(spec)::read);
             if (local) {
-                warnOfEntriesBeyond(server, info);
+                warnOfMissingWrites(server, info);
             }
             Map<String, @Nullable Object> json = AdminJson.snapshot(info);
             json.put("server", server.toString());
@@ -355,8 +367,11 @@ public final class AdminCommands {
             return ExitCode.OK;
         }
 
-        private void warnOfEntriesBeyond(URI server, SnapshotInfo info) {
+        private void warnOfMissingWrites(URI server, SnapshotInfo info) {
             JsonNode status = options.client().status(server);
+            if (Reports.excludes(status, status.path("id").asLong(0))) {
+                warn(server + " is not a member, so the file lacks what the group has written without it");
+            }
             long lastIndex = status.path("lastIndex").asLong(0);
             if (!status.path("leaderId").isNumber() && lastIndex > info.index()) {
                 warn(ClusterBackup.leftOut(lastIndex, info.index()));

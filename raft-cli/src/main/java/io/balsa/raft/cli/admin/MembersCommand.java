@@ -9,7 +9,6 @@ import io.balsa.raft.cli.common.Subcommand;
 import io.balsa.raft.cli.common.Survey;
 import io.balsa.raft.remote.admin.AdminClient;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -34,9 +33,8 @@ public final class MembersCommand extends Subcommand {
     @Override
     public Integer call() throws CommandFailure {
         Survey survey = options.survey(AdminClient::members);
-        JsonNode members = survey.reports().stream()
-                .max(Comparator.comparingLong(MembersCommand::rank)
-                        .thenComparingLong(answer -> answer.path("index").asLong(0)))
+        JsonNode members = Reports.freshest(survey)
+                .flatMap(Survey.Response::report)
                 .orElseThrow(() -> new CommandFailure("no server answers: "
                         + survey.responses().stream()
                                 .map(Survey.Response::error)
@@ -45,7 +43,7 @@ public final class MembersCommand extends Subcommand {
         lines.add("membership at index " + members.path("index").asString()
                 + (members.path("joint").asBoolean(false) ? ", changing" : "") + ", reported by server "
                 + members.path("id").asString()
-                + (isLeader(members) ? ", the leader" : ", not the leader, so replication progress is unknown"));
+                + (Reports.leads(members) ? ", the leader" : ", not the leader, so replication progress is unknown"));
         lines.add(String.format(FORMAT, "id", "address", "role", "state", "priority", "lag", "last heard"));
         members.path("members").forEach(member -> lines.add(line(member)));
         GroupZero.print(
@@ -53,15 +51,8 @@ public final class MembersCommand extends Subcommand {
                 new Output(spec, json, new ProgressOption()),
                 members,
                 String.join(System.lineSeparator(), lines));
+        Reports.caveat(members).ifPresent(this::warn);
         return ExitCode.OK;
-    }
-
-    private static long rank(JsonNode answer) {
-        return isLeader(answer) ? answer.path("term").asLong(0) : 0;
-    }
-
-    private static boolean isLeader(JsonNode answer) {
-        return answer.path("role").asString("").equals("leader");
     }
 
     private static String line(JsonNode member) {

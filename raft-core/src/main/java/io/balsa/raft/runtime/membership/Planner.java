@@ -22,7 +22,7 @@ public final class Planner {
      * A member as its leader sees it.
      *
      * @param responds whether it has replied within an election timeout
-     * @param stable whether it has kept up for long enough to become a voter
+     * @param stable whether it is healthy now, and has been for long enough to become a voter
      */
     public record Peer(Duration silence, boolean responds, boolean stable) {}
 
@@ -124,6 +124,9 @@ public final class Planner {
         if (voters.size() < policy.voters()) {
             pending.add(shortage() + "; its next step takes " + growth()
                     + " eligible learner(s) that have caught up, and it has " + spares.size());
+        } else if (voters.size() > policy.voters()) {
+            pending.add("the cluster has " + voters.size() + " voters, but only " + policy.voters()
+                    + " are wanted; the policy never lowers their number, so demote or remove the surplus");
         }
         for (Member learner : learners) {
             if (isNotable(learner, notable)) {

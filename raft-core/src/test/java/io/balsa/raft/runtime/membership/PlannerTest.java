@@ -68,6 +68,16 @@ final class PlannerTest {
     }
 
     @Test
+    void surplusVotersAreReported() {
+        Membership four = Membership.ofVoters(List.of(member(1), member(2), member(3), member(4)));
+
+        assertThat(new Planner(MembershipPolicy.voters(3), four, peers).pending(Duration.ofSeconds(1)))
+                .singleElement()
+                .asString()
+                .contains("4 voters, but only 3");
+    }
+
+    @Test
     void aVoterThatLostItsDiskStillCounts() {
         assertThat(decide(3, 2, member(3).withStore(1), member(4))).isEmpty();
     }

@@ -85,7 +85,14 @@ record AdminCall(RaftNode node, AddressBook addresses, Downloads downloads, Dige
         Member member = Member.of(added.id(), peerAddress(added.address()));
         MembershipChange change = MembershipChange.begin();
         if (added.replaces().isPresent()) {
-            change = change.remove(NodeId.of(added.replaces().getAsLong()));
+            NodeId old = NodeId.of(added.replaces().getAsLong());
+            RaftStatus status = node.status();
+            Optional<Response> refusal = advice().filter(any -> added.voter() && status.isLeader() && ifIndex.isEmpty())
+                    .flatMap(advice -> advice.refuseReplacement(status.membership(), old, member.id()));
+            if (refusal.isPresent()) {
+                return refusal.get();
+            }
+            change = change.remove(old);
         }
         change = added.voter() ? change.addVoter(member) : change.addLearner(member);
         return change(conditional(change, ifIndex));
@@ -154,7 +161,14 @@ record AdminCall(RaftNode node, AddressBook addresses, Downloads downloads, Dige
     private Response changed(Membership before, Membership after) {
         Map<String, @Nullable Object> json = AdminJson.changed(after, node.status());
         json.put("changed", !after.equals(before));
+        advice().ifPresent(advice -> json.put("warnings", advice.warnings(before, after)));
         return Reply.json(200, json);
+    }
+
+    private Optional<PolicyAdvice> advice() {
+        return node.membership()
+                .policy()
+                .map(policy -> new PolicyAdvice(policy, node.health().has(RaftHealth.Kind.POLICY_PAUSED)));
     }
 
     private Response pauseOrResume(AdminRoute.Kind kind) throws IOException {
@@ -175,7 +189,12 @@ record AdminCall(RaftNode node, AddressBook addresses, Downloads downloads, Dige
         return await(future, leader -> Reply.json(200, Map.of("leaderId", leader.value())));
     }
 
+    /** A replica outside the group has the levels and members of the time when it left, or none. */
     private Response features() throws IOException {
+        if (node.health().has(RaftHealth.Kind.NO_MEMBER)) {
+            return redirect(
+                    toMember().orElseGet(() -> Response.error(503, "this server is not a member, so ask one that is")));
+        }
         return await(node.features().status(), status -> Reply.json(200, AdminJson.features(status)));
     }
 
@@ -275,12 +294,10 @@ record AdminCall(RaftNode node, AddressBook addresses, Downloads downloads, Dige
             return Refusals.reply(refused);
         }
         if (cause instanceof NotLeaderException notLeader) {
-            String query = request.exchange().rawQuery();
-            String target = request.path() + (query.isEmpty() ? "" : "?" + query);
-            Response redirect = toMember(notLeader, target)
-                    .orElseGet(() -> addresses.toLeader(node.identity().node(), notLeader, target));
-            // Behind a load balancer, only a new connection gets the caller another node.
-            return ClusterIdentity.mark(redirect, node).with("Connection", "close");
+            boolean isLost = notLeader.leader().isEmpty() && node.health().has(RaftHealth.Kind.NO_MEMBER);
+            Optional<Response> toMember = isLost ? toMember() : Optional.empty();
+            return redirect(
+                    toMember.orElseGet(() -> addresses.toLeader(node.identity().node(), notLeader, target())));
         }
         if (cause instanceof RaftException failure && failure.outcome() == Outcome.NOT_APPLIED) {
             return Response.error(503, String.valueOf(failure.getMessage()));
@@ -291,11 +308,18 @@ record AdminCall(RaftNode node, AddressBook addresses, Downloads downloads, Dige
         return Reply.outcomeUnknown();
     }
 
+    /** Behind a load balancer, only a new connection gets the caller another node. */
+    private Response redirect(Response response) {
+        return ClusterIdentity.mark(response, node).with("Connection", "close");
+    }
+
+    private String target() {
+        String query = request.exchange().rawQuery();
+        return request.path() + (query.isEmpty() ? "" : "?" + query);
+    }
+
     /** A node outside the group may never learn the leader, but the members do. A random one is chosen, because any may be down. */
-    private Optional<Response> toMember(NotLeaderException notLeader, String target) {
-        if (notLeader.leader().isPresent() || !node.health().has(RaftHealth.Kind.NO_MEMBER)) {
-            return Optional.empty();
-        }
+    private Optional<Response> toMember() {
         List<String> members = node.status().membership().voters().stream()
                 .filter(id -> !id.equals(node.identity().node()))
                 .flatMap(id -> addresses.clientAddress(id).stream())
@@ -304,6 +328,6 @@ record AdminCall(RaftNode node, AddressBook addresses, Downloads downloads, Dige
             return Optional.empty();
         }
         String member = members.get(ThreadLocalRandom.current().nextInt(members.size()));
-        return Optional.of(Response.error(307, "this server is not a member").with("Location", member + target));
+        return Optional.of(Response.error(307, "this server is not a member").with("Location", member + target()));
     }
 }

@@ -182,7 +182,7 @@ public final class AdminClient {
         return askLeader("POST", "/admin/transfer", Map.of("target", id));
     }
 
-    /** The active feature levels and what each member supports, from any server. */
+    /** The active feature levels and what each member supports, from any member. */
     public JsonNode features() {
         return askLeader("GET", FEATURES, Map.of());
     }
