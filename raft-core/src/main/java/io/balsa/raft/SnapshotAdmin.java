@@ -59,6 +59,10 @@ public interface SnapshotAdmin {
      * stream is flushed but not closed. If it blocks while the node closes, the future fails, but the thread may still
      * write to it later.
      *
+     * <p>The export lacks the log entries after the snapshot's index, up to {@link RaftStatus#lastIndex}. They may have
+     * been acknowledged: a node that restarts without a quorum cannot apply them. A node that knows no leader logs a
+     * warning that names them. For a complete backup, use {@link #backup} with a read index.
+     *
      * @return what was written; or a {@link ChangeRefusedException}, with
      *     {@link io.balsa.raft.cluster.ChangeRefusal#NOTHING_TO_SNAPSHOT NOTHING_TO_SNAPSHOT} if there is none yet, or
      *     {@link io.balsa.raft.cluster.ChangeRefusal#SNAPSHOT_FAILED SNAPSHOT_FAILED} if it could not be read or

@@ -522,7 +522,7 @@ public final class NodeRuntime implements RaftNode, Watchable {
 
     @Override
     public SnapshotAdmin snapshots() {
-        return new NodeSnapshots(this);
+        return new NodeSnapshots(this, parts.log());
     }
 
     @Override

@@ -1,7 +1,9 @@
 package io.balsa.raft.runtime;
 
+import io.balsa.raft.RaftStatus;
 import io.balsa.raft.SnapshotAdmin;
 import io.balsa.raft.SnapshotConfig;
+import io.balsa.raft.runtime.agent.NodeLog;
 import io.balsa.raft.runtime.snapshot.SnapshotExport;
 import io.balsa.raft.storage.SnapshotInfo;
 import java.io.OutputStream;
@@ -11,7 +13,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** Implements {@link SnapshotAdmin} for a node in any lifecycle state. */
-record NodeSnapshots(NodeRuntime runtime) implements SnapshotAdmin {
+record NodeSnapshots(NodeRuntime runtime, NodeLog log) implements SnapshotAdmin {
 
     @Override
     public CompletableFuture<SnapshotInfo> trigger() {
@@ -31,19 +33,34 @@ record NodeSnapshots(NodeRuntime runtime) implements SnapshotAdmin {
     @Override
     public CompletableFuture<SnapshotInfo> export(OutputStream out) {
         Objects.requireNonNull(out, "out");
-        return runtime.ask(node -> node.snapshotService.export(new SnapshotExport.StreamTarget(out)));
+        return warnIfShort(runtime.ask(node -> node.snapshotService.export(new SnapshotExport.StreamTarget(out))));
     }
 
     @Override
     public CompletableFuture<SnapshotInfo> export(Path file) {
         Objects.requireNonNull(file, "file");
-        return runtime.ask(node -> node.snapshotService.export(new SnapshotExport.FileTarget(file)));
+        return warnIfShort(runtime.ask(node -> node.snapshotService.export(new SnapshotExport.FileTarget(file))));
     }
 
     @Override
     public CompletableFuture<SnapshotInfo> backup(long index, Path file) {
         Objects.requireNonNull(file, "file");
-        return runtime.ask(node -> new SnapshotCall(node.snapshotService).backup(covering(index), file));
+        return warnIfShort(runtime.ask(node -> new SnapshotCall(node.snapshotService).backup(covering(index), file)));
+    }
+
+    /** Without a leader, the entries beyond an export may be the only copy of acknowledged writes. */
+    private CompletableFuture<SnapshotInfo> warnIfShort(CompletableFuture<SnapshotInfo> export) {
+        var unused = export.thenAccept(exported -> {
+            RaftStatus status = runtime.status();
+            if (status.leader().isEmpty() && status.lastIndex() > exported.index()) {
+                log.warn(
+                        "the exported snapshot lacks the log entries {} to {}, which may have been acknowledged;"
+                                + " if the quorum is lost, force this node's membership to keep them",
+                        exported.index() + 1,
+                        status.lastIndex());
+            }
+        });
+        return export;
     }
 
     @Override

@@ -33,6 +33,9 @@ import java.util.Set;
 /** One run of {@code balsa backup --all-groups}. It downloads the groups that have no file yet, and then writes the manifest. */
 public final class ClusterBackup {
 
+    private static final String REMEDY =
+            "if the quorum is lost, keep the data directories: force-membership recovers the entries beyond this backup";
+
     private final GroupScan scan;
     private final AdminClient admin;
     private final BackupDirectory directory;
@@ -60,8 +63,8 @@ public final class ClusterBackup {
                 Origin origin = begin();
                 Coverage coverage = scan.untilComplete(this::download, output.progress("backing up"));
                 coverage.warnings().forEach(output::warn);
-                if (shortened > 1) {
-                    output.warn("the files of " + Output.groups(shortened) + " end before their servers' logs");
+                if (shortened > 0) {
+                    output.warn("warning: the backup lacks log entries of " + Output.groups(shortened) + "; " + REMEDY);
                 }
                 complete = coverage.isComplete();
                 if (complete) {
@@ -129,18 +132,24 @@ public final class ClusterBackup {
         }
     }
 
-    /** Cluster names repeat: in a test environment, and after a restore. */
+    /** Checks a kept file against its running group. Cluster names repeat: in a test environment, and after a restore. */
     private boolean compareHistory(Hosts hosts, GroupView group) throws CommandFailure, GroupFailure {
         Path file = directory.file(group.group());
         if (!Files.exists(file)) {
             return false;
         }
-        ClusterIdentity running = ClusterIdentity.in(admin.group(group.group())
-                .status(hosts.address(group.runningMembers(hosts).get(0).host())));
+        List<Replica> replicas = group.runningMembers(hosts);
+        ClusterIdentity running = ClusterIdentity.in(
+                admin.group(group.group()).status(hosts.address(replicas.get(0).host())));
         try {
-            Optional<String> difference = GroupFile.read(file).identity().differenceFrom(running);
+            GroupFile earlier = GroupFile.read(file);
+            Optional<String> difference = earlier.identity().differenceFrom(running);
             if (difference.isPresent()) {
                 throw foreign("its group " + group.group() + " " + difference.get());
+            }
+            // A group with a leader has merely moved on since the earlier run.
+            if (policy == ReadPolicy.LOCAL && replicas.stream().noneMatch(Replica::leads)) {
+                reportMissingEntries(group, earlier.header().info().index(), replicas);
             }
         } catch (IOException e) {
             throw unwritable(e);
@@ -167,11 +176,8 @@ public final class ClusterBackup {
             try {
                 SnapshotInfo info = admin.group(group.group())
                         .backup(hosts.address(source.host()), file, policy, (bytes, total) -> {});
-                if (policy == ReadPolicy.LOCAL
-                        && source.leaderId().isEmpty()
-                        && source.lastIndex() > info.index()
-                        && shortened++ == 0) {
-                    output.warn("group " + group.group() + ": " + leftOut(source.lastIndex(), info.index()));
+                if (policy == ReadPolicy.LOCAL) {
+                    reportMissingEntries(group, info.index(), sources);
                 }
                 return true;
             } catch (HttpCallException e) {
@@ -182,10 +188,24 @@ public final class ClusterBackup {
         throw new GroupFailure(String.join("; ", errors));
     }
 
+    /** Compares a file with the replicas' logs as they were listed, which was before this run exported anything of the group. */
+    private void reportMissingEntries(GroupView group, long exportedIndex, List<Replica> replicas) {
+        long lastIndex = replicas.stream().mapToLong(Replica::lastIndex).max().orElse(0);
+        if (lastIndex > exportedIndex) {
+            shortened++;
+            output.warn("warning: the file of group " + group.group() + " " + lacks(lastIndex, exportedIndex));
+        }
+    }
+
     /** A server without a leader does not know what is committed. After a restart, that is everything beyond its snapshot. */
     public static String leftOut(long lastIndex, long exportedIndex) {
-        return "the server's log has " + (lastIndex - exportedIndex) + " entries beyond this backup, which may have"
-                + " been acknowledged; force-membership on its directory keeps them";
+        return "warning: the backup " + lacks(lastIndex, exportedIndex) + "; " + REMEDY;
+    }
+
+    private static String lacks(long lastIndex, long exportedIndex) {
+        long first = exportedIndex + 1;
+        return "lacks the log " + (first == lastIndex ? "entry " : "entries " + first + " to ") + lastIndex
+                + ", which may have been acknowledged";
     }
 
     /** A hung host costs a timeout, so later groups try it last. */
@@ -243,6 +263,7 @@ public final class ClusterBackup {
         json.put("cluster", origin.cluster());
         json.put("started", origin.started().toString());
         json.put("kept", kept);
+        json.put("groupsMissingEntries", shortened);
         return json;
     }
 }

@@ -4,8 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.RaftHealth;
+import io.balsa.raft.RaftNode;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.remote.RaftClient;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
@@ -96,7 +101,17 @@ class LostDisksTest {
     }
 
     @Test
-    void aLocalBackupSaysThatTheSurvivorsLogHasMore(@TempDir Path directory) {
+    void aLocalBackupSaysThatTheSurvivorsLogHasMore(@TempDir Path directory) throws Exception {
+        for (int group = 1; group < GROUPS; group++) {
+            cluster.write(group, "early");
+            cluster.host(1)
+                    .group(group)
+                    .readIndex()
+                    .thenCompose(cluster.host(1).group(group).snapshots()::covering)
+                    .join();
+            cluster.write(group, "late");
+            cluster.host(1).group(group).readIndex().join();
+        }
         cluster.balsa(0, "snapshot --group 0", 1);
         try (RaftClient client = cluster.client()) {
             client.group(0).propose(new byte[] {'a'}).join();
@@ -109,7 +124,24 @@ class LostDisksTest {
 
         String one = cluster.balsa(0, "backup --local --group 0 " + directory.resolve("one"));
 
-        assertThat(one).contains("entries beyond this backup", "force-membership");
+        String all = "backup --local --all-groups " + directory.resolve("all");
+        String incomplete = cluster.balsa(1, all);
+        String resumed = cluster.balsa(0, all + " --without-host 2 --without-host 3 --json");
+        HttpResponse<Void> route = HttpClient.newHttpClient()
+                .send(
+                        HttpRequest.newBuilder(URI.create(cluster.url(1) + "/admin/snapshot/export?consistency=local"))
+                                .build(),
+                        HttpResponse.BodyHandlers.discarding());
+
+        RaftNode survivor = cluster.host(1).group(0);
+        long firstMissing = survivor.snapshots().latest().orElseThrow().index() + 1;
+        long lastIndex = survivor.status().lastIndex();
+        assertThat(one).contains("warning: the backup lacks the log entr", lastIndex + ", which", "force-membership");
+        assertThat(List.of(incomplete, resumed))
+                .allSatisfy(text -> assertThat(text)
+                        .contains("group 0 lacks", "group 1 lacks", "group 2 lacks", "force-membership"));
+        assertThat(resumed).contains("\"groupsMissingEntries\":3");
+        assertThat(route.headers().firstValue("Balsa-Missing-Entries")).contains(firstMissing + "-" + lastIndex);
     }
 
     @Test

@@ -223,10 +223,13 @@ record AdminCall(RaftNode node, AddressBook addresses, Downloads downloads, Dige
     /** Exports every write that was acknowledged before the request, unless it asks for {@code consistency=local}. */
     private Response export() throws IOException {
         return switch (request.parameter(AdminRoute.CONSISTENCY).orElse("linearizable")) {
-            case "local" -> download(node.snapshots()::export);
+            case "local" -> {
+                long lastIndex = node.status().lastIndex();
+                yield download(lastIndex, node.snapshots()::export);
+            }
             case "linearizable", "lease" -> {
                 long index = readIndex();
-                yield download(file -> node.snapshots().backup(index, file));
+                yield download(index, file -> node.snapshots().backup(index, file));
             }
             default -> throw new HttpProblem(400, "consistency must be linearizable, lease or local");
         };
@@ -250,14 +253,19 @@ record AdminCall(RaftNode node, AddressBook addresses, Downloads downloads, Dige
         }
     }
 
-    private Response download(Function<Path, CompletableFuture<SnapshotInfo>> export) throws IOException {
+    /** A header names the entries up to {@code wantedIndex} that the snapshot lacks. */
+    private Response download(long wantedIndex, Function<Path, CompletableFuture<SnapshotInfo>> export)
+            throws IOException {
         Downloads.Download download = downloads.next();
         boolean sending = false;
         try {
-            Response response = await(
-                    export.apply(download.file()),
-                    info -> Response.stream("application/octet-stream", Files.size(download.file()), download)
-                            .with("Content-Disposition", "attachment; filename=\"snapshot-" + info.index() + "\""));
+            Response response = await(export.apply(download.file()), info -> {
+                Response file = Response.stream("application/octet-stream", Files.size(download.file()), download)
+                        .with("Content-Disposition", "attachment; filename=\"snapshot-" + info.index() + "\"");
+                return info.index() < wantedIndex
+                        ? file.with("Balsa-Missing-Entries", (info.index() + 1) + "-" + wantedIndex)
+                        : file;
+            });
             sending = response.status() == 200;
             return response;
         } finally {

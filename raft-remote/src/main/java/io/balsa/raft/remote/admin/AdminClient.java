@@ -208,7 +208,9 @@ public final class AdminClient {
     /**
      * Downloads a snapshot to a new file, which appears only once it is complete, verified and synced.
      *
-     * @param policy {@code LOCAL} needs no quorum but may miss acknowledged writes; any other includes them all
+     * @param policy {@code LOCAL} needs no quorum but may miss acknowledged writes, even those in this server's log: the file
+     *     lacks the entries from the result's index, exclusive, to the {@code lastIndex} of {@link #status}. Any other policy
+     *     includes all acknowledged writes.
      */
     public SnapshotInfo backup(URI server, Path file, ReadPolicy policy, Progress progress) {
         if (Files.exists(file)) {
