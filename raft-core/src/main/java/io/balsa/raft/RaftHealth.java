@@ -61,7 +61,9 @@ public record RaftHealth(boolean live, boolean ready, List<Problem> problems) {
         /** The {@link MembershipPolicy} is going to change the membership, or lacks what it needs to. Reported by the leader. */
         POLICY_PENDING,
         /** The {@link MembershipPolicy} is {@linkplain MembershipAdmin#pausePolicy paused}. */
-        POLICY_PAUSED
+        POLICY_PAUSED,
+        /** Two processes use this node's id or a peer's. Reported by the refused process and by the nodes that refuse it. */
+        DUPLICATE_ID
     }
 
     /**

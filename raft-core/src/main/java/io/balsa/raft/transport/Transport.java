@@ -5,6 +5,7 @@ import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.NodeIdentity;
 import java.nio.ByteBuffer;
 import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -58,6 +59,14 @@ public interface Transport extends AutoCloseable {
      */
     default Optional<String> failure() {
         return Optional.empty();
+    }
+
+    /**
+     * One sentence for each second process that currently uses a peer's node id, and one if peers refuse this process
+     * for that reason. Health reports them. Called by any thread; never blocks. The default detects none.
+     */
+    default List<String> duplicateIds() {
+        return List.of();
     }
 
     /**

@@ -50,6 +50,8 @@ public final class Doctor {
         AWAITS_MEMBERS(26),
         /** A self-managed cluster has fewer voters than its policy wants. */
         TOO_FEW_VOTERS(27),
+        /** Two processes use one node id. */
+        DUPLICATE_ID(28),
         /** The answers to {@code --may-stop}. */
         SAFE_TO_STOP(0),
         UNSAFE_TO_STOP(25);
@@ -102,6 +104,8 @@ public final class Doctor {
             return new Diagnosis(Finding.NOBODY_ANSWERS, "no server answers: start them, or check the addresses");
         }
         return wrongCluster()
+                .or(() -> ownProblem(
+                        "DUPLICATE_ID", Finding.DUPLICATE_ID, "stop the refused process, or give it an id of its own"))
                 .or(groups::split)
                 .or(() -> ownProblem("FOREIGN_HISTORY", Finding.FOREIGN_HISTORY, "the foreign data is untouched"))
                 .or(() -> ownProblem("STOPPED", Finding.SERVER_DOWN, restartAdvice()))

@@ -71,6 +71,7 @@ public final class HealthCheck {
         members.forEach(this::checkPeer);
         watchdog.stalls().forEach(stall -> report(Kind.STALLED, stall));
         AddressReport.problems(parts, status).forEach(problem -> report(Kind.ADDRESS, problem));
+        parts.transport().duplicateIds().forEach(problem -> report(Kind.DUPLICATE_ID, problem));
         boolean diverged = divergences.stream()
                 .anyMatch(divergence ->
                         divergence.server().equals(status.identity().node()));

@@ -33,6 +33,7 @@ final class HostHealth {
             problems.add(new Problem(Kind.DISK_STALLED, "the host's log is stalled"));
         }
         host.network().directory.conflicts().forEach(conflict -> problems.add(new Problem(Kind.ADDRESS, conflict)));
+        host.network().directory.duplicateIds().forEach(id -> problems.add(new Problem(Kind.DUPLICATE_ID, id)));
         found.forEach((kind, sentences) -> problems.add(new Problem(
                 kind,
                 "group " + sentences.firstKey()

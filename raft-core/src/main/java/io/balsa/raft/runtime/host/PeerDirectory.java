@@ -132,6 +132,11 @@ final class PeerDirectory {
                 .toList();
     }
 
+    /** See {@link Transport#duplicateIds}. */
+    List<String> duplicateIds() {
+        return transport.duplicateIds();
+    }
+
     /** Leaves the transport alone from now on. */
     synchronized void close() {
         closed = true;

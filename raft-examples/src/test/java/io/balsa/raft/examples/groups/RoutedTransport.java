@@ -36,6 +36,11 @@ public record RoutedTransport(Transport http, List<String> routes) implements Tr
     }
 
     @Override
+    public List<String> duplicateIds() {
+        return http.duplicateIds();
+    }
+
+    @Override
     public void start(NodeIdentity self, Receiver receiver) {
         http.start(self, receiver);
     }

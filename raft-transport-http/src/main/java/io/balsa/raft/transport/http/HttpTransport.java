@@ -197,6 +197,11 @@ public final class HttpTransport implements Transport {
     }
 
     @Override
+    public List<String> duplicateIds() {
+        return Optional.ofNullable(running).map(RunningTransport::duplicateIds).orElse(List.of());
+    }
+
+    @Override
     public void advertise(String address) {
         RunningTransport current = running;
         if (current != null) {

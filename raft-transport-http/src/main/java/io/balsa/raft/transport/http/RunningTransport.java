@@ -8,6 +8,7 @@ import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.transport.AddressBook;
 import io.balsa.raft.transport.Transport.Receiver;
 import io.balsa.raft.transport.http.inbound.ConnectionCheck;
+import io.balsa.raft.transport.http.inbound.DuplicateProcesses;
 import io.balsa.raft.transport.http.inbound.HelloHandler;
 import io.balsa.raft.transport.http.inbound.InboundStreams;
 import io.balsa.raft.transport.http.inbound.RaftHandler;
@@ -28,11 +29,13 @@ import io.balsa.raft.transport.http.tls.CertificateMonitor;
 import io.balsa.raft.transport.http.tls.TlsLayer;
 import io.balsa.raft.transport.http.wire.Address;
 import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 
 /** The threads, server, client and links of a transport between its start and its close. */
 final class RunningTransport {
@@ -55,6 +58,7 @@ final class RunningTransport {
     private final InboundStreams streams;
     private final Dialer dialer;
     private final PeerLinks links;
+    private final DuplicateProcesses duplicates;
     private long lastTickNanos;
 
     /**
@@ -90,6 +94,7 @@ final class RunningTransport {
                 streams::keepAliveFor,
                 streams::isOpenFrom,
                 new AddressBook()));
+        this.duplicates = new DuplicateProcesses(streams, links, options, System::nanoTime);
         this.handler = newHandler();
     }
 
@@ -98,8 +103,16 @@ final class RunningTransport {
         RefusalLog refusals = new RefusalLog(self.node());
         tls.ifPresent(layer -> layer.startAs(self, refusals::onRefused));
         ConnectionCheck check = new ConnectionCheck(tls, options.security().plainAllowed());
-        HelloHandler hello =
-                new HelloHandler(self, options.protocols(), check, refusals, sessions, streams, links::onAccepted);
+        HelloHandler hello = new HelloHandler(
+                self,
+                dialer.incarnation(),
+                options.protocols(),
+                check,
+                refusals,
+                sessions,
+                streams,
+                duplicates,
+                links::onAccepted);
         StreamHandler stream = new StreamHandler(
                 refusals,
                 check,
@@ -177,6 +190,11 @@ final class RunningTransport {
 
     Optional<String> failure() {
         return timer.failure().or(dialer::failure).or(() -> server.flatMap(StandaloneServer::failure));
+    }
+
+    List<String> duplicateIds() {
+        return Stream.concat(links.refusalAsDuplicate().stream(), duplicates.problems().stream())
+                .toList();
     }
 
     PeerLinks links() {

@@ -8,6 +8,7 @@ import io.balsa.raft.transport.Lane;
 import io.balsa.raft.transport.Transport;
 import java.nio.ByteBuffer;
 import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
@@ -38,6 +39,11 @@ public record CutOffTransport(Transport network, BooleanSupplier isCutOff) imple
     @Override
     public Optional<String> failure() {
         return network.failure();
+    }
+
+    @Override
+    public List<String> duplicateIds() {
+        return network.duplicateIds();
     }
 
     @Override

@@ -26,28 +26,34 @@ public final class HelloHandler {
     private static final String DISPATCHER_THREAD = "HTTP-Dispatcher";
 
     private final NodeIdentity self;
+    private final long incarnation;
     private final ProtocolRange protocols;
     private final ConnectionCheck check;
     private final Sessions sessions;
     private final InboundStreams streams;
+    private final DuplicateProcesses duplicates;
     private final Consumer<Hello> onAccepted;
     private final KnownStores stores = new KnownStores();
     private final RefusalLog refusals;
 
     public HelloHandler(
             NodeIdentity self,
+            long incarnation,
             ProtocolRange protocols,
             ConnectionCheck check,
             RefusalLog refusals,
             Sessions sessions,
             InboundStreams streams,
+            DuplicateProcesses duplicates,
             Consumer<Hello> onAccepted) {
         this.self = self;
+        this.incarnation = incarnation;
         this.protocols = protocols;
         this.check = check;
         this.refusals = refusals;
         this.sessions = sessions;
         this.streams = streams;
+        this.duplicates = duplicates;
         this.onAccepted = onAccepted;
     }
 
@@ -91,8 +97,10 @@ public final class HelloHandler {
             reason = "this server is " + self.node() + ", not " + hello.receiver();
         } else if (sender.node().equals(self.node())) {
             reason = "this server itself is " + self.node() + "; node ids must be unique";
-        } else if (streams.hasDuplicateProcess(hello)) {
-            reason = "another process with the id " + sender.node() + " is already connected";
+        } else {
+            // The sender has reached the node that it wanted, so even a refusal says which process that is.
+            exchange.getResponseHeaders().set(Hello.INCARNATION, Hello.hex(incarnation));
+            reason = duplicates.refusalReason(hello).orElse(null);
         }
         if (reason != null) {
             return Optional.of(new Refusal(Hello.WRONG_PEER, reason));

@@ -3,6 +3,7 @@ package io.balsa.raft.transport.http.inbound;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.transport.http.wire.Hello;
 import io.balsa.raft.transport.http.wire.KeepAlive;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
@@ -51,6 +52,13 @@ public final class InboundStreams {
         return any(stream -> stream.peer().equals(hello.sender().node())
                 && stream.hello().incarnation() != hello.incarnation()
                 && isActive(stream));
+    }
+
+    /** The open streams from this peer's id, except those of one incarnation. */
+    List<InboundStream> ofOtherProcesses(NodeId peer, long incarnation) {
+        return current.values().stream()
+                .filter(stream -> stream.peer().equals(peer) && stream.hello().incarnation() != incarnation)
+                .toList();
     }
 
     /** A keep-alive that acknowledges the peer's active streams. */

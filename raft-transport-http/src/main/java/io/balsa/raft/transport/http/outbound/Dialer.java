@@ -103,6 +103,11 @@ public final class Dialer {
         advertised = Optional.of(address);
     }
 
+    /** The random number that distinguishes this process from another with the same id. */
+    public long incarnation() {
+        return incarnation;
+    }
+
     HttpClient client() {
         return client.jdkClient();
     }
@@ -173,6 +178,20 @@ public final class Dialer {
             return Hello.parseHex(response.headers().firstValue(Hello.SESSION).orElse(""));
         } catch (IllegalArgumentException e) {
             throw new HelloRefusedException("the peer is not a Raft server");
+        }
+    }
+
+    /** The incarnation of the process that responded, if it is this peer and names its incarnation. */
+    Optional<Long> incarnationOf(HttpResponse<Void> response, NodeId peer) {
+        if (response.sslSession()
+                .flatMap(session -> refusalReason(session, peer))
+                .isPresent()) {
+            return Optional.empty();
+        }
+        try {
+            return response.headers().firstValue(Hello.INCARNATION).map(Hello::parseHex);
+        } catch (NumberFormatException e) {
+            return Optional.empty();
         }
     }
 

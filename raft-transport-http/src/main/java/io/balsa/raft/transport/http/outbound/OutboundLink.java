@@ -178,6 +178,16 @@ public final class OutboundLink {
         });
     }
 
+    /** Drops a connection to any address but this one, at which the peer has just answered. */
+    void disconnectUnlessAt(Address listed) {
+        timer.execute(() -> {
+            Attempt current = attempt;
+            if (current != null && !current.target.equals(listed)) {
+                onFailed(current, "the peer answers at its listed address " + listed);
+            }
+        });
+    }
+
     /** Resets the backoff, because the peer has probably become reachable. */
     void redialSoon() {
         timer.execute(() -> {

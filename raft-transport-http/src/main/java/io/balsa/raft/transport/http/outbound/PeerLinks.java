@@ -12,6 +12,8 @@ import io.balsa.raft.transport.http.tls.CertificateText;
 import io.balsa.raft.transport.http.wire.Address;
 import io.balsa.raft.transport.http.wire.Hello;
 import io.balsa.raft.transport.http.wire.KeepAlive;
+import io.balsa.raft.transport.http.wire.ListedPeers;
+import io.balsa.raft.transport.http.wire.StreamKind;
 import io.balsa.raft.transport.http.wire.StreamListener;
 import java.nio.ByteBuffer;
 import java.util.Collection;
@@ -24,7 +26,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * The outbound links of a transport. Every member has one. A non-member that advertised its address gets a link when
@@ -32,7 +36,10 @@ import java.util.function.Predicate;
  *
  * <p>Thread-safe. Sending over an existing link takes no lock.
  */
-public final class PeerLinks implements StreamListener {
+public final class PeerLinks implements StreamListener, ListedPeers {
+
+    /** A probe for a session that was never granted opens nothing, and its refusal is not logged. */
+    private static final long NO_SESSION = 0;
 
     private final LinkServices services;
     private final NodeId self;
@@ -40,6 +47,8 @@ public final class PeerLinks implements StreamListener {
     private final LongAdder framesWithoutAddress = new LongAdder();
     private final Map<NodeId, PeerLink> links = new ConcurrentHashMap<>();
     private final Set<PeerLink> closing = ConcurrentHashMap.newKeySet();
+    private final Set<NodeId> identifying = ConcurrentHashMap.newKeySet();
+    private volatile Map<NodeId, String> listed = Map.of();
     private volatile PeerLink[] linksToFlush = {};
 
     public PeerLinks(LinkServices services) {
@@ -56,6 +65,7 @@ public final class PeerLinks implements StreamListener {
         List<NodeId> before =
                 links.keySet().stream().filter(addresses::isMember).toList();
         addresses.members(usable);
+        listed = usable.stream().collect(Collectors.toMap(Member::id, Member::address, (first, last) -> last));
         removeIf(peer -> before.contains(peer) ? !addresses.isMember(peer) : hasNoAddress(peer));
         usable.forEach(peer -> services.addressOf(peer.id()).ifPresent(address -> linkMember(peer.id(), address)));
     }
@@ -113,6 +123,42 @@ public final class PeerLinks implements StreamListener {
         } else if (!before.equals(services.addressOf(peer))) {
             ifLinked(peer, link -> link.forEachStream(stream -> stream.disconnectFrom(before.get())));
         }
+    }
+
+    @Override
+    public Optional<Address> listedAddressOf(NodeId peer) {
+        return Optional.ofNullable(listed.get(peer)).map(Address::parse);
+    }
+
+    @Override
+    public void identify(NodeId peer, Address address, LongConsumer onIncarnation) {
+        if (identifying.add(peer)) {
+            Dialer dialer = services.dialer();
+            var unused = dialer.probe(address, peer, StreamKind.MAIN, NO_SESSION)
+                    .whenComplete((response, failure) -> {
+                        identifying.remove(peer);
+                        if (failure == null) {
+                            dialer.incarnationOf(response, peer).ifPresent(onIncarnation::accept);
+                        }
+                    });
+        }
+    }
+
+    @Override
+    public synchronized void returnTo(NodeId peer, Address address) {
+        addresses.learn(peer, address.toString()); // replaces what another process has advertised
+        ifLinked(peer, link -> link.forEachStream(stream -> stream.disconnectUnlessAt(address)));
+    }
+
+    /** Describes a peer's refusal of this process in favor of another with its id, if there is one. */
+    public Optional<String> refusalAsDuplicate() {
+        return links.values().stream()
+                .map(PeerLink::status)
+                .sorted(Comparator.comparing(LinkStatus::peer))
+                .flatMap(link -> link.problem().filter(problem -> problem.contains(Hello.DUPLICATE_ID)).stream()
+                        .map(problem -> link.peer() + " refuses this process: "
+                                + problem.substring(problem.indexOf(Hello.DUPLICATE_ID))))
+                .findFirst();
     }
 
     private boolean hasNoAddress(NodeId peer) {

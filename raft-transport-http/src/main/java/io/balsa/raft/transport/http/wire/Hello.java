@@ -43,6 +43,9 @@ public record Hello(
     /** Response header of a refusal: the reason, in one sentence. */
     public static final String REASON = "raft-reason";
 
+    /** How a {@link #REASON} begins if the sender is known to run beside another process with its id. */
+    public static final String DUPLICATE_ID = "two processes have the id";
+
     public static final int ACCEPTED = 204;
     public static final int MALFORMED = 400;
 
