@@ -2,17 +2,19 @@ package io.balsa.raft.coordination;
 
 import io.balsa.raft.Applied;
 import io.balsa.raft.NotLeaderException;
+import io.balsa.raft.OutcomeUnknownException;
 import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.testkit.ClientProcess;
 import io.balsa.raft.typed.ServiceChannel;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 
 /**
- * Adds two faults that matter to leases. Every reply to a command may be slow, and for a while all commands may be refused at once,
- * as by a local node that knows no leader.
+ * Adds three faults that matter to leases. Every reply to a command may be slow. For a while all commands may be refused at once,
+ * as by a local node that knows no leader. And a connection may stall: one renewal gets a late reply, and later commands are lost.
  */
 final class ErraticChannel implements ServiceChannel {
 
@@ -21,6 +23,8 @@ final class ErraticChannel implements ServiceChannel {
     private final long timeToLiveNanos;
     private final long replyDelayNanos;
     private long refusesUntilNanos;
+    private long losesUntilNanos;
+    private boolean stallsAtNextRenewal;
     private boolean isCalm;
 
     ErraticChannel(ClientProcess process, RandomGenerator random, Duration timeToLive) {
@@ -29,6 +33,7 @@ final class ErraticChannel implements ServiceChannel {
         timeToLiveNanos = timeToLive.toNanos();
         replyDelayNanos = random.nextInt(3) == 0 ? random.nextLong(timeToLiveNanos * 2 / 5) : 0;
         refusesUntilNanos = process.nanoTime();
+        losesUntilNanos = process.nanoTime();
     }
 
     void calm() {
@@ -40,16 +45,35 @@ final class ErraticChannel implements ServiceChannel {
         refusesUntilNanos = process.nanoTime() + random.nextLong(2 * timeToLiveNanos);
     }
 
+    /** Delays the reply to the next renewal until a newer renewal has been sent, and loses commands for two times to live. */
+    void beginStall() {
+        stallsAtNextRenewal = true;
+    }
+
     @Override
     public CompletableFuture<Applied> propose(byte[] command) {
         if (isCalm) {
             return process.propose(command);
         } else if (refusesUntilNanos - process.nanoTime() > 0) {
             return CompletableFuture.failedFuture(new NotLeaderException(Optional.empty()));
+        } else if (losesUntilNanos - process.nanoTime() > 0) {
+            CompletableFuture<Applied> lost = new CompletableFuture<>();
+            process.schedule(
+                    Duration.ofNanos(losesUntilNanos - process.nanoTime()),
+                    () -> lost.completeExceptionally(new OutcomeUnknownException("the connection stalled")));
+            return lost;
+        } else if (stallsAtNextRenewal && Operation.decode(ByteBuffer.wrap(command)) instanceof Operation.Renew) {
+            stallsAtNextRenewal = false;
+            losesUntilNanos = process.nanoTime() + 2 * timeToLiveNanos;
+            return proposeWithLateReply(command, random.nextLong(timeToLiveNanos / 3, timeToLiveNanos / 2));
         }
+        return proposeWithLateReply(command, replyDelayNanos);
+    }
+
+    private CompletableFuture<Applied> proposeWithLateReply(byte[] command, long delayNanos) {
         return process.propose(command).thenCompose(applied -> {
             CompletableFuture<Applied> late = new CompletableFuture<>();
-            process.schedule(Duration.ofNanos(replyDelayNanos), () -> late.complete(applied));
+            process.schedule(Duration.ofNanos(delayNanos), () -> late.complete(applied));
             return late;
         });
     }

@@ -150,6 +150,8 @@ final class SimulatedApplication {
                     boolean holdsLong = !isSteady && random.nextInt(8) == 0;
                     if (holdsLong && random.nextBoolean()) {
                         channel.beginOutage();
+                    } else if (holdsLong && random.nextBoolean()) {
+                        channel.beginStall();
                     }
                     after(holdsLong ? 2 * timeToLive.toMillis() : 100, () -> {
                         holds.remove(hold);
