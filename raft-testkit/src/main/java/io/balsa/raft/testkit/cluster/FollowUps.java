@@ -67,6 +67,27 @@ final class FollowUps {
                     () -> (sameServer ? Optional.of(recipient) : nemesis.leader())
                             .ifPresent(server -> repeat(change, server)));
         }
+        for (MembershipChange.Step step : change.steps()) {
+            if (step instanceof MembershipChange.Remove remove && draws.chance(0.4)) {
+                world.in(draws.logUniform(SECOND / 20, SECOND), () -> addAgain(adminAction, remove.id()));
+            }
+        }
+    }
+
+    /** Adds a removed server as a learner, so soon that the leader may still be replicating to it. */
+    private void addAgain(AdminAction adminAction, NodeId removed) {
+        Optional<SimulatedServer> leader = nemesis.leader();
+        Optional<Membership> current =
+                leader.flatMap(SimulatedServer::node).map(node -> node.status().membership());
+        if (current.isEmpty()
+                || current.get().contains(removed)
+                || nemesis.supervisor().integrity().hasUnrepairedLoss(server(removed))) {
+            return;
+        }
+        String address = SimulatedNetwork.address((int) removed.value(), adminAction.number() * 10 + 7);
+        TargetMembership intended =
+                new TargetMembership(current.get()).add(new Member(removed, address), /* voter= */ false);
+        ensure(intended.change(), intended, leader.get(), Counter.MEMBERS_ADDED_AGAIN);
     }
 
     private static List<Member> newVoters(MembershipChange change) {

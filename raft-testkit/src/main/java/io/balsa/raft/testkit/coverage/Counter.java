@@ -77,6 +77,8 @@ public enum Counter {
      * a learner.
      */
     CHANGES_WITHDRAWN("changes withdrawn", 20),
+    /** A server was added again within a second of the request to remove it. */
+    MEMBERS_ADDED_AGAIN("members added again", 5),
     /** An operator removed a voter while an earlier change was still waiting for a new server to catch up. */
     CHANGES_PASSED("changes that passed a waiting one", 10),
     /** A committed membership promoted a learner. */

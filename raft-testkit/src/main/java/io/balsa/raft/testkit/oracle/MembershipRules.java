@@ -99,11 +99,12 @@ final class MembershipRules {
 
     /**
      * Whether every server that votes in both memberships keeps its store id. A server with a new store counts as a
-     * different voter.
+     * different voter, and without a recorded id any store could vote in the server's name.
      */
     private static boolean keepsStoreIds(Membership before, Membership after) {
         for (NodeId id : before.members().keySet()) {
-            if (before.isVoter(id) && after.isVoter(id) && !hasSameStore(before, after, id)) {
+            long store = before.storeOf(id);
+            if (before.isVoter(id) && after.isVoter(id) && store != 0 && after.storeOf(id) != store) {
                 return false;
             }
         }

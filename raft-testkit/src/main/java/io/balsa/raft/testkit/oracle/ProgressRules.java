@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Checks a leader's view of its followers (S11). Three values only grow within a term: the match index, the last
  * heartbeat round that the follower confirmed, and the last round in which it granted a lease. The match index also
- * never exceeds what the follower acknowledged in that term.
+ * never exceeds what the follower acknowledged in that term. A removed server may delete its store, so its earlier
+ * acknowledgements do not count once it is added again.
  *
  * <p>All three may start over when the follower replies from another store or has left the membership. If a follower
  * reports that corruption truncated its log, the match index may also fall to the new end of that log.
@@ -24,6 +25,8 @@ final class ProgressRules {
         private @Nullable PeerProgress previous;
         private long minMatchIndex;
         private long acknowledged;
+        private long acknowledgedSinceCheck;
+        private boolean wasLeaving;
 
         void onReplyFrom(long storeId) {
             if (previous != null && storeId != 0 && storeId != previous.storeId()) {
@@ -48,6 +51,7 @@ final class ProgressRules {
         Peer peer = peer(leaderTerm, message.from());
         if (message instanceof AppendEntriesAccepted reply) {
             peer.acknowledged = Math.max(peer.acknowledged, reply.matchIndex());
+            peer.acknowledgedSinceCheck = Math.max(peer.acknowledgedSinceCheck, reply.matchIndex());
             peer.onReplyFrom(reply.storeId());
         } else if (message instanceof HeartbeatReply reply) {
             peer.onReplyFrom(reply.storeId());
@@ -60,6 +64,11 @@ final class ProgressRules {
     void check(long leaderTerm, PeerProgress current) {
         Peer peer = peer(leaderTerm, current.id());
         PeerProgress previous = peer.previous;
+        if (peer.wasLeaving && !current.isLeaving()) {
+            peer.acknowledged = peer.acknowledgedSinceCheck; // the member was added again since the last check
+        }
+        peer.wasLeaving = current.isLeaving();
+        peer.acknowledgedSinceCheck = 0;
         if (current.matchIndex() > peer.acknowledged) {
             throw new Violation(
                     "S11",

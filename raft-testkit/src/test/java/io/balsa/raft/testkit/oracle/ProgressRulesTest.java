@@ -49,6 +49,15 @@ class ProgressRulesTest {
     }
 
     @Test
+    @DisplayName("starts over when the follower is removed and added again")
+    void addedAgain() {
+        rules.check(2, new PeerProgress(N2, 5, 0, false, /* isLeaving= */ true, STORE, 3, 3));
+
+        assertViolates(
+                "S11", () -> rules.check(2, progress(/* match= */ 5, /* confirmedRound= */ 0, /* leaseRound= */ 0)));
+    }
+
+    @Test
     @DisplayName("goes back to the last index that the follower reports after a loss, and no further")
     void reportedLoss() {
         rules.onReceived(2, new AppendEntriesRejected(2, N2, N1, 4, new LogPosition(3, 1), /* lost= */ true));
