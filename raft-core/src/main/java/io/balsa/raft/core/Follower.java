@@ -296,6 +296,9 @@ final class Follower extends Role {
 
     @Override
     void onHostContact(NodeId peer, long nanos) {
+        if (peer.equals(leader)) {
+            core.leaderMessages().onHostContact(nanos);
+        }
         if (peer.equals(leader) && nanos - lastHeardNanos > 0) {
             electionDeadlineNanos += nanos - lastHeardNanos;
             lastHeardNanos = nanos;

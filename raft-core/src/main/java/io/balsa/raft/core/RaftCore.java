@@ -3,7 +3,6 @@ package io.balsa.raft.core;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.RaftRole;
-import io.balsa.raft.message.Heartbeat;
 import io.balsa.raft.message.HeartbeatReply;
 import io.balsa.raft.message.Message;
 import io.balsa.raft.message.PreVote;
@@ -40,7 +39,7 @@ public final class RaftCore implements Input.Handler {
     private final SuccessorWatch successors;
     private final Snapshots snapshots;
     private final Candidacy candidacy;
-    private final HeartbeatFilter heartbeats = new HeartbeatFilter();
+    private final LeaderMessageFilter leaderMessages = new LeaderMessageFilter();
     private HardState hardState;
     private boolean hardStateUnwritten;
     private Role role;
@@ -446,8 +445,7 @@ public final class RaftCore implements Input.Handler {
             setHardState(new HardState(message.term(), Optional.empty()));
             become(new Follower(this, null, deadlineNanos));
         }
-        if (message instanceof Heartbeat heartbeat
-                && !heartbeats.admit(heartbeat, nowNanos, settings.electionTimeoutNanos())) {
+        if (!leaderMessages.admit(message, nowNanos, settings.electionTimeoutNanos())) {
             return;
         }
         message.dispatch(role);
@@ -502,6 +500,10 @@ public final class RaftCore implements Input.Handler {
 
     Candidacy candidacy() {
         return candidacy;
+    }
+
+    LeaderMessageFilter leaderMessages() {
+        return leaderMessages;
     }
 
     Snapshots snapshots() {

@@ -176,8 +176,11 @@ abstract sealed class Role implements Message.Handler permits Follower, Campaign
                 && !log.isUnderRepair()
                 && request.last().isAtLeastAsUpToDateAs(log.last());
         if (granted) {
+            boolean isFirstRequest = core.votedFor().isEmpty();
             core.vote(request.from());
-            onVoteGranted();
+            if (isFirstRequest) { // copies of a dead candidate's request must not prevent the next election
+                onVoteGranted();
+            }
         }
         core.send(new RequestVoteReply(
                 core.currentTerm(), core.self(), request.from(), granted, core.storeId(), removedAt(request.from())));

@@ -159,6 +159,7 @@ class InstallingSnapshotsTest {
 
         node.storage.fail("nothing");
         later(Duration.ofSeconds(1));
+        node.receive(new Heartbeat(3, TWO, ONE, 0, 1)); // the leader lives
         install();
 
         assertThat(node.node.health().problems()).isEmpty();
@@ -340,6 +341,7 @@ class InstallingSnapshotsTest {
         assertThat(told()).containsExactly(0L);
         assertThat(node.recorder.applied).isEmpty();
 
+        node.receive(new Heartbeat(3, TWO, ONE, 0, 1)); // the leader lives
         install();
 
         assertThat(node.status().appliedIndex()).isEqualTo(100);
@@ -372,6 +374,7 @@ class InstallingSnapshotsTest {
         assertThat(told()).containsExactly((long) content.length);
         node.storage.fail("nothing");
 
+        node.receive(new Heartbeat(3, TWO, ONE, 0, 1)); // the leader lives
         node.receive(piece(content.length, content.length));
 
         assertThat(node.status().appliedIndex()).isEqualTo(100);

@@ -93,7 +93,7 @@ class Section3_4_ElectionTest {
 
         for (int i = 0; i < 50; i++) {
             server.advanceTime(ELECTION_TIMEOUT - 1);
-            server.receive(append(1, at(9, 1), 0));
+            server.receive(append(1, at(9 + i, 1), 0));
         }
 
         assertThat(server.takeSent(PreVote.class)).isEmpty();

@@ -52,12 +52,13 @@ final class OverloadGrace {
         }
     }
 
-    /** Only heartbeats and their replies show that the peer still has its role. A leader that campaigns has lost it. */
+    /** Only new heartbeats and replies show that the peer still has its role. A leader that campaigns has lost it. */
     void onMessage(Message message, long nowNanos) {
         if (message.term() != core.currentTerm()) {
             return;
         }
-        if (message instanceof Heartbeat || message instanceof HeartbeatReply) {
+        boolean isNewRound = message instanceof Heartbeat heartbeat && heartbeat.round() > core.heartbeatRound();
+        if (isNewRound || message instanceof HeartbeatReply) {
             silentSinceNanos.replace(message.from(), nowNanos);
         } else if (message instanceof PreVote && core.role() != RaftRole.LEADER) {
             silentSinceNanos.replace(message.from(), nowNanos - MAX_TIMEOUTS * timeoutNanos);

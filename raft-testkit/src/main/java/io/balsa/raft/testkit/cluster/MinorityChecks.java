@@ -17,7 +17,7 @@ import java.util.function.Predicate;
  * minority of its voters stopped (L8). The same must hold as soon as no node reports a health problem (L9).
  *
  * <p>Each check can stop only one minority. It prefers to keep the servers that lost data running, because the cluster
- * then depends on their restored votes.
+ * then depends on their restored votes. In half of the checks, the network keeps repeating the minority's last messages.
  */
 final class MinorityChecks {
 
@@ -25,6 +25,7 @@ final class MinorityChecks {
     private final ServerSupervisor supervisor;
     private final DataIntegrity integrity;
     private final Draws draws;
+    private final Draws repetitions;
     private final long boundNanos;
 
     MinorityChecks(ClusterRun run, long boundNanos) {
@@ -33,6 +34,7 @@ final class MinorityChecks {
         supervisor = run.nemesis().supervisor();
         integrity = supervisor.integrity();
         draws = Draws.stream(run.plan().seed(), "minority");
+        repetitions = Draws.stream(run.plan().seed(), "repeated messages");
     }
 
     /** Checks L9 in some runs. Call it right after restarting the servers; they are all up again when it returns. */
@@ -95,8 +97,16 @@ final class MinorityChecks {
         run.world().log("recovery", () -> "without " + stopped);
         stopped.forEach(supervisor::stopIndefinitely);
         run.clients().forEach(client -> client.directTo(running));
-        if (!servesNewWrite(running)) {
-            throw new Violation(invariant, running + " serve no writes without the minority " + stopped);
+        boolean repeats = repetitions.nextBoolean();
+        long intervalNanos = run.plan().config().electionTimeout().toNanos() / 3;
+        boolean serves = repeats
+                ? run.nemesis().repeatedMessages().during(stopped, intervalNanos, () -> servesNewWrite(running))
+                : servesNewWrite(running);
+        if (!serves) {
+            throw new Violation(
+                    invariant,
+                    running + " serve no writes without the minority " + stopped
+                            + (repeats ? ", whose last messages the network repeats" : ""));
         }
         run.coverage().count(counter);
     }

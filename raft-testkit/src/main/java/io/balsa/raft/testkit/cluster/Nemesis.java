@@ -35,6 +35,7 @@ final class Nemesis {
     private final Partitions partitions;
     private final LateSnapshots lateSnapshots;
     private final SnapshotsOfAcknowledgedEntries snapshotsOfAcknowledgedEntries;
+    private final RepeatedMessages repeatedMessages;
     private final Draws draws;
     private final Draws leasePauses;
     private Optional<FigureEight> figureEight = Optional.empty();
@@ -59,6 +60,7 @@ final class Nemesis {
         draws = Draws.stream(plan.seed(), "nemesis at work");
         partitions = new Partitions(world, network, servers);
         lateSnapshots = new LateSnapshots(world, network, Draws.stream(plan.seed(), "late snapshots"));
+        repeatedMessages = new RepeatedMessages(world, network);
         leasePauses = Draws.stream(plan.seed(), "lease pauses");
         snapshotsOfAcknowledgedEntries =
                 new SnapshotsOfAcknowledgedEntries(world, network, this, Draws.stream(plan.seed(), "inside tail"));
@@ -66,6 +68,10 @@ final class Nemesis {
 
     ServerSupervisor supervisor() {
         return supervisor;
+    }
+
+    RepeatedMessages repeatedMessages() {
+        return repeatedMessages;
     }
 
     /** The number of scheduled faults that hit a server. */
@@ -266,6 +272,7 @@ final class Nemesis {
      * redelivery.
      */
     void onSent(Message message) {
+        repeatedMessages.onSent(message);
         if (!ended
                 && (plan.networkProfile().duplication() > 0
                         || plan.networkProfile().staleness() > 0)) {

@@ -8,7 +8,7 @@ import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.HardState;
 import io.balsa.raft.storage.SnapshotInfo;
 import io.balsa.raft.storage.StoredState;
-import io.balsa.raft.testkit.oracle.HeartbeatRounds;
+import io.balsa.raft.testkit.oracle.LeaderMessages;
 import io.balsa.raft.testkit.oracle.LoggedMemberships;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -39,7 +39,7 @@ final class WatchedServer {
     long commitIndex;
     long nowNanos;
     long storeId;
-    HeartbeatRounds rounds = new HeartbeatRounds();
+    LeaderMessages rounds = new LeaderMessages();
     long heartbeatTerm; // the term of the last heartbeat that it received
     long acknowledgedTerm; // the term of its last AppendEntriesAccepted
     long acknowledgedIndex; // the match index in that reply
@@ -131,7 +131,7 @@ final class WatchedServer {
 
     /** Discards the volatile state, because the process has ended. */
     void onStopped() {
-        rounds = new HeartbeatRounds();
+        rounds = new LeaderMessages();
         unsynced.clear();
         preVoteRefusalCounters.clear();
         hardStatesWritten = 0;

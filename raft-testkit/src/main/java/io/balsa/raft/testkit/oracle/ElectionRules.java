@@ -42,7 +42,7 @@ final class ElectionRules {
     private final NodeId self;
     private final TimeLimits limits;
     private final ElectionEligibility eligibility;
-    private final HeartbeatRounds rounds = new HeartbeatRounds();
+    private final LeaderMessages leaderMessages = new LeaderMessages();
     private final List<GrantablePreVote> grantable = new ArrayList<>();
     private @Nullable Membership rankedMembership; // the membership for which prioritiesAbove was computed
     private int prioritiesAbove;
@@ -102,6 +102,7 @@ final class ElectionRules {
      * after the group was idle, and while the follower's host is overloaded.
      */
     private void onHostContact(long silentNanos) {
+        leaderMessages.onHostContact(nowNanos - silentNanos);
         long postponed = Math.max(0, nowNanos - silentNanos - leaderContactNanos);
         leaderContactNanos += postponed;
         latestDeadlineNanos += postponed;
@@ -126,14 +127,12 @@ final class ElectionRules {
 
     private void receive(RaftCore core, Message message) {
         uncheckedMessage = message;
-        if (message instanceof Heartbeat heartbeat
-                && message.term() >= core.currentTerm()
-                && rounds.arrivesOutdated(heartbeat, nowNanos, limits.timeoutNanos())) {
-            return;
-        }
         boolean isFromLeader =
                 message instanceof AppendEntries || message instanceof Heartbeat || message instanceof InstallSnapshot;
         if (isFromLeader && message.term() >= core.currentTerm()) {
+            if (leaderMessages.arrivesOutdated(message, nowNanos, limits.timeoutNanos())) {
+                return;
+            }
             leaderContactNanos = nowNanos;
             leaderGone = false;
             latestDeadlineNanos = nowNanos + maxWaitNanos;

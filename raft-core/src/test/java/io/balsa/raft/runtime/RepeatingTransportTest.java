@@ -1,0 +1,128 @@
+package io.balsa.raft.runtime;
+
+import static io.balsa.raft.runtime.LocalCluster.PATIENCE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.balsa.raft.RaftNode;
+import io.balsa.raft.cluster.Member;
+import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.cluster.NodeIdentity;
+import io.balsa.raft.message.AppendEntries;
+import io.balsa.raft.message.MessageCodec;
+import io.balsa.raft.transport.Frame;
+import io.balsa.raft.transport.Transport;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+
+@DisplayName("Real nodes on a transport that repeats frames")
+class RepeatingTransportTest {
+
+    /** Remembers the last append from each peer, and can deliver it again. Reports no dead peers. */
+    private static final class RepeatingTransport implements Transport {
+
+        private final Transport delegate;
+        private final Map<NodeId, Runnable> lastAppends = new ConcurrentHashMap<>();
+
+        RepeatingTransport(Transport delegate) {
+            this.delegate = delegate;
+        }
+
+        @Override
+        public void start(NodeIdentity self, Receiver receiver) {
+            delegate.start(self, new Receiver() {
+                @Override
+                public void onFrame(NodeId from, int group, ByteBuffer payload) {
+                    if (MessageCodec.decode(payload.duplicate()) instanceof AppendEntries) {
+                        byte[] copy = new byte[payload.remaining()];
+                        payload.duplicate().get(copy);
+                        lastAppends.put(from, () -> receiver.onFrame(from, group, ByteBuffer.wrap(copy.clone())));
+                    }
+                    receiver.onFrame(from, group, payload);
+                }
+
+                @Override
+                public void onUnreachable(NodeId peer) {
+                    receiver.onUnreachable(peer);
+                }
+            });
+        }
+
+        @Override
+        public void members(Collection<Member> peers) {
+            delegate.members(peers);
+        }
+
+        @Override
+        public void send(NodeId to, Frame frame) {
+            delegate.send(to, frame);
+        }
+
+        @Override
+        public void flush() {
+            delegate.flush();
+        }
+
+        @Override
+        public void close() {
+            delegate.close();
+        }
+    }
+
+    private final Map<RaftNode, RepeatingTransport> nodes = new ConcurrentHashMap<>();
+
+    @Test
+    void electALeaderWhileTheDeadLeadersAppendsKeepArriving() throws Exception {
+        try (LocalCluster cluster = new LocalCluster(3)) {
+            for (int id = 1; id <= 3; id++) {
+                RepeatingTransport transport =
+                        new RepeatingTransport(cluster.network().transport());
+                nodes.put(
+                        cluster.builder(id, new LocalCluster.Journal())
+                                .transport(transport)
+                                .build(),
+                        transport);
+            }
+            try {
+                nodes.keySet().forEach(RaftNode::start);
+                RaftNode leader = awaitLeader(() -> {});
+                NodeId dead = leader.identity().node();
+                await().atMost(PATIENCE)
+                        .until(() -> nodes.values().stream()
+                                        .filter(transport -> transport.lastAppends.containsKey(dead))
+                                        .count()
+                                == 2);
+
+                nodes.remove(leader).close(); // the transport first, so that the leader cannot transfer leadership
+                leader.close();
+                RaftNode next = awaitLeader(() -> nodes.values()
+                        .forEach(transport -> transport.lastAppends.get(dead).run()));
+
+                assertThat(next.status().term()).isGreaterThan(leader.status().term());
+            } finally {
+                nodes.keySet().forEach(RaftNode::close);
+            }
+        }
+    }
+
+    private RaftNode awaitLeader(Runnable meanwhile) {
+        return await().atMost(PATIENCE)
+                .pollInterval(Duration.ofMillis(20))
+                .until(
+                        () -> {
+                            meanwhile.run();
+                            return nodes.keySet().stream()
+                                    .filter(node -> node.status().isLeader()
+                                            && node.status().commitIndex() > 0)
+                                    .findAny();
+                        },
+                        Optional::isPresent)
+                .orElseThrow();
+    }
+}
