@@ -3,6 +3,7 @@ package io.balsa.raft.compatibility;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.Levels;
+import io.balsa.raft.compatibility.driver.Server;
 import java.io.File;
 import java.io.IOException;
 import java.net.URL;
@@ -10,8 +11,11 @@ import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
+import org.junit.jupiter.params.provider.Arguments;
 
 /**
  * A version of Balsa, as a class path that also holds the driver programs.
@@ -47,18 +51,33 @@ record Build(String name, String classPath, int libraryLevel) {
         return releases.get(releases.size() - 1);
     }
 
-    /** The {@link #releases} without the latest. */
-    static List<Build> earlierReleases() throws IOException {
-        List<Build> releases = releases();
-        return releases.subList(0, releases.size() - 1);
-    }
-
     static Build secondRelease() throws IOException {
         return releases().get(0);
     }
 
     static List<Build> sinceThirdRelease() throws IOException {
         return releases().stream().filter(Build::hasThirdRelease).toList();
+    }
+
+    /** Each release with each kind of server, except the given cases. */
+    static List<Arguments> casesExcept(List<Arguments> excluded, Server.Kind... kinds) throws IOException {
+        return releases().stream()
+                .flatMap(release -> Stream.of(kinds).map(kind -> Arguments.of(release, kind)))
+                .filter(candidate -> excluded.stream().noneMatch(other -> Arrays.equals(other.get(), candidate.get())))
+                .toList();
+    }
+
+    /** This build with each release from the third on, in both orders. The latest release and this build come last. */
+    static List<Arguments> pairs() throws IOException {
+        return sinceThirdRelease().stream()
+                .flatMap(release -> Stream.of(Arguments.of(CURRENT, release), Arguments.of(release, CURRENT)))
+                .toList();
+    }
+
+    /** The {@link #pairs} without the last, which is the only one that CI has time for. */
+    static List<Arguments> otherPairs() throws IOException {
+        List<Arguments> pairs = pairs();
+        return pairs.subList(0, pairs.size() - 1);
     }
 
     /** Whether this is the third release or a later version. */

@@ -1,16 +1,20 @@
 package io.balsa.raft.compatibility;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.compatibility.driver.Client;
 import io.balsa.raft.compatibility.driver.Server;
 import io.balsa.raft.examples.kvstore.demo.LocalCluster;
+import io.balsa.raft.remote.RaftClient;
 import io.balsa.raft.remote.admin.AdminClient;
 import io.balsa.raft.remote.admin.HttpCallException;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,6 +32,7 @@ final class MixedCluster implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     private final Server.Kind kind;
+    private final Class<?> application;
     private final Path directory;
     private final List<URI> peers;
     private final List<URI> endpoints;
@@ -35,26 +40,31 @@ final class MixedCluster implements AutoCloseable {
     private final List<Program> clients = new ArrayList<>();
     private final List<Integer> groups = new ArrayList<>();
     private final AdminClient admin;
+    private final RaftClient client;
     private List<String> tolerated = List.of();
 
     MixedCluster(Server.Kind kind, int size, Path directory) throws IOException {
+        this(kind, Server.class, size, directory);
+    }
+
+    /** The servers run {@code application}, which takes the arguments of {@link Server}. */
+    MixedCluster(Server.Kind kind, Class<?> application, int size, Path directory) throws IOException {
         this.kind = kind;
+        this.application = application;
         this.directory = directory;
         List<URI> free = LocalCluster.freeAddresses(2 * size);
         peers = free.subList(0, size);
         endpoints = free.subList(size, 2 * size);
         admin = AdminClient.builder().servers(endpoints).timeout(PATIENCE).build();
+        client = Client.connect(endpoint(1).toString());
     }
 
     /** Starts all servers, with one group of each database on hosts, and a client of each of {@code clientBuilds}. */
     void bootstrap(Build build, List<Build> clientBuilds) throws IOException {
         for (int id = 1; id <= peers.size(); id++) {
-            launch(id, build, Server.class);
+            launch(id, build, application);
         }
-        for (Build client : clientBuilds) {
-            List<String> arguments = List.of(client.name(), endpoint(1).toString());
-            clients.add(new Program(client, directory.resolve("clients"), Client.class, arguments));
-        }
+        startClients(clientBuilds);
         for (Program server : servers.values()) {
             server.awaitOk();
         }
@@ -64,18 +74,48 @@ final class MixedCluster implements AutoCloseable {
         }
     }
 
+    void startClients(List<Build> builds) throws IOException {
+        for (Build build : builds) {
+            clients.add(program(build, Client.class, build.name()));
+        }
+    }
+
+    /** Starts a client program, which takes a name and an endpoint. The caller closes it. */
+    Program program(Build build, Class<?> main, String name) throws IOException {
+        return new Program(
+                build,
+                directory.resolve("clients"),
+                main,
+                List.of(name, endpoint(1).toString()));
+    }
+
     void addGroup(int group) throws IOException {
         if (kind == Server.Kind.HOST) {
             endpoints.forEach(endpoint -> admin.host(endpoint).create(group, members()));
         }
-        groups.add(group);
-        tellClients("use-group", Integer.toString(group));
+        useGroup(group);
         // A new group activates its level by itself. Databases take no snapshots until then.
         eventually(() -> assertThat(libraryLevel(group)).isGreaterThan(1));
     }
 
+    /** Includes an existing group in the checks. */
+    void useGroup(int group) throws IOException {
+        groups.add(group);
+        tellClients("use-group", Integer.toString(group));
+    }
+
     void start(int id, Build build) throws IOException {
-        start(id, build, Server.class);
+        start(id, build, application);
+    }
+
+    /** Starts several servers at once. */
+    void start(Map<Integer, Build> builds) throws IOException {
+        for (Map.Entry<Integer, Build> server : builds.entrySet()) {
+            launch(server.getKey(), server.getValue(), application);
+        }
+        for (int id : builds.keySet()) {
+            servers.get(id).awaitOk();
+        }
     }
 
     /** Starts a program that takes the arguments of {@link Server}. */
@@ -104,10 +144,42 @@ final class MixedCluster implements AutoCloseable {
         servers.remove(id).close();
     }
 
+    void killAll() {
+        List.copyOf(servers.keySet()).forEach(this::kill);
+    }
+
+    /** Moves a stopped server's directory aside, so that a failed test still has its log. */
+    void wipe(int id) throws IOException {
+        Files.move(data(id), Files.createTempDirectory(directory, "wiped").resolve(data(id).getFileName()));
+    }
+
+    /** Sends a command through this build's client, and returns the number that it results in. */
+    long propose(int group, String command) {
+        byte[] result =
+                client.group(group).propose(command.getBytes(UTF_8)).join().result();
+        return Long.parseLong(new String(result, UTF_8));
+    }
+
+    long read(int group, String counter) {
+        byte[] answer = client.group(group)
+                .read(ReadPolicy.LINEARIZABLE, counter.getBytes(UTF_8))
+                .join();
+        return Long.parseLong(new String(answer, UTF_8));
+    }
+
+    /** A figure of {@link Server#APPLIED_ROUTE}. */
+    long count(int id, int group, String figure) {
+        return admin.http()
+                .sendTo(endpoint(id), "GET", Server.APPLIED_ROUTE + "?group=" + group)
+                .json()
+                .required(figure)
+                .asLong();
+    }
+
     /** Runs a command of {@link Client} in each client. */
     void tellClients(String... words) throws IOException {
-        for (Program client : clients) {
-            client.run(words);
+        for (Program program : clients) {
+            program.run(words);
         }
     }
 
@@ -170,6 +242,14 @@ final class MixedCluster implements AutoCloseable {
         return indexes;
     }
 
+    /** Waits until a server has the snapshots whose indexes {@link #snapshot} returned, or later ones. */
+    void awaitSnapshots(int id, Map<Integer, Long> snapshots) {
+        snapshots.forEach((group, index) -> eventually(
+                () -> assertThat(status(id, group).path("snapshotIndex").asLong())
+                        .as("the snapshot of group %d on server %d", group, id)
+                        .isGreaterThanOrEqualTo(index)));
+    }
+
     void activate(int group, int level) {
         admin.group(group).activate(OptionalInt.of(level), OptionalInt.empty());
     }
@@ -214,6 +294,7 @@ final class MixedCluster implements AutoCloseable {
 
     @Override
     public void close() {
+        client.close();
         clients.forEach(Program::close);
         servers.values().forEach(Program::close);
     }

@@ -3,9 +3,11 @@ package io.balsa.raft.compatibility;
 import static io.balsa.raft.compatibility.Build.CURRENT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.balsa.raft.Levels;
 import io.balsa.raft.cli.BalsaMain;
+import io.balsa.raft.compatibility.driver.Alarms;
 import io.balsa.raft.compatibility.driver.Server;
 import io.balsa.raft.remote.admin.AdminClient;
 import io.balsa.raft.remote.admin.HttpCallException;
@@ -22,47 +24,59 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.Parameter;
-import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import tools.jackson.databind.json.JsonMapper;
 
-/** One client of each version keeps its sessions from the first step to the last, so each meets both endpoints. */
+/**
+ * One client of each version keeps its sessions from the first step to the last, so each meets both endpoints. From the third
+ * release on, the application uses log time.
+ */
 @Tag("compatibility")
-@ParameterizedClass
-@MethodSource("io.balsa.raft.compatibility.Build#releases")
 @DisplayName("Given a cluster of a release, this build")
 class RollingUpgradeIT {
-
-    @Parameter
-    private Build release;
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path directory;
 
     private MixedCluster cluster;
+    private boolean timed;
 
     @AfterEach
     void stopCluster() {
         cluster.close();
     }
 
-    @ParameterizedTest
-    @EnumSource(names = {"ROCKSDB_NODE", "HOST"})
+    static List<Arguments> inCi() throws IOException {
+        return List.of(arguments(Build.latestRelease(), Server.Kind.HOST));
+    }
+
+    static List<Arguments> inSoak() throws IOException {
+        return Build.casesExcept(inCi(), Server.Kind.ROCKSDB_NODE, Server.Kind.HOST);
+    }
+
+    @ParameterizedTest(name = "{1} of {0}")
+    @MethodSource("inSoak")
+    @Tag("soak")
+    @DisplayName("replaces the other combinations of release and server too")
+    void upgradesOthers(Build release, Server.Kind kind) throws IOException {
+        upgradesUnderClients(release, kind);
+    }
+
+    @ParameterizedTest(name = "{1} of {0}")
+    @MethodSource("inCi")
     @DisplayName("replaces it server by server, and applies each command of old and new clients once")
-    void upgradesUnderClients(Server.Kind kind) throws IOException {
-        cluster = new MixedCluster(kind, 3, directory);
+    void upgradesUnderClients(Build release, Server.Kind kind) throws IOException {
+        timed = release.hasThirdRelease();
+        cluster = new MixedCluster(kind, timed ? Alarms.class : Server.class, 3, directory);
         cluster.bootstrap(release, List.of(release, CURRENT));
         cluster.lead(3);
         runTools();
 
-        restartBehindSnapshot(1, CURRENT); // old leader, new follower
-        cluster.lead(1);
+        leadFromSnapshot(1, CURRENT); // old leader, new follower
         assertNewLevelRefused();
-        restartBehindSnapshot(2, release); // new leader, old follower
-        cluster.lead(2);
+        leadFromSnapshot(2, release); // new leader, old follower
 
         cluster.lead(1);
         underLoad(() -> cluster.kill(1));
@@ -81,8 +95,7 @@ class RollingUpgradeIT {
         cluster.tellClients("start-load");
         cluster.groups().forEach(group -> cluster.activate(group, Levels.LATEST_LIBRARY));
         cluster.tellClients("stop-load");
-        restartBehindSnapshot(1, CURRENT);
-        cluster.lead(1);
+        leadFromSnapshot(1, CURRENT);
         runTools();
         assertThat(verify()).containsExactly("agrees", "agrees", "agrees");
     }
@@ -102,15 +115,16 @@ class RollingUpgradeIT {
         cluster.check();
     }
 
-    private void restartBehindSnapshot(int id, Build build) throws IOException {
+    /** Restarts a server so far behind that it installs snapshots, and then makes it the leader. */
+    private void leadFromSnapshot(int id, Build build) throws IOException {
         cluster.terminate(id);
         cluster.check();
+        AlarmCheck alarms = timed ? AlarmCheck.set(cluster) : AlarmCheck.NONE;
         Map<Integer, Long> snapshots = cluster.snapshot();
         cluster.start(id, build);
-        snapshots.forEach((group, index) -> MixedCluster.eventually(
-                () -> assertThat(cluster.status(id, group).path("snapshotIndex").asLong())
-                        .as("server %d installs a snapshot of group %d", id, group)
-                        .isGreaterThanOrEqualTo(index)));
+        cluster.awaitSnapshots(id, snapshots);
+        cluster.lead(id);
+        alarms.assertRing(cluster);
     }
 
     /** Asks the new leader itself, because a released follower rejects a level that it does not know as a bad request. */

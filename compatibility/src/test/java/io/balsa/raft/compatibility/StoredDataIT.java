@@ -2,8 +2,10 @@ package io.balsa.raft.compatibility;
 
 import static io.balsa.raft.compatibility.Build.CURRENT;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.balsa.raft.Levels;
+import io.balsa.raft.compatibility.driver.Alarms;
 import io.balsa.raft.compatibility.driver.Database;
 import io.balsa.raft.compatibility.driver.Server;
 import io.balsa.raft.remote.admin.HostClient;
@@ -11,6 +13,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
@@ -18,24 +21,17 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.Parameter;
-import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Uses a single server, because repair from peers would hide a file that can no longer be read. */
 @Tag("compatibility")
-@ParameterizedClass
-@MethodSource("io.balsa.raft.compatibility.Build#releases")
 @DisplayName("Given the files of a release, this build")
 class StoredDataIT {
 
     private static final int FORMAT_OFFSET = 8;
     private static final int DELETED_GROUP = 9;
-
-    @Parameter
-    private Build release;
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path directory;
@@ -47,10 +43,31 @@ class StoredDataIT {
         cluster.close();
     }
 
-    @ParameterizedTest(name = "{0} in format {1}")
-    @CsvSource({"MEMORY_NODE, 1", "SQLITE_NODE, 2", "ROCKSDB_NODE, 2", "HOST, 3"})
+    /** The second release's host has each kind of database, and is the only one after which a level is activated. */
+    static List<Arguments> inCi() throws IOException {
+        List<Arguments> cases = new ArrayList<>(List.of(arguments(Build.secondRelease(), Server.Kind.HOST)));
+        for (Server.Kind kind : Server.Kind.values()) {
+            cases.add(arguments(Build.latestRelease(), kind));
+        }
+        return cases;
+    }
+
+    static List<Arguments> inSoak() throws IOException {
+        return Build.casesExcept(inCi(), Server.Kind.values());
+    }
+
+    @ParameterizedTest(name = "{1} of {0}")
+    @MethodSource("inSoak")
+    @Tag("soak")
+    @DisplayName("continues with the other combinations of release and server too")
+    void continuesWithOthers(Build release, Server.Kind kind) throws IOException {
+        continuesWithStoredData(release, kind);
+    }
+
+    @ParameterizedTest(name = "{1} of {0}")
+    @MethodSource("inCi")
     @DisplayName("continues with their data and sessions, and can be rolled back until a new level is active")
-    void continuesWithStoredData(Server.Kind kind, int format) throws IOException {
+    void continuesWithStoredData(Build release, Server.Kind kind) throws IOException {
         cluster = new MixedCluster(kind, 1, directory);
         cluster.bootstrap(release, List.of(release));
         HostClient host = cluster.admin().host(cluster.endpoint(1));
@@ -60,7 +77,7 @@ class StoredDataIT {
         }
         Map<Integer, Long> snapshots = writeSnapshotAndTail();
         cluster.kill(1);
-        assertThat(storedFormat()).isEqualTo(format);
+        assertThat(storedFormat()).isEqualTo(formatOf(kind));
 
         start(CURRENT, snapshots);
         snapshots = writeSnapshotAndTail();
@@ -82,6 +99,24 @@ class StoredDataIT {
         cluster.check();
         if (kind == Server.Kind.HOST) {
             assertThat(host.group(DELETED_GROUP).path("state").asString()).isEqualTo("deleted");
+        }
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("io.balsa.raft.compatibility.Build#sinceThirdRelease")
+    @DisplayName("continues with the log time and the deadlines of each kind of database, and can be rolled back")
+    void continuesWithLogTime(Build release) throws IOException {
+        cluster = new MixedCluster(Server.Kind.HOST, Alarms.class, 1, directory);
+        cluster.bootstrap(release, List.of());
+        AlarmCheck.set(cluster).assertRing(cluster);
+
+        for (Build next : List.of(CURRENT, release)) {
+            AlarmCheck alarms = AlarmCheck.set(cluster);
+            Map<Integer, Long> snapshots = cluster.snapshot();
+            cluster.groups().forEach(group -> cluster.propose(group, Alarms.TIME)); // a tail with time in it
+            cluster.kill(1);
+            start(next, snapshots);
+            alarms.assertRing(cluster);
         }
     }
 
@@ -107,16 +142,19 @@ class StoredDataIT {
             MixedCluster.eventually(() -> assertThat(
                             cluster.status(1, group).path("appliedIndex").asLong())
                     .isGreaterThanOrEqualTo(last));
-            long replayed = cluster.admin()
-                    .http()
-                    .sendTo(cluster.endpoint(1), "GET", Server.APPLIED_ROUTE + "?group=" + group)
-                    .json()
-                    .path("applied")
-                    .asLong();
+            long replayed = cluster.count(1, group, "applied");
             assertThat(replayed == 0)
                     .as("group %d resumed; it replayed %d commands", group, replayed)
                     .isEqualTo(kind.database(group) != Database.MEMORY);
         }
+    }
+
+    private static int formatOf(Server.Kind kind) {
+        return switch (kind) {
+            case MEMORY_NODE -> 1;
+            case SQLITE_NODE, ROCKSDB_NODE -> 2;
+            case HOST -> 3;
+        };
     }
 
     private int storedFormat() throws IOException {

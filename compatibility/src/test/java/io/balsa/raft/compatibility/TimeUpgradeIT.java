@@ -2,23 +2,18 @@ package io.balsa.raft.compatibility;
 
 import static io.balsa.raft.compatibility.Build.CURRENT;
 import static io.balsa.raft.compatibility.MixedCluster.eventually;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.cli.BalsaMain;
 import io.balsa.raft.compatibility.driver.Alarms;
 import io.balsa.raft.compatibility.driver.Server;
-import io.balsa.raft.remote.RaftClient;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
@@ -43,14 +38,10 @@ class TimeUpgradeIT {
 
     private Server.Kind kind;
     private MixedCluster cluster;
-    private RaftClient client;
 
     @AfterEach
     void stopCluster() {
         cluster.close();
-        if (client != null) {
-            client.close();
-        }
     }
 
     @ParameterizedTest
@@ -59,7 +50,7 @@ class TimeUpgradeIT {
     void upgradesAndUsesTime(Server.Kind servers) throws IOException {
         Build release = Build.secondRelease();
         bootstrap(servers, release);
-        cluster.groups().forEach(group -> propose(group, Alarms.SET));
+        cluster.groups().forEach(group -> cluster.propose(group, Alarms.SET));
 
         cluster.tolerate(INACTIVE);
         upgradeUnderLoad(1);
@@ -84,11 +75,6 @@ class TimeUpgradeIT {
         kind = servers;
         cluster = new MixedCluster(kind, SERVERS.size(), directory);
         cluster.bootstrap(release, List.of(release));
-        client = RaftClient.builder()
-                .cluster(Server.CLUSTER)
-                .seeds(cluster.endpoint(1).toString())
-                .timeout(Duration.ofSeconds(60))
-                .build();
     }
 
     /** The upgraded server then leads with a pending deadline. A time entry would stop its released followers. */
@@ -105,8 +91,8 @@ class TimeUpgradeIT {
 
     private void assertTimeStandsStill(int group) {
         assertThat(cluster.libraryLevel(group)).isLessThan(TIME_LEVEL);
-        assertThat(propose(group, Alarms.TIME)).isZero();
-        assertThat(read(group, Alarms.RUNG)).isZero();
+        assertThat(cluster.propose(group, Alarms.TIME)).isZero();
+        assertThat(cluster.read(group, Alarms.RUNG)).isZero();
         for (int id : SERVERS) {
             List<JsonNode> entries = log(id, group);
             assertThat(entries.get(0).path("index").asLong()).isOne();
@@ -116,8 +102,8 @@ class TimeUpgradeIT {
     }
 
     private void assertTimeRuns(int group) {
-        eventually(() -> assertThat(read(group, Alarms.RUNG)).isOne());
-        assertThat(propose(group, Alarms.TIME)).isGreaterThanOrEqualTo(Alarms.INTERVAL_MILLIS);
+        eventually(() -> assertThat(cluster.read(group, Alarms.RUNG)).isOne());
+        assertThat(cluster.propose(group, Alarms.TIME)).isGreaterThanOrEqualTo(Alarms.INTERVAL_MILLIS);
         for (int id : SERVERS) {
             eventually(() -> {
                 assertThat(log(id, group)).anyMatch(entry -> entry.has("elapsedMillis"));
@@ -128,46 +114,18 @@ class TimeUpgradeIT {
 
     /** Server 3 leads until it is killed, misses the alarms, and gets them and the time from a snapshot. */
     private void ringAcrossACrashAndASnapshot() throws IOException {
-        Map<Integer, Long> alarms =
-                cluster.groups().stream().collect(Collectors.toMap(group -> group, this::setFutureAlarm));
+        AlarmCheck alarms = AlarmCheck.set(cluster);
         cluster.kill(3);
-        alarms.forEach((group, count) ->
-                eventually(() -> assertThat(read(group, Alarms.RUNG)).isEqualTo(count)));
+        alarms.assertRing(cluster);
         cluster.check();
         Map<Integer, Long> snapshots = cluster.snapshot();
 
         cluster.start(3, CURRENT, Alarms.class);
         cluster.lead(3);
 
-        alarms.forEach((group, count) -> {
-            assertThat(cluster.status(3, group).path("snapshotIndex").asLong())
-                    .isGreaterThanOrEqualTo(snapshots.get(group));
-            assertThat(propose(group, Alarms.TIME)).isGreaterThanOrEqualTo(count * Alarms.INTERVAL_MILLIS);
-            assertThat(read(group, Alarms.RUNG)).isEqualTo(count);
-        });
+        cluster.awaitSnapshots(3, snapshots);
+        alarms.assertRing(cluster);
         cluster.lead(1); // more commands, so that the servers compare their result hashes
-    }
-
-    private long setFutureAlarm(int group) {
-        long wanted = propose(group, Alarms.TIME) / Alarms.INTERVAL_MILLIS + 3;
-        long set = 0;
-        while (set < wanted) {
-            set = propose(group, Alarms.SET);
-        }
-        return set;
-    }
-
-    private long propose(int group, String command) {
-        byte[] result =
-                client.group(group).propose(command.getBytes(UTF_8)).join().result();
-        return Long.parseLong(new String(result, UTF_8));
-    }
-
-    private long read(int group, String counter) {
-        byte[] answer = client.group(group)
-                .read(ReadPolicy.LINEARIZABLE, counter.getBytes(UTF_8))
-                .join();
-        return Long.parseLong(new String(answer, UTF_8));
     }
 
     private List<JsonNode> log(int id, int group) {

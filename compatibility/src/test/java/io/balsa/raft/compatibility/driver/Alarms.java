@@ -26,8 +26,8 @@ import org.rocksdb.DBOptions;
 import org.rocksdb.RocksDBException;
 
 /**
- * The next version of {@link Counters}, which uses log time and therefore runs only on this build. Alarm n is due at n times
- * {@link #INTERVAL_MILLIS}. Alarms are set through an ordinary counter, so one can be pending while released servers still run.
+ * The next version of {@link Counters}, which uses log time and therefore needs the third release. Alarm n is due at n times
+ * {@link #INTERVAL_MILLIS}. Alarms are set through an ordinary counter, so one can be pending while older servers still run.
  */
 public final class Alarms implements Counters.Version {
 
@@ -39,7 +39,7 @@ public final class Alarms implements Counters.Version {
     /** The counter of alarms that have rung. */
     public static final String RUNG = "alarms-rung";
 
-    /** A command that returns the log time. Released servers do not know it. */
+    /** A command that returns the log time. The first version does not know it. */
     public static final String TIME = "time";
 
     private Alarms() {}

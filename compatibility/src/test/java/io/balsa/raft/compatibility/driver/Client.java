@@ -8,9 +8,7 @@ import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Scanner;
 import java.util.concurrent.CompletableFuture;
-import org.slf4j.LoggerFactory;
 
 /**
  * A {@link RaftClient} that runs one command for each line of standard input and replies {@code ok}. It exits at the
@@ -26,26 +24,21 @@ public final class Client {
 
     private Client(String name, String seed) {
         this.name = name;
-        client = RaftClient.builder()
-                .cluster(Server.CLUSTER)
-                .seeds(seed)
-                .timeout(Duration.ofSeconds(60))
-                .build();
+        client = connect(seed);
     }
 
     /** Takes a name for the client's counters and one endpoint. The client must discover the others. */
     public static void main(String[] args) {
-        try {
-            Client client = new Client(args[0], args[1]);
-            for (Scanner input = new Scanner(System.in, UTF_8); input.hasNextLine(); ) {
-                List<String> words = List.of(input.nextLine().split("\t", -1));
-                client.run(words.get(0), words.subList(1, words.size()));
-                System.out.println("ok");
-            }
-        } catch (RuntimeException | AssertionError e) {
-            LoggerFactory.getLogger(Client.class).error("Failed", e);
-        }
-        Runtime.getRuntime().halt(1);
+        Steps.serve(new Client(args[0], args[1])::run);
+    }
+
+    /** Connects to a cluster of {@link Server}s. */
+    public static RaftClient connect(String seed) {
+        return RaftClient.builder()
+                .cluster(Server.CLUSTER)
+                .seeds(seed)
+                .timeout(Duration.ofSeconds(60))
+                .build();
     }
 
     private void run(String command, List<String> arguments) {

@@ -3,6 +3,7 @@ package io.balsa.raft.compatibility.driver;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.balsa.raft.Command;
+import io.balsa.raft.RaftNode;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.rocksdb.RocksBatch;
@@ -13,6 +14,7 @@ import io.balsa.raft.sqlite.SqliteCommands;
 import io.balsa.raft.sqlite.SqliteStateMachine;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.URI;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -20,6 +22,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.atomic.AtomicLong;
@@ -52,13 +55,27 @@ final class Counters {
         default RocksCommands inRocks(RocksCommands counters) {
             return counters;
         }
+
+        /** Gives a standalone node its initial members. The ids of {@code peers} count from 1. */
+        default void addMembers(RaftNode.Builder node, int id, List<URI> peers) {
+            for (int i = 0; i < peers.size(); i++) {
+                node.member(i + 1, peers.get(i).toString());
+            }
+        }
+
+        default byte[] query(StateMachine machine, byte[] query, ToLongFunction<String> reader) {
+            return Long.toString(reader.applyAsLong(new String(query, UTF_8))).getBytes(UTF_8);
+        }
     }
 
     private final AtomicLong applied = new AtomicLong();
+    private final AtomicLong queried = new AtomicLong();
+    private final Version version;
     private final StateMachine machine;
     private final ToLongFunction<String> reader;
 
     Counters(Database database, Path path, Version version) {
+        this.version = version;
         if (database == Database.SQLITE) {
             SqliteStateMachine sqlite = new SqliteStateMachine(path, version.inSqlite(new InSqlite()));
             machine = sqlite;
@@ -83,8 +100,14 @@ final class Counters {
         return applied.get();
     }
 
+    /** The number of queries that this process has evaluated. */
+    long queried() {
+        return queried.get();
+    }
+
     byte[] query(byte[] name) {
-        return Long.toString(reader.applyAsLong(new String(name, UTF_8))).getBytes(UTF_8);
+        queried.incrementAndGet();
+        return version.query(machine, name, reader);
     }
 
     private byte[] result(long value) {

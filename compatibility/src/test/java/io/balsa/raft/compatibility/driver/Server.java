@@ -29,7 +29,7 @@ public final class Server implements AutoCloseable {
 
     public static final String CLUSTER = "counters";
 
-    /** Reports how many commands this process has applied to a group. */
+    /** Reports how many commands this process has applied to a group, and how many queries it has evaluated. */
     public static final String APPLIED_ROUTE = "/applied";
 
     /** A standalone node with one database, or a host with a database for each group. */
@@ -121,9 +121,7 @@ public final class Server implements AutoCloseable {
                 .storage(FileStorage.open(directory.resolve("raft")))
                 .transport(transport)
                 .stateMachine(stateMachine(0));
-        for (int i = 0; i < peers.size(); i++) {
-            builder.member(i + 1, peers.get(i).toString());
-        }
+        version.addMembers(builder, id, peers);
         node = builder.build();
         node.start();
         return RaftEndpoint.builder(node);
@@ -155,8 +153,9 @@ public final class Server implements AutoCloseable {
                 .links(transport::links)
                 .queries((group, query) -> counters.get(group).query(query))
                 .route(Route.of("GET", APPLIED_ROUTE, Right.READ, request -> {
-                    long applied = counters.get(request.group()).applied();
-                    return Response.of(200, "application/json", ("{\"applied\": " + applied + "}").getBytes(UTF_8));
+                    Counters group = counters.get(request.group());
+                    String json = "{\"applied\": " + group.applied() + ", \"queried\": " + group.queried() + "}";
+                    return Response.of(200, "application/json", json.getBytes(UTF_8));
                 }))
                 .start();
     }

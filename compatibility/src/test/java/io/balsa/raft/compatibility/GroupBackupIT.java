@@ -1,0 +1,71 @@
+package io.balsa.raft.compatibility;
+
+import static io.balsa.raft.compatibility.Build.CURRENT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.raft.compatibility.driver.Alarms;
+import io.balsa.raft.compatibility.driver.Server;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** The host has a group of each kind of database, with log time. */
+@Tag("compatibility")
+@DisplayName("Given a backup of all groups by one version, the other version")
+class GroupBackupIT {
+
+    private static final String COUNTER = "backed-up";
+
+    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    private Path directory;
+
+    @Test
+    @DisplayName("restores each group with its data, level, time and deadlines")
+    void restoresAllGroups() throws IOException {
+        restoresAllGroups(Build.latestRelease(), CURRENT);
+    }
+
+    @ParameterizedTest(name = "from {0} to {1}")
+    @MethodSource("io.balsa.raft.compatibility.Build#otherPairs")
+    @Tag("soak")
+    @DisplayName("does so in the other combinations too")
+    void restoresAllGroups(Build taking, Build restoring) throws IOException {
+        String backup = directory.resolve("backup").toString();
+        try (MixedCluster lost = host("lost");
+                MixedCluster restored = host("restored")) {
+            lost.bootstrap(taking, List.of(taking));
+            restored.startClients(List.of(restoring));
+            lost.check(); // leaves sessions with results
+            for (int group : lost.groups()) {
+                lost.propose(group, COUNTER + group);
+            }
+            AlarmCheck alarms = AlarmCheck.set(lost);
+            lost.tellClients("balsa", "backup", backup, "--all-groups", "--cluster=" + lost.endpoint(1));
+            lost.kill(1);
+
+            String data = "--data=" + restored.data(1).resolve("raft");
+            String address = "--address=" + restored.members().get(0).address();
+            restored.tellClients("balsa", "restore", backup, "--all-groups", data, "--id=1", address);
+            restored.start(1, restoring);
+
+            for (int group : lost.groups()) {
+                restored.useGroup(group);
+                assertThat(restored.read(group, COUNTER + group)).isOne();
+                assertThat(restored.libraryLevel(group)).isEqualTo(taking.libraryLevel());
+            }
+            alarms.assertRing(restored);
+            restored.check();
+        }
+    }
+
+    private MixedCluster host(String name) throws IOException {
+        return new MixedCluster(Server.Kind.HOST, Alarms.class, 1, directory.resolve(name));
+    }
+}

@@ -1,0 +1,28 @@
+package io.balsa.raft.compatibility.driver;
+
+import io.balsa.raft.QueryHandler;
+import io.balsa.raft.StateMachine;
+import io.balsa.raft.coordination.CoordinationStateMachine;
+import java.io.IOException;
+import java.util.function.ToLongFunction;
+
+/** A node that runs the coordination service in place of the counters in memory. It needs the third release. */
+public final class CoordinationServer implements Counters.Version {
+
+    private CoordinationServer() {}
+
+    /** Runs a {@link Server}, with its arguments. */
+    public static void main(String[] args) throws IOException {
+        Server.run(args, new CoordinationServer());
+    }
+
+    @Override
+    public StateMachine inMemory(StateMachine counters, ToLongFunction<String> reader) {
+        return new CoordinationStateMachine();
+    }
+
+    @Override
+    public byte[] query(StateMachine machine, byte[] query, ToLongFunction<String> reader) {
+        return ((QueryHandler) machine).query(query);
+    }
+}
