@@ -47,7 +47,8 @@ class GroupBackupIT {
                 lost.propose(group, COUNTER + group);
             }
             AlarmCheck alarms = AlarmCheck.set(lost);
-            lost.tellClients("balsa", "backup", backup, "--all-groups", "--cluster=" + lost.endpoint(1));
+            String source = "--cluster=" + lost.endpoint(1);
+            lost.tellClients("balsa", "backup", backup, "--all-groups", "--timeout=60s", source);
             lost.kill(1);
 
             String data = "--data=" + restored.data(1).resolve("raft");
