@@ -73,6 +73,31 @@ public interface MembershipAdmin {
         return change(change);
     }
 
+    /**
+     * Starts a new cluster from its initial members, which must all be running and empty. Call it on any one initial voter, from
+     * an operator's command and never from start-up code: nodes that have all lost their disks look like a new cluster. A cluster
+     * whose nodes have an {@linkplain RaftNode.Builder#explicitBootstrap explicit bootstrap} starts in no other way. Safe to repeat.
+     *
+     * <p>The future yields the {@linkplain RaftNode#historyId history id}, at once if this node already has one. It fails within
+     * about five election timeouts: with {@link ChangeRefusedException} for a {@linkplain
+     * io.balsa.raft.cluster.ChangeRefusal#MEMBER_SILENT silent member} or an {@linkplain
+     * io.balsa.raft.cluster.ChangeRefusal#HISTORY_EXISTS existing cluster}, or with {@link OutcomeUnknownException}.
+     */
+    default CompletableFuture<String> bootstrap() {
+        throw new UnsupportedOperationException(getClass().getName() + " cannot bootstrap a cluster");
+    }
+
+    /**
+     * Like {@link #bootstrap}, but also if empty members have heard of this history. Use it only if that cluster's data is lost
+     * or unwanted. It still fails if an initial member holds data.
+     *
+     * @param lostHistoryId as the members' health reports it
+     * @throws IllegalArgumentException unless the id has 16 hexadecimal digits
+     */
+    default CompletableFuture<String> bootstrapDespite(String lostHistoryId) {
+        throw new UnsupportedOperationException(getClass().getName() + " cannot bootstrap a cluster");
+    }
+
     /** The policy that this node applies while it leads; empty if it is not {@linkplain RaftNode.Builder#selfManaged self-managed}. */
     default Optional<MembershipPolicy> policy() {
         return Optional.empty();

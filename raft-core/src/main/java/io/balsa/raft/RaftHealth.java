@@ -63,7 +63,14 @@ public record RaftHealth(boolean live, boolean ready, List<Problem> problems) {
         /** The {@link MembershipPolicy} is {@linkplain MembershipAdmin#pausePolicy paused}. */
         POLICY_PAUSED,
         /** Two processes use this node's id or a peer's. Reported by the refused process and by the nodes that refuse it. */
-        DUPLICATE_ID
+        DUPLICATE_ID,
+        /** The node is empty, and waits for a leader or for {@link MembershipAdmin#bootstrap}. */
+        AWAITS_BOOTSTRAP,
+        /**
+         * The node's log does not name the store of some voter, which has not run since the bootstrap. Until it does, the node
+         * could not tell that the voter has lost a disk.
+         */
+        BOOTSTRAP_INCOMPLETE
     }
 
     /**

@@ -181,6 +181,7 @@ public interface RaftHost extends AutoCloseable {
         private int applyThreads = halfTheProcessors(4, 32);
         private int maxSnapshots = 2;
         private int maxElections = 256;
+        private boolean explicitBootstrap;
 
         private Builder() {}
 
@@ -197,6 +198,15 @@ public interface RaftHost extends AutoCloseable {
         /** This host's id, which is its node id in every group. Required. */
         public Builder id(long id) {
             this.id = NodeId.of(id);
+            return this;
+        }
+
+        /**
+         * Gives every group an {@linkplain RaftNode.Builder#explicitBootstrap explicit bootstrap}. {@link RaftHost#create} then only
+         * creates this host's replica, so start-up code may call it, and {@link MembershipAdmin#bootstrap} starts the group.
+         */
+        public Builder explicitBootstrap() {
+            explicitBootstrap = true;
             return this;
         }
 
@@ -297,7 +307,11 @@ public interface RaftHost extends AutoCloseable {
                     CROWD,
                     dedicatedApplyThread,
                     TRANSFERS_PER_PEER);
-            HostParts.Replicas replicas = replicas(cluster, id, config, List.copyOf(setups), List.copyOf(openHooks));
+            List<GroupSetup> all = new ArrayList<>(setups);
+            if (explicitBootstrap) {
+                all.add((group, replica) -> replica.explicitBootstrap());
+            }
+            HostParts.Replicas replicas = replicas(cluster, id, config, List.copyOf(all), List.copyOf(openHooks));
             return new HostRuntime(
                     new HostParts(cluster, id, storage, transport, config, replicas, deleteData, limits),
                     Seams.production(id, config.idleStrategy()));

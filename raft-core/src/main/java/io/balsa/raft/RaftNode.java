@@ -351,6 +351,7 @@ public interface RaftNode extends AutoCloseable {
         private int subscribedLoggers; // their emitter closes these
         private boolean metrics = true;
         private boolean joins;
+        private boolean explicitBootstrap;
         private Optional<NodeParts.SelfManaged> selfManaged = Optional.empty();
         private boolean rebuildState;
         private final List<CommandValidator> validators = new ArrayList<>();
@@ -397,6 +398,16 @@ public interface RaftNode extends AutoCloseable {
          */
         public Builder join() {
             joins = true;
+            return this;
+        }
+
+        /**
+         * Keeps an empty node from starting a cluster, until {@link MembershipAdmin#bootstrap} is called on one initial voter. The node
+         * still follows an existing leader. Recommended for production, on all nodes and for good: nodes that have lost their disks can
+         * then never form a second cluster by themselves.
+         */
+        public Builder explicitBootstrap() {
+            explicitBootstrap = true;
             return this;
         }
 
@@ -567,8 +578,9 @@ public interface RaftNode extends AutoCloseable {
         }
 
         private NodeParts.Options options() {
-            NodeParts.Options options =
-                    new NodeParts.Options(metrics, Map.copyOf(addressOverrides), List.copyOf(validators), rebuildState);
+            NodeParts.Options options = new NodeParts.Options(
+                            metrics, Map.copyOf(addressOverrides), List.copyOf(validators), rebuildState)
+                    .withExplicitBootstrap(explicitBootstrap);
             return selfManaged
                     .map(settings -> options.selfManaged(settings.ownAddress(), settings.policy()))
                     .orElse(options);
@@ -582,7 +594,10 @@ public interface RaftNode extends AutoCloseable {
             }
             voters.clear();
             learners.clear();
-            initial.members().forEach((member, details) -> (initial.isVoter(member) ? voters : learners).add(details));
+            // A stored initial membership holds the store's mark in place of its own store id.
+            initial.members()
+                    .forEach((member, details) -> (initial.isVoter(member) ? voters : learners)
+                            .add(member.equals(id) ? details.withStore(0) : details));
             joins = id != null && !initial.contains(id);
             return build(self -> seams);
         }

@@ -1,6 +1,6 @@
 package io.balsa.raft.cluster;
 
-/** Why a membership change, leadership transfer or snapshot was refused. Nothing changed. */
+/** Why a bootstrap, membership change, leadership transfer or snapshot was refused. Nothing changed. */
 public enum ChangeRefusal {
     /** This server is not the leader. */
     NOT_LEADER,
@@ -59,5 +59,9 @@ public enum ChangeRefusal {
      * Another change cancelled this one while it waited for a new server to catch up. That server stays a learner,
      * unless the other change removed it.
      */
-    SUPERSEDED
+    SUPERSEDED,
+    /** A bootstrap needs every initial member, and some did not reply. */
+    MEMBER_SILENT,
+    /** An initial member holds the data of an existing cluster or has heard of it, so a bootstrap would start a second one. */
+    HISTORY_EXISTS
 }

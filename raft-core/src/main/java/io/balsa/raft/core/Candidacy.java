@@ -171,8 +171,35 @@ final class Candidacy {
         return isEligible() && !core.disk().isFull();
     }
 
-    /** Whether this server is a voter with its original store, a complete log and a responsive disk. */
+    /** Whether this server, whose log is empty, may start the election that an operator has asked for. */
+    boolean mayBootstrapOnRequest() {
+        return isFitVoter() && !core.disk().isFull();
+    }
+
+    /** Whether this server is a fit voter that may continue its log or, if that is empty, start one. */
     private boolean isEligible() {
+        return isFitVoter() && (log.lastIndex() == 0 ? core.bootstrapsAutomatically() : !isUnnamed());
+    }
+
+    /**
+     * Whether this voter's marked store has entries, but none that names it. The store may have replaced a lost one, and
+     * have copied only the start of a log whose later entries are committed.
+     */
+    boolean isUnnamed() {
+        return core.isMarked() && log.lastIndex() > 0 && isVoter() && voterStore() == 0;
+    }
+
+    /** The store that the log names for this server, in the membership that makes it a voter. */
+    private long voterStore() {
+        if (log.membership().isVoter(core.self())) {
+            return log.storeOf(core.self());
+        }
+        MembershipHistory.IndexedMembership committed = committedMembership();
+        return log.storeIn(committed.membership(), committed.index(), core.self());
+    }
+
+    /** Whether this server is a voter with its original store, a complete log and a responsive disk. */
+    private boolean isFitVoter() {
         return isVoter()
                 && !hasLostStore()
                 && !log.isUnderRepair()
@@ -184,13 +211,10 @@ final class Candidacy {
      * records the new store, but the right to campaign until that is committed belonged to the lost one.
      */
     private boolean hasLostStore() {
-        return hasOtherStoreIn(log.membership())
-                || (!log.membership().isVoter(core.self())
-                        && hasOtherStoreIn(committedMembership().membership()));
+        return isOtherStore(log.storeOf(core.self())) || isOtherStore(voterStore());
     }
 
-    private boolean hasOtherStoreIn(Membership membership) {
-        long recordedStore = membership.storeOf(core.self());
+    private boolean isOtherStore(long recordedStore) {
         return recordedStore != 0 && core.storeId() != 0 && recordedStore != core.storeId();
     }
 

@@ -67,7 +67,7 @@ final class Candidate extends Campaigner {
 
     /** A voter that lost its store may already have voted for another candidate in this term (ADR 25). */
     private boolean hasLostStore(RequestVoteReply reply) {
-        long recordedStore = log.membership().storeOf(reply.from());
+        long recordedStore = log.storeOf(reply.from());
         return recordedStore != 0 && reply.storeId() != 0 && reply.storeId() != recordedStore;
     }
 

@@ -17,7 +17,7 @@ public sealed interface Input {
     /** Calls the method of {@code handler} for this kind of input. */
     void dispatch(Handler handler);
 
-    /** The server has started from its stored state. Sent once. Only {@link TimePassed} may come before it. */
+    /** The server has started from its stored state. Sent once. Only {@link TimePassed} and {@link InitialStores} may come before it. */
     record Started() implements Input {
         @Override
         public void dispatch(Handler handler) {
@@ -237,6 +237,31 @@ public sealed interface Input {
         }
     }
 
+    /**
+     * The first entry of the log names these stores. Until the log has a membership entry, they count as if the initial
+     * membership recorded them. The core forgets them when it appends a leader's first entry or installs a snapshot.
+     *
+     * @param stores a store id for each initial voter; 0 for a voter that the first leader had not heard from
+     */
+    record InitialStores(SortedMap<NodeId, Long> stores) implements Input {
+        @Override
+        public void dispatch(Handler handler) {
+            handler.onInitialStores(this);
+        }
+    }
+
+    /**
+     * Sets the entry that this server appends if it wins an election with an empty log. Ignored if the log has entries.
+     *
+     * @param campaign whether to start that election now, because an operator has asked for the bootstrap
+     */
+    record FirstEntryChosen(Bootstrapping.FirstEntry entry, boolean campaign) implements Input {
+        @Override
+        public void dispatch(Handler handler) {
+            handler.onFirstEntryChosen(this);
+        }
+    }
+
     /** Turns PreVote on or off. */
     record PreVoteSwitched(boolean on) implements Input {
         @Override
@@ -341,6 +366,12 @@ public sealed interface Input {
 
         /** See {@link TransferRequested}. */
         void onTransferRequested(TransferRequested input);
+
+        /** See {@link InitialStores}. */
+        void onInitialStores(InitialStores input);
+
+        /** See {@link FirstEntryChosen}. */
+        void onFirstEntryChosen(FirstEntryChosen input);
 
         /** See {@link PreVoteSwitched}. */
         void onPreVoteSwitched(PreVoteSwitched input);

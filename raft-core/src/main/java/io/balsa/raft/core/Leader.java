@@ -90,6 +90,9 @@ final class Leader extends Role {
     @Override
     void begin() {
         append(EntryRun.of(log.lastIndex() + 1, core.currentTerm(), EntryKind.NO_OP, List.of(core.noOpPayload())));
+        if (log.lastIndex() == 1) {
+            log.setInitialStores(core.firstEntry().stores());
+        }
         heartbeat();
     }
 
@@ -220,8 +223,8 @@ final class Leader extends Role {
 
     /** Appends a membership, which takes effect immediately (section 4.1). */
     void append(Membership membership) {
-        append(EntryRun.of(
-                log.lastIndex() + 1, core.currentTerm(), EntryKind.MEMBERSHIP, List.of(membership.encode())));
+        byte[] payload = stores.withInitialStores(membership).encode();
+        append(EntryRun.of(log.lastIndex() + 1, core.currentTerm(), EntryKind.MEMBERSHIP, List.of(payload)));
         replicator.onMembershipChanged();
     }
 
@@ -376,6 +379,9 @@ final class Leader extends Role {
             reads.takeConfirmed(confirmedRound()).forEach(this::completeRead);
         }
         changer.advancePending();
+        if (stores.canFillSeat() && changer.canAppend() && !transfer.isInProgress()) {
+            stores.nextMembership().ifPresent(this::append);
+        }
         transfer.advance(false);
         replicator.replicate();
     }

@@ -13,6 +13,7 @@ import io.balsa.raft.storage.StoredState;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +29,8 @@ public final class RaftCore implements Input.Handler {
 
     private final NodeId self;
     private final long storeId;
-    private final byte[] bootstrapPayload;
+    private final Bootstrapping bootstrapping;
+    private Bootstrapping.FirstEntry firstEntry;
     private CoreSettings settings;
     private final RandomGenerator random;
     private final RaftLog log;
@@ -50,18 +52,19 @@ public final class RaftCore implements Input.Handler {
 
     /** Creates a follower from its stored state. {@code random} supplies election timeouts and unique request ids. */
     public RaftCore(NodeId self, CoreSettings settings, StoredState stored, RandomGenerator random, long nowNanos) {
-        this(self, settings, stored, random, nowNanos, new byte[0]);
+        this(self, settings, stored, random, nowNanos, Bootstrapping.PLAIN);
     }
 
-    /** Creates a follower that, as a leader with a commit index of 0, puts {@code bootstrapPayload} in its no-op. */
+    /** Creates a follower that takes part in the start of a log as {@code bootstrapping} says. */
     public RaftCore(
             NodeId self,
             CoreSettings settings,
             StoredState stored,
             RandomGenerator random,
             long nowNanos,
-            byte[] bootstrapPayload) {
-        this.bootstrapPayload = bootstrapPayload;
+            Bootstrapping bootstrapping) {
+        this.bootstrapping = bootstrapping;
+        firstEntry = bootstrapping.firstEntry();
         this.self = self;
         this.settings = settings;
         this.random = random;
@@ -197,6 +200,26 @@ public final class RaftCore implements Input.Handler {
     /** The log index of the membership in effect. */
     public long membershipIndex() {
         return log.membershipIndex();
+    }
+
+    /** The store that the log names for a member, in its membership or else its first entry; 0 if there is none. */
+    public long storeOf(NodeId id) {
+        return log.storeOf(id);
+    }
+
+    /** What {@link Input.InitialStores} last set; empty if the core has forgotten it. */
+    public SortedMap<NodeId, Long> initialStores() {
+        return log.initialStores();
+    }
+
+    /** Whether this voter does not campaign because its log has entries, but none that names its store. */
+    public boolean isUnnamed() {
+        return candidacy.isUnnamed();
+    }
+
+    /** See {@link Bootstrapping#marked}. */
+    public boolean isMarked() {
+        return bootstrapping.marked();
     }
 
     /** The term of the entry at an index of the log. */
@@ -415,6 +438,21 @@ public final class RaftCore implements Input.Handler {
     }
 
     @Override
+    public void onInitialStores(Input.InitialStores input) {
+        log.setInitialStores(input.stores());
+    }
+
+    @Override
+    public void onFirstEntryChosen(Input.FirstEntryChosen input) {
+        if (log.lastIndex() == 0) {
+            firstEntry = input.entry();
+            if (input.campaign() && candidacy.mayBootstrapOnRequest()) {
+                becomeCandidate(/* transfer= */ true);
+            }
+        }
+    }
+
+    @Override
     public void onPreVoteSwitched(Input.PreVoteSwitched input) {
         settings = settings.withPreVote(input.on());
     }
@@ -494,8 +532,20 @@ public final class RaftCore implements Input.Handler {
         return storeId;
     }
 
+    /**
+     * Only the payload at index 1 takes effect. A later one tells followers that the commands of its term prove the first
+     * entry committed, which a membership entry proves too.
+     */
     byte[] noOpPayload() {
-        return log.commitIndex() == 0 ? bootstrapPayload : new byte[0];
+        return log.commitIndex() == 0 || log.membershipIndex() == 0 ? firstEntry.payload() : new byte[0];
+    }
+
+    Bootstrapping.FirstEntry firstEntry() {
+        return firstEntry;
+    }
+
+    boolean bootstrapsAutomatically() {
+        return bootstrapping.automatic();
     }
 
     Candidacy candidacy() {
@@ -529,7 +579,7 @@ public final class RaftCore implements Input.Handler {
 
     /**
      * "To begin an election, a follower increments its current term and transitions to candidate state" (section 3.4).
-     * With {@code transfer}, the leader has requested the election (section 3.10).
+     * With {@code transfer}, the leader has requested the election (section 3.10), or an operator the first one.
      */
     void becomeCandidate(boolean transfer) {
         setHardState(new HardState(currentTerm() + 1, Optional.of(self)));

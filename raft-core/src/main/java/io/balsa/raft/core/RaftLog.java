@@ -9,8 +9,10 @@ import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.SnapshotInfo;
 import io.balsa.raft.storage.StoredState;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 
 /**
  * The core's view of the log: the term of every index, a cache of recent entries, the memberships, and the committed
@@ -34,6 +36,7 @@ final class RaftLog {
     private long deliveredIndex; // the commit index that was last passed to the state machine
     private LogPosition repairTarget; // where the log ended before corruption; ZERO unless under repair
     private boolean repairEndUnwritten;
+    private SortedMap<NodeId, Long> initialStores = Collections.emptySortedMap();
 
     RaftLog(StoredState stored, long recentBytes) {
         terms = new TermTable(stored.base(), stored.last(), stored.termStarts());
@@ -138,6 +141,29 @@ final class RaftLog {
         return memberships.latestIndex();
     }
 
+    /** The store that counts as this member's; 0 if the log names none, so that any store counts. */
+    long storeOf(NodeId id) {
+        return storeIn(membership(), membershipIndex(), id);
+    }
+
+    /**
+     * The store of a member of the membership at this index. The first entry supplies the stores of the initial
+     * membership, unless its leader had other initial voters than this server.
+     */
+    long storeIn(Membership membership, long index, NodeId id) {
+        return index == 0 && initialStores.keySet().equals(membership.voters())
+                ? initialStores.getOrDefault(id, 0L)
+                : membership.storeOf(id);
+    }
+
+    SortedMap<NodeId, Long> initialStores() {
+        return initialStores;
+    }
+
+    void setInitialStores(SortedMap<NodeId, Long> stores) {
+        initialStores = stores;
+    }
+
     /** The latest membership at or below this index. Memberships from before the last compaction are not retained. */
     MembershipHistory.IndexedMembership membershipAsOf(long index) {
         return memberships.asOf(index);
@@ -189,6 +215,9 @@ final class RaftLog {
 
     /** Adds entries right after the last one. */
     void append(EntryRun run) {
+        if (run.firstIndex() == 1) {
+            initialStores = Collections.emptySortedMap();
+        }
         terms.append(run.firstIndex(), run.lastPosition());
         recent.append(run);
         memberships.append(run);
@@ -342,6 +371,7 @@ final class RaftLog {
         terms.resetTo(received.last());
         recent.clear();
         memberships.resetTo(received);
+        initialStores = Collections.emptySortedMap();
         unwritten = List.of();
         writes.capValues(received.index());
         durableIndex = received.index();

@@ -46,7 +46,7 @@ final class Replicator {
         for (Member member : membership.members().values()) {
             if (!member.id().equals(core.self())) {
                 Progress follower = followers.computeIfAbsent(member.id(), this::newProgress);
-                (follower.isLeaving() ? readmit(follower) : follower).updateLostStore(member.storeId());
+                (follower.isLeaving() ? readmit(follower) : follower).updateLostStore(log.storeOf(member.id()));
             }
         }
         for (Progress follower : followers.values()) {
@@ -281,7 +281,7 @@ final class Replicator {
             return null;
         }
         boolean isNewStore = storeId != follower.storeId();
-        long recordedStore = isNewStore ? log.membership().storeOf(id) : 0;
+        long recordedStore = isNewStore ? log.storeOf(id) : 0;
         if (follower.recordStore(storeId, recordedStore, latestRound)) {
             core.emit(new Notice.StoreLost(id, recordedStore, storeId));
         }

@@ -12,6 +12,9 @@ import java.util.TreeSet;
  * Records each voter's store id in the membership, to detect a voter whose disk was wiped. Such a voter is demoted, and
  * promoted again once it has caught up (ADR 25). The leader makes these changes only while no other membership change
  * is in progress.
+ *
+ * <p>A voter whose store the log does not name is an <em>empty seat</em>. Any store counts for it, so a leader fills the
+ * seat as soon as the voter replies.
  */
 final class StoreTracker {
 
@@ -19,18 +22,50 @@ final class StoreTracker {
     private final RaftLog log;
     private final Leader leader;
     private final long electedNanos;
+    private boolean mayHaveEmptySeats; // no change adds one, so this stays false once it is
 
     StoreTracker(RaftCore core, Leader leader) {
         this.core = core;
         this.log = core.log();
         this.leader = leader;
         this.electedNanos = core.nowNanos();
+        mayHaveEmptySeats = core.isMarked();
+    }
+
+    /** The first membership entry repeats the stores that the first entry names, for the members that still vote. */
+    Membership withInitialStores(Membership membership) {
+        if (log.membershipIndex() > 0) {
+            return membership;
+        }
+        Membership named = membership;
+        for (Member member : membership.members().values()) {
+            if (member.storeId() == 0 && membership.isVoter(member.id())) {
+                named = ChangedMembership.with(named, member.withStore(log.storeOf(member.id())));
+            }
+        }
+        return named;
+    }
+
+    /** Whether the voter of an empty seat has replied. A leader with an unmarked store waits for its next heartbeat. */
+    boolean canFillSeat() {
+        if (!mayHaveEmptySeats) {
+            return false;
+        }
+        mayHaveEmptySeats = false;
+        boolean canFill = false;
+        for (NodeId id : log.membership().voters()) {
+            if (log.storeOf(id) == 0) {
+                mayHaveEmptySeats = true;
+                canFill |= storeOf(id) != 0;
+            }
+        }
+        return canFill;
     }
 
     /** The membership with the voters' store ids filled in, as far as they are known. */
     Membership withKnownStores(Membership membership) {
-        Membership known = membership;
-        for (Member member : membership.members().values()) {
+        Membership known = withInitialStores(membership);
+        for (Member member : known.members().values()) {
             long store = membership.voters().contains(member.id()) ? storeOf(member.id()) : 0;
             if (member.storeId() == 0 && store != 0) {
                 known = ChangedMembership.with(known, member.withStore(store));
@@ -112,13 +147,13 @@ final class StoreTracker {
         for (NodeId id : membership.voters()) {
             if (membership.storeOf(id) != 0) {
                 recorded++;
-            } else if (storeOf(id) != 0) {
+            } else if (storeOf(id) != 0 || log.storeOf(id) != 0) {
                 newlyKnown++;
             }
         }
         int known = recorded + newlyKnown;
         boolean waited = hasWaitedForStoreIds();
-        boolean due = newlyKnown > 0 && (known == voters || (waited && known > voters / 2));
+        boolean due = newlyKnown > 0 && (known == voters || (waited && known > voters / 2) || canFillSeat());
         return due ? Optional.of(withKnownStores(membership)) : Optional.empty();
     }
 }

@@ -1,47 +1,91 @@
 package io.balsa.raft.runtime;
 
+import io.balsa.raft.SupportedLevels;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.cluster.NodeIdentity;
+import io.balsa.raft.core.Bootstrapping;
 import io.balsa.raft.runtime.agent.NodeParts;
 import io.balsa.raft.runtime.health.AddressReport;
+import io.balsa.raft.runtime.history.FirstEntries;
+import io.balsa.raft.runtime.state.GroupState;
+import io.balsa.raft.runtime.state.StoreMark;
+import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.StorageException;
 import io.balsa.raft.storage.StoredState;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 
-/** Checks the configured initial membership against the stored one, until the log has its own (ADR 0014). */
-final class Bootstrap {
+/**
+ * What a node starts from: the recovered state, reconciled with the configured initial membership (ADR 14), and what the store
+ * records about its own start (ADR 25).
+ *
+ * @param state its initial membership holds no {@link StoreMark}
+ * @param marked see {@link io.balsa.raft.core.Bootstrapping#marked}
+ * @param evidence the id of a history that the store has heard of while it was empty; 0 if there is none
+ */
+record Bootstrap(StoredState state, boolean marked, long evidence) {
 
-    private Bootstrap() {}
+    /** The initial membership for a new store. A node without history ids cannot name stores, so it marks none. */
+    static Membership forNewStore(NodeParts parts, NodeIdentity identity, SupportedLevels levels) {
+        return StoreMark.with(parts.founding(), parts.self(), marksStores(levels) ? identity.storeId() : 0);
+    }
+
+    private static boolean marksStores(SupportedLevels levels) {
+        return levels.maxLibrary() >= GroupState.STRICT_LEVEL;
+    }
 
     /**
-     * Until the log has a membership, the configured addresses apply, but the voters and learners are fixed when the
-     * store is created. A joining node may be given different seed members at each start.
+     * Until the log has a membership, the configured addresses apply. The voters and learners are fixed once the store has a term or
+     * an entry. A joining node may be given different seed members at each start.
      *
-     * @throws StorageException if the store was created for other members
+     * @throws StorageException if the store was created for other members, and cannot take the configured ones
      * @throws IllegalArgumentException if a configured address applies and is unusable
      */
-    static StoredState withConfiguredAddresses(StoredState stored, NodeParts parts) {
+    static Bootstrap of(StoredState stored, NodeParts parts, SupportedLevels levels) {
+        boolean isEmpty =
+                stored.promised().equals(LogPosition.ZERO) && stored.last().index() == 0;
+        boolean marked = marksStores(levels) && (isEmpty || StoreMark.isMarked(stored));
+        long evidence = isEmpty ? StoreMark.evidence(stored) : 0;
         if (!stored.memberships().isEmpty() || stored.snapshot().isPresent()) {
-            return stored;
+            Membership initial = StoreMark.with(stored.initialMembership(), parts.self(), 0);
+            return new Bootstrap(withInitial(stored, initial), marked, evidence);
         }
         Membership founding = stored.initialMembership();
         boolean joins = !founding.contains(parts.self()) && !parts.founding().contains(parts.self());
-        if (!joins && !hasSameRoles(founding, parts.founding())) {
-            throw new StorageException("the cluster was bootstrapped with the members " + named(founding)
-                    + " according to this node's storage, but the node was built with " + named(parts.founding())
-                    + "; start it with the initial membership");
+        boolean differs = !joins && !hasSameRoles(founding, parts.founding());
+        if (differs && !(isEmpty && stored.hardState().currentTerm() == 0)) {
+            throw otherMembers(founding, parts, "start it with the initial membership");
         }
         List<String> unusable = AddressReport.unusableConfigured(parts, parts::withOverride);
         if (!unusable.isEmpty()) {
             throw new IllegalArgumentException("the node cannot start:\n  " + String.join("\n  ", unusable));
         }
-        if (!joins) {
-            warnOfEvenNumber(parts, founding.voters().size());
+        if (differs || (marked && !StoreMark.isMarked(stored))) {
+            long mark = evidence != 0 ? evidence : marked ? stored.identity().storeId() : 0;
+            if (!parts.storage().replaceInitialMembership(StoreMark.with(parts.founding(), parts.self(), mark))
+                    && differs) {
+                throw otherMembers(
+                        founding, parts, "the store has no entries, so empty its directory to use the new list");
+            }
         }
+        if (parts.founding().contains(parts.self())) {
+            warnOfEvenNumber(parts, parts.founding().voters().size());
+        }
+        return new Bootstrap(withInitial(stored, parts.founding()), marked, evidence);
+    }
+
+    private static StorageException otherMembers(Membership stored, NodeParts parts, String remedy) {
+        return new StorageException("the cluster was bootstrapped with the members " + named(stored)
+                + " according to this node's storage, but the node was built with " + named(parts.founding()) + "; "
+                + remedy);
+    }
+
+    private static StoredState withInitial(StoredState stored, Membership initial) {
         return new StoredState(
                 stored.identity(),
-                parts.founding(),
+                initial,
                 stored.hardState(),
                 stored.base(),
                 stored.last(),
@@ -49,6 +93,18 @@ final class Bootstrap {
                 stored.memberships(),
                 stored.snapshot(),
                 stored.promised());
+    }
+
+    /** The initial membership to store with this evidence; 0 stands for none. */
+    Membership withEvidence(long historyId) {
+        NodeIdentity self = state.identity();
+        return StoreMark.with(state.initialMembership(), self.node(), historyId == 0 ? self.storeId() : historyId);
+    }
+
+    /** A sole voter needs no votes, so only the core can keep it from bootstrapping against its evidence. */
+    Bootstrapping rules(FirstEntries firstEntries, boolean explicit) {
+        boolean isSoleVoter = state.initialMembership().voters().size() == 1;
+        return new Bootstrapping(marked, !explicit && !(isSoleVoter && evidence != 0), firstEntries.naming(Map.of()));
     }
 
     /** Only at bootstrap: a cluster that grows from three voters to five has to pass through four. */

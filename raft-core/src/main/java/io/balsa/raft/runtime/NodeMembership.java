@@ -8,12 +8,14 @@ import io.balsa.raft.cluster.MembershipChange;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.runtime.consensus.AdminRequest;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongFunction;
 import java.util.function.UnaryOperator;
 
 /**
@@ -22,12 +24,14 @@ import java.util.function.UnaryOperator;
  * @param changes submits a change, and returns its future or a failed one
  * @param check throws if added or altered members are unusable
  * @param pause pauses or resumes the policy
+ * @param bootstrapper starts the cluster despite evidence of the given history; 0 stands for none
  */
 record NodeMembership(
         Function<AdminRequest.Change, CompletableFuture<Membership>> changes,
         Consumer<List<Member>> check,
         Optional<MembershipPolicy> policy,
-        Function<Boolean, CompletableFuture<Void>> pause)
+        Function<Boolean, CompletableFuture<Void>> pause,
+        LongFunction<CompletableFuture<String>> bootstrapper)
         implements MembershipAdmin {
 
     /** The placeholder address of a non-member, whose change the core refuses. */
@@ -92,6 +96,20 @@ record NodeMembership(
     public CompletableFuture<Membership> ensure(MembershipChange change) {
         check(change);
         return changes.apply(AdminRequest.Change.repeatable(change));
+    }
+
+    @Override
+    public CompletableFuture<String> bootstrap() {
+        return bootstrapper.apply(0);
+    }
+
+    @Override
+    public CompletableFuture<String> bootstrapDespite(String lostHistoryId) {
+        if (!lostHistoryId.matches("[0-9a-fA-F]{16}")) {
+            throw new IllegalArgumentException(
+                    "a history id has 16 hexadecimal digits, unlike '" + lostHistoryId + "'");
+        }
+        return bootstrapper.apply(HexFormat.fromHexDigitsToLong(lostHistoryId));
     }
 
     @Override

@@ -493,7 +493,8 @@ public final class NodeRuntime implements RaftNode, Watchable {
                 change -> ask(node -> node.change(change)),
                 members -> checks.checkChange(status().membership(), members, parts::withOverride),
                 parts.options().selfManaged().map(NodeParts.SelfManaged::policy),
-                this::pausePolicy);
+                this::pausePolicy,
+                lostHistory -> ask(node -> node.askFeatures(features -> features.bootstrap(lostHistory))));
     }
 
     private CompletableFuture<Void> pausePolicy(boolean paused) {

@@ -15,6 +15,7 @@ import io.balsa.raft.SupportedLevels;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.NodeIdentity;
+import io.balsa.raft.core.Bootstrapping;
 import io.balsa.raft.core.Input;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.message.AppendEntries;
@@ -70,6 +71,9 @@ import io.balsa.raft.runtime.divergence.Quarantine;
 import io.balsa.raft.runtime.divergence.ResultHashes;
 import io.balsa.raft.runtime.health.HealthCheck;
 import io.balsa.raft.runtime.health.Watchdog;
+import io.balsa.raft.runtime.history.BootstrapGuard;
+import io.balsa.raft.runtime.history.Evidence;
+import io.balsa.raft.runtime.history.FirstEntries;
 import io.balsa.raft.runtime.history.GroupLog;
 import io.balsa.raft.runtime.history.HistoryGate;
 import io.balsa.raft.runtime.log.CorruptEntries;
@@ -160,9 +164,10 @@ public final class RunningNode implements Transport.Receiver {
                 ? Optional.of(new Database(machine, parts, identity))
                 : Optional.empty();
         try {
+            Membership initial = Bootstrap.forNewStore(parts, identity, levels);
             StoredState stored = database.isPresent()
-                    ? database.get().open(levels)
-                    : parts.storage().open(identity, parts.founding());
+                    ? database.get().open(initial, levels)
+                    : parts.storage().open(identity, initial);
             RunningNode node = new RunningNode(parts, seams, stored, levels, lowest, database);
             node.apply.resume();
             return new Opened(node, stored);
@@ -192,12 +197,14 @@ public final class RunningNode implements Transport.Receiver {
         this.seams = seams;
         RaftConfig config = parts.config();
         identity = stored.identity();
-        StoredState state = Bootstrap.withConfiguredAddresses(stored, parts);
+        Bootstrap bootstrap = Bootstrap.of(stored, parts, levels);
+        StoredState state = bootstrap.state();
         quarantine = new Quarantine(seams.clock().nanoTime()); // differs from earlier incarnations
         replicated = replicatedState(levels);
-        RaftCore core = core(state, levels, lowest);
+        BootstrapGuard.Setup setup = bootstrapSetup(bootstrap, levels, lowest);
         GroupLog group = new GroupLog(parts.storage(), state, database.flatMap(Database::resumable));
-        gate = new HistoryGate(core, group, parts, levels, identity.storeId(), seams.clock());
+        RaftCore core = core(state, bootstrap.rules(setup.firstEntries(), setup.explicit()), group);
+        gate = new HistoryGate(core, group, parts, levels, setup, seams.clock());
         Sender sender = new Sender(parts.transport(), seams.probe(), gate::stampFor);
         droppedFrames = new DroppedFrameLog(parts.self(), seams.clock());
         completer = new Completer(parts.callbackExecutor(), seams.probe());
@@ -246,20 +253,32 @@ public final class RunningNode implements Transport.Receiver {
         return state;
     }
 
-    private RaftCore core(StoredState state, SupportedLevels levels, Levels lowest) {
+    private BootstrapGuard.Setup bootstrapSetup(Bootstrap bootstrap, SupportedLevels levels, Levels lowest) {
         // No release without log time can run a timed state machine, so a new cluster need not survey its members.
         int library = replicated.time().isUsed() ? Math.min(TimeEntry.LEVEL, levels.maxLibrary()) : 1;
         Levels initial = new Levels(Math.max(lowest.library(), library), lowest.application());
+        StoredState state = bootstrap.state();
+        return new BootstrapGuard.Setup(
+                new FirstEntries(
+                        GroupState.first(state, levels, initial),
+                        identity,
+                        state.initialMembership().voters()),
+                new Evidence(bootstrap.evidence(), id -> log.replaceInitialMembership(bootstrap.withEvidence(id))),
+                parts.options().explicitBootstrap());
+    }
+
+    private RaftCore core(StoredState state, Bootstrapping bootstrapping, GroupLog group) {
         RaftCore core = new RaftCore(
                 parts.self(),
                 CoreTuning.of(parts.config(), seams.hosting().isPresent()),
                 state,
                 seams.random(),
                 seams.clock().nanoTime(),
-                GroupState.bootstrapPayload(state, levels, initial));
+                bootstrapping);
         database.flatMap(Database::resumable)
                 .ifPresent(saved ->
                         core.resume(saved.last().index(), saved.progress().commitTerm()));
+        core.step(new Input.InitialStores(group.initialStores()));
         return core;
     }
 

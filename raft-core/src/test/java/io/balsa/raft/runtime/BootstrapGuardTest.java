@@ -105,10 +105,9 @@ final class BootstrapGuardTest {
     }
 
     @Test
-    void warnsOnceAfterRefusingForTwoElectionTimeouts() {
+    void warnsOnceAfterTwoElectionTimeoutsWithoutALeader() {
         receiveFromSurvivor(new RequestVote(5, THREE, ONE, new LogPosition(9, 4)));
         try (CapturedLog log = new CapturedLog()) {
-            refuseAVoteAfter(Duration.ofSeconds(10));
             refuseAVoteAfter(Duration.ofMillis(1999));
             List<String> early = log.containing("has the group's data");
 

@@ -8,6 +8,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.balsa.raft.Command;
 import io.balsa.raft.RaftConfig;
+import io.balsa.raft.SupportedLevels;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
@@ -81,7 +82,8 @@ class BootstrapTest {
                 new EventEmitter(NodeId.of(1)),
                 NodeParts.Options.DEFAULT);
 
-        Bootstrap.withConfiguredAddresses(storage.open(new NodeIdentity(CLUSTER, parts.self(), 7), founding), parts);
+        Bootstrap.of(
+                storage.open(new NodeIdentity(CLUSTER, parts.self(), 7), founding), parts, SupportedLevels.DEFAULT);
 
         List<String> said = lines.list.stream()
                 .map(ILoggingEvent::getFormattedMessage)

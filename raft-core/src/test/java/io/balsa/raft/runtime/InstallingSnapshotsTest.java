@@ -162,7 +162,7 @@ class InstallingSnapshotsTest {
         node.receive(new Heartbeat(3, TWO, ONE, 0, 1)); // the leader lives
         install();
 
-        assertThat(node.node.health().problems()).isEmpty();
+        assertOnlyLacksStoreIds();
     }
 
     @Test
@@ -328,7 +328,7 @@ class InstallingSnapshotsTest {
 
         assertThat(during.ready()).isFalse();
         assertThat(during.has(RaftHealth.Kind.BEHIND)).isTrue();
-        assertThat(node.node.health().problems()).isEmpty();
+        assertOnlyLacksStoreIds();
     }
 
     @Test
@@ -528,5 +528,12 @@ class InstallingSnapshotsTest {
                 .containsExactly(false, false, false, true);
         assertThat(seen).allMatch(health -> !health.ready() && health.has(RaftHealth.Kind.BEHIND));
         assertThat(node.node.health().ready()).isTrue();
+    }
+
+    /** The scripted leader's membership names no store. */
+    private void assertOnlyLacksStoreIds() {
+        assertThat(node.node.health().problems())
+                .extracting(RaftHealth.Problem::kind)
+                .containsExactly(RaftHealth.Kind.BOOTSTRAP_INCOMPLETE);
     }
 }

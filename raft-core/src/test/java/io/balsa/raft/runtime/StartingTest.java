@@ -16,17 +16,21 @@ import io.balsa.raft.RaftNode;
 import io.balsa.raft.SupportedLevels;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
+import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.event.EventEmitter;
 import io.balsa.raft.runtime.agent.AgentScheduler;
 import io.balsa.raft.runtime.agent.NodeParts;
 import io.balsa.raft.runtime.agent.Probe;
 import io.balsa.raft.runtime.agent.Seams;
 import io.balsa.raft.runtime.agent.ThreadScheduler;
+import io.balsa.raft.storage.HardState;
 import io.balsa.raft.storage.StorageException;
 import io.balsa.raft.transport.TransportException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -162,11 +166,13 @@ class StartingTest {
     }
 
     @Test
-    @DisplayName("with a store of other members names both, and gives the store back")
+    @DisplayName("with a store that has a term and other members names both, and gives the store back")
     void otherMembers() {
         try (LocalCluster cluster = new LocalCluster(2)) {
-            cluster.start(1);
-            cluster.stop(1);
+            cluster.storage(1).open(new NodeIdentity("test", NodeId.of(1), 7), SteppedNode.voters(1, 2));
+            cluster.storage(1).writeHardState(new HardState(1, Optional.empty()));
+            cluster.storage(1).sync();
+            cluster.storage(1).close();
             RaftNode other =
                     cluster.builder(1, Command::data).member(3, "local:3").build();
 

@@ -44,6 +44,7 @@ public record NodeParts(
      * @param rebuildState whether to discard the state machine's stored data at startup
      * @param sessionLimits equal on all members; only simulations and tests change them
      * @param selfManaged present if the node manages its membership
+     * @param explicitBootstrap whether an empty node waits for an operator to start the cluster
      */
     public record Options(
             boolean counts,
@@ -51,7 +52,8 @@ public record NodeParts(
             List<CommandValidator> validators,
             boolean rebuildState,
             SessionLimits sessionLimits,
-            Optional<SelfManaged> selfManaged) {
+            Optional<SelfManaged> selfManaged,
+            boolean explicitBootstrap) {
 
         public static final Options DEFAULT = new Options(true, Map.of(), List.of(), false);
 
@@ -69,7 +71,7 @@ public record NodeParts(
                 List<CommandValidator> validators,
                 boolean rebuildState,
                 SessionLimits sessionLimits) {
-            this(counts, addressOverrides, validators, rebuildState, sessionLimits, Optional.empty());
+            this(counts, addressOverrides, validators, rebuildState, sessionLimits, Optional.empty(), false);
         }
 
         public Options selfManaged(String ownAddress, MembershipPolicy policy) {
@@ -79,7 +81,13 @@ public record NodeParts(
                     validators,
                     rebuildState,
                     sessionLimits,
-                    Optional.of(new SelfManaged(ownAddress, policy)));
+                    Optional.of(new SelfManaged(ownAddress, policy)),
+                    explicitBootstrap);
+        }
+
+        public Options withExplicitBootstrap(boolean explicit) {
+            return new Options(
+                    counts, addressOverrides, validators, rebuildState, sessionLimits, selfManaged, explicit);
         }
     }
 

@@ -2,6 +2,7 @@ package io.balsa.raft.runtime.apply;
 
 import io.balsa.raft.DurableStateMachine;
 import io.balsa.raft.SupportedLevels;
+import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.runtime.agent.NodeLog;
 import io.balsa.raft.runtime.agent.NodeParts;
@@ -60,7 +61,7 @@ public final class Database {
      *
      * @throws StorageException if the database is refused; it is unchanged
      */
-    public StoredState open(SupportedLevels levels) {
+    public StoredState open(Membership initial, SupportedLevels levels) {
         saved = readRecords();
         savedAsQuarantined =
                 saved.flatMap(state -> state.replica().divergence()).isPresent();
@@ -71,7 +72,7 @@ public final class Database {
         } else if (!rebuilds && saved.isPresent()) {
             parts.storage().deferSnapshotVerification(saved.get().last().index());
         }
-        StoredState stored = parts.storage().open(owner, parts.founding());
+        StoredState stored = parts.storage().open(owner, initial);
         owner = stored.identity();
         snapshot = stored.snapshot();
         phase = rebuilds || saved.isEmpty() ? Phase.REBUILD : check(saved.get(), stored, levels);

@@ -12,6 +12,7 @@ import io.balsa.raft.RaftException;
 import io.balsa.raft.SupportedLevels;
 import io.balsa.raft.cluster.ChangeRefusal;
 import io.balsa.raft.cluster.RaftRole;
+import io.balsa.raft.core.Input;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.message.LevelProbe;
 import io.balsa.raft.message.Message;
@@ -21,6 +22,7 @@ import io.balsa.raft.runtime.apply.ApplyAgent;
 import io.balsa.raft.runtime.history.GroupLog;
 import io.balsa.raft.runtime.history.HistoryGate;
 import io.balsa.raft.runtime.history.LevelSurvey;
+import io.balsa.raft.runtime.history.RequestedBootstrap;
 import io.balsa.raft.runtime.history.Stamp;
 import io.balsa.raft.runtime.request.Completer;
 import io.balsa.raft.runtime.request.Proposal;
@@ -34,7 +36,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Appends the entries that change the {@link GroupState}: it serves {@code FeatureAdmin} requests, pauses the membership policy and raises the library level of a new cluster. An activation surveys the members, appends the
+ * Appends the entries that change the {@link GroupState}: it serves {@code FeatureAdmin} requests, starts an operator's bootstrap, pauses the membership policy and raises the library level of a new cluster. An activation surveys the members, appends the
  * new state, and appends it again once it is committed. Runs on the consensus thread; any thread may submit requests or stop it.
  */
 public final class FeatureCoordinator {
@@ -49,6 +51,14 @@ public final class FeatureCoordinator {
     }
 
     private static final class StatusRequest extends Request<FeatureStatus> {}
+
+    private static final class BootstrapRequest extends Request<String> {
+        private final RequestedBootstrap progress;
+
+        BootstrapRequest(RequestedBootstrap progress) {
+            this.progress = progress;
+        }
+    }
 
     private static final class Pause extends Request<Levels> {
         private final boolean paused;
@@ -82,6 +92,7 @@ public final class FeatureCoordinator {
     private final long timeoutNanos;
     private final ConcurrentLinkedQueue<Request<?>> requests = new ConcurrentLinkedQueue<>();
     private @Nullable LevelSurvey automatic;
+    private Optional<Input> election = Optional.empty(); // of an operator's bootstrap, until the core takes it
     private long bootstrapTerm; // in which this node appended the first entry; 0 once it has surveyed the members
     private long surveyedTerm; // in which the first round of the automatic survey has ended
     private boolean holdsForLevel;
@@ -119,6 +130,11 @@ public final class FeatureCoordinator {
     /** Completes with the active levels once the pause or resumption is applied. */
     public CompletableFuture<Levels> pausePolicy(boolean paused) {
         return submit(new Pause(paused));
+    }
+
+    /** Completes with the history id. {@code despite} is the id of a history that the operator has given up, or 0. */
+    public CompletableFuture<String> bootstrap(long despite) {
+        return submit(new BootstrapRequest(new RequestedBootstrap(core, gate.bootstrap(), despite)));
     }
 
     private synchronized boolean offer(Request<?> request) {
@@ -216,6 +232,8 @@ public final class FeatureCoordinator {
                 entry = advance(activation, survey);
             } else if (request instanceof Pause pause) {
                 entry = advance(pause, survey);
+            } else if (request instanceof BootstrapRequest bootstrap) {
+                advance(bootstrap, survey);
             } else if (request instanceof StatusRequest status && (survey.isComplete() || survey.isExpired())) {
                 complete(status, survey.status(log.committed()));
             }
@@ -258,6 +276,29 @@ public final class FeatureCoordinator {
             return begin(request, survey);
         }
         return Optional.empty();
+    }
+
+    private void advance(BootstrapRequest request, LevelSurvey survey) {
+        if (log.isEstablished()) {
+            complete(request, log.committed().history().toString());
+            return;
+        }
+        Optional<RaftException> failure = request.progress.refusal();
+        if (failure.isEmpty() && survey.isExpired()) {
+            failure = request.progress.afterSurvey(survey);
+            request.survey = null;
+            hasWork = true;
+        } else if (failure.isEmpty() && election.isEmpty()) {
+            election = request.progress.start(survey);
+        }
+        failure.ifPresent(reason -> fail(request, reason));
+    }
+
+    /** The input that starts an operator's bootstrap, if {@link #poll} has just found that it is due. */
+    Optional<Input> takeElection() {
+        Optional<Input> due = election;
+        election = Optional.empty();
+        return due;
     }
 
     /** The survey only limits the wait, during which a new cluster may still raise its level. */
@@ -401,6 +442,10 @@ public final class FeatureCoordinator {
     void stop() {
         stopped = true;
         for (Request<?> request : requests) {
+            if (request instanceof BootstrapRequest) {
+                fail(request, new OutcomeUnknownException("the node stopped during the bootstrap; repeat it"));
+                continue;
+            }
             fail(
                     request,
                     request instanceof Activation activation && activation.appendedInTerm != 0

@@ -19,8 +19,10 @@ import io.balsa.raft.runtime.membership.BootstrapSurvey;
 import io.balsa.raft.runtime.membership.JoinMessage;
 import io.balsa.raft.runtime.membership.Joiner;
 import io.balsa.raft.runtime.membership.RivalWatch;
+import io.balsa.raft.runtime.state.History;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -105,7 +107,8 @@ public final class SelfManagement implements Supervisor {
 
     @Override
     public boolean admits(Stamp peer, Message message, long nowNanos) {
-        return survey.admits(peer, message, nowNanos);
+        return survey.admits(peer, message, nowNanos)
+                || (survey.isActive() && gate.bootstrap().isRequested(message));
     }
 
     @Override
@@ -176,6 +179,7 @@ public final class SelfManagement implements Supervisor {
     private void handle(NodeId from, JoinMessage message, long nowNanos) {
         if (message instanceof JoinMessage.Answer answer && answer.incarnation() == incarnation) {
             survey.onAnswer(from, answer);
+            gate.bootstrap().onCommittedHistory(from, answer.historyId());
             joiner.onAnswer(answer);
             if (core.role() == RaftRole.LEADER) {
                 rivals.onAnswerToLeader(from, answer, nowNanos);
@@ -184,6 +188,7 @@ public final class SelfManagement implements Supervisor {
             boolean direct = greeting.sender().id().equals(from);
             if (direct) {
                 survey.observe(from, greeting.stamp(), greeting.commitIndex());
+                gate.bootstrap().observe(from, greeting.stamp());
                 rivals.onGreeting(greeting, nowNanos);
                 answer(greeting);
             }
@@ -205,7 +210,10 @@ public final class SelfManagement implements Supervisor {
         long historyId = log.isEstablished() ? log.committed().history().id() : 0;
         String refusal = greeting.joins() && hasData && core.leader().isPresent()
                 ? admission.refusal(greeting).orElse("")
-                : survey.objection(greeting).filter(any -> !hasData).orElse("");
+                : evidence()
+                        .or(() -> survey.objection(greeting))
+                        .filter(any -> !hasData)
+                        .orElse("");
         boolean confirms = core.role() == RaftRole.LEADER
                 && core.membershipIndex() <= core.commitIndex() // otherwise the next leader may overwrite it
                 && core.membership().contains(greeting.sender().id());
@@ -221,13 +229,24 @@ public final class SelfManagement implements Supervisor {
                         survey.last()));
     }
 
+    /** Earlier releases do not read the evidence in a stamp, but obey a refusal. */
+    private Optional<String> evidence() {
+        long heardOf = gate.bootstrap().heardOf();
+        return heardOf == 0
+                ? Optional.empty()
+                : Optional.of(
+                        "node " + self.id().value() + " has heard of a cluster with history " + History.of(heardOf));
+    }
+
     private void send(NodeId peer, JoinMessage message) {
         parts.transport().send(peer, message.toFrame(self.id(), peer));
     }
 
     private void publishProblems(long nowNanos) {
         List<Problem> found = new ArrayList<>();
-        survey.problem(nowNanos).filter(any -> !joiner.isRefused(nowNanos)).ifPresent(found::add);
+        survey.problem(nowNanos)
+                .filter(any -> !joiner.isRefused(nowNanos) && !gate.bootstrap().holdsBack())
+                .ifPresent(found::add);
         joiner.problem(removal.isObsolete(), nowNanos).ifPresent(found::add);
         rivals.problem(nowNanos).ifPresent(found::add);
         if (log.isPolicyPaused()) {

@@ -129,9 +129,9 @@ public final class Upkeep {
         for (int i = 0; i < arrived.size(); i++) {
             stepFrame(arrived.get(i).message(), arrived.get(i).frame(), nowNanos);
         }
-        List<Message> votes = gate().bootstrap().takeVotes();
-        for (int i = 0; i < votes.size(); i++) {
-            step(new Input.Received(votes.get(i)));
+        List<Input> election = gate().bootstrap().takeInputs();
+        for (int i = 0; i < election.size(); i++) {
+            step(election.get(i));
         }
         return batch.size();
     }
@@ -155,7 +155,7 @@ public final class Upkeep {
         } else if (supervisor.admits(stamp, message, nowNanos)
                 && gate().bootstrap().admits(message)) {
             catchUp.onMessage(message);
-            step(new Input.Received(message, stamp.readiness()));
+            step(new Input.Received(gate().discounted(stamp, message), stamp.readiness()));
         }
     }
 
@@ -218,7 +218,7 @@ public final class Upkeep {
 
     /** Ends the cycle. The core must have no Ready pending. */
     int poll(long nowNanos) {
-        int work = stepFeatures(nowNanos) + stepTime() + sendForwardedReplies();
+        int work = stepFeatures(nowNanos) + stepBootstrap(nowNanos) + stepTime() + sendForwardedReplies();
         router.poll(nowNanos);
         removal.poll();
         supervisor.poll(nowNanos);
@@ -250,6 +250,14 @@ public final class Upkeep {
             features.onRefused(nowNanos);
         }
         return dispatchReady();
+    }
+
+    private int stepBootstrap(long nowNanos) {
+        Optional<Input> election = features.takeElection();
+        election.ifPresent(this::step);
+        int work = election.isPresent() ? dispatchReady() : 0;
+        gate().pollBootstrap(this::step, nowNanos);
+        return work;
     }
 
     private int stepTime() {

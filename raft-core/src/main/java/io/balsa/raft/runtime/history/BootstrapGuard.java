@@ -1,8 +1,10 @@
 package io.balsa.raft.runtime.history;
 
-import io.balsa.raft.RaftHealth;
 import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.cluster.RaftRole;
+import io.balsa.raft.core.Input;
 import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.message.LevelProbe;
 import io.balsa.raft.message.Message;
 import io.balsa.raft.message.PreVote;
 import io.balsa.raft.message.PreVoteReply;
@@ -10,78 +12,146 @@ import io.balsa.raft.message.RemovalInquiry;
 import io.balsa.raft.message.RequestVote;
 import io.balsa.raft.message.RequestVoteReply;
 import io.balsa.raft.runtime.agent.Clock;
-import io.balsa.raft.runtime.agent.NodeLog;
+import io.balsa.raft.runtime.state.History;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps nodes that lost their disks from electing one another while a member still has the group's data (ADR 105). It only delays
- * and drops messages, and only while this node's log is empty. Runs on the consensus thread; any thread may call {@link #problem}.
+ * Decides whether an initial voter with an empty log takes part in a first election, and collects the stores that its first entry
+ * will name (ADR 25). It drops the messages of a bootstrap if the node has {@link Evidence} of an existing cluster, or waits for an
+ * operator. As a candidate, it holds the votes back until the other voters have been heard. Runs on the consensus thread.
  */
 public final class BootstrapGuard {
 
-    /** How many election timeouts the first election waits for a voter that neither replies nor is reported unreachable. */
+    /** How many election timeouts an automatic bootstrap waits for a voter that neither replies nor is reported unreachable. */
     private static final int PATIENCE_TIMEOUTS = 2;
+
+    /** The settings and stored state of a node's bootstrap. */
+    public record Setup(FirstEntries firstEntries, Evidence evidence, boolean explicit) {}
 
     private final RaftCore core;
     private final Clock clock;
+    private final FirstEntries firstEntries;
+    private final Evidence evidence;
+    private final boolean explicit;
     private final long patienceNanos;
-    private final Set<NodeId> accountedFor = new TreeSet<>();
-    private final Map<NodeId, Message> heldVotes = new TreeMap<>();
+    private final Map<NodeId, Long> stores = new TreeMap<>(); // of the other voters, as last heard
+    private final Set<NodeId> unreachable = new TreeSet<>();
+    private final Map<NodeId, RequestVoteReply> heldVotes = new TreeMap<>();
     private OptionalLong firstHeldNanos = OptionalLong.empty();
-    private long refusingSinceNanos;
-    private boolean warned;
-    private volatile @Nullable NodeId survivor; // a peer with committed entries, which this node lacks
-    private volatile boolean refusing;
+    private long requestedTerm; // of this node's election for an operator's bootstrap; 0 if there was none
+    private boolean requested; // this node has campaigned or voted in an operator's bootstrap
+    private volatile long lostHistory; // that bootstrap's operator has given it up
 
-    BootstrapGuard(RaftCore core, Clock clock, long timeoutNanos) {
+    BootstrapGuard(RaftCore core, Setup setup, Clock clock, long timeoutNanos) {
         this.core = core;
         this.clock = clock;
+        firstEntries = setup.firstEntries;
+        evidence = setup.evidence;
+        explicit = setup.explicit;
         patienceNanos = PATIENCE_TIMEOUTS * timeoutNanos;
     }
 
-    private boolean isActive() {
+    boolean isActive() {
         return core.lastIndex() == 0 && core.membership().isVoter(core.self());
     }
 
-    void observe(Stamp peer, Message message) {
-        if (!isActive() || !core.membership().contains(message.from())) {
+    Evidence evidence() {
+        return evidence;
+    }
+
+    /** The id of the existing history that this node has heard of, as long as it is empty; otherwise 0. */
+    public long heardOf() {
+        return isActive() ? evidence.historyId() : 0;
+    }
+
+    /** Whether this node is empty, and will not bootstrap without an operator. */
+    public boolean holdsBack() {
+        return isActive() && (explicit || evidence.exists());
+    }
+
+    /** Whether an operator has asked for the bootstrap that is under way, so that no other check applies. */
+    public boolean isRequested(Message message) {
+        return requested || isRequestedElection(message);
+    }
+
+    /** A transfer needs a leader, so with an empty log the flag means an operator's bootstrap. */
+    static boolean isRequestedElection(Message message) {
+        return message instanceof RequestVote request
+                && request.transfer()
+                && request.last().index() == 0;
+    }
+
+    /** Called by any thread. */
+    long lostHistory() {
+        return lostHistory;
+    }
+
+    /** Learns from a peer's stamp, whatever message carried it. */
+    public void observe(NodeId from, Stamp peer) {
+        if (!isActive()) {
             return;
         }
-        if (peer.established()) {
-            survivor = message.from();
-            heldVotes.clear();
-        } else {
-            accountedFor.add(message.from());
+        evidence.observe(from, peer);
+        if (!peer.isAbsent()) {
+            onStore(from, peer.storeId());
+        }
+    }
+
+    /** Learns that a peer holds this committed history; 0 stands for none. */
+    public void onCommittedHistory(NodeId from, long historyId) {
+        if (isActive()) {
+            evidence.onCommitted(from, History.of(historyId));
+        }
+    }
+
+    void observe(Stamp peer, Message message) {
+        if (!isActive()) {
+            return;
+        }
+        if (isRequestedElection(message)) {
+            evidence.dismiss(peer.heardOf());
+            requested |= !evidence.exists();
+        }
+        observe(message.from(), peer);
+        if (message instanceof RequestVoteReply vote) {
+            onStore(vote.from(), vote.storeId());
+        } else if (peer.isAbsent() && LevelProbe.matches(message)) {
+            onUnreachable(message.from()); // a release without stamps shows its store only with a vote
+        }
+    }
+
+    /** An operator's bootstrap keeps the stores of its survey, which no late message can have supplied. */
+    private void onStore(NodeId peer, long storeId) {
+        if (core.membership().isVoter(peer) && !isInRequestedElection()) {
+            stores.put(peer, storeId);
         }
     }
 
     void onUnreachable(NodeId peer) {
-        if (isActive() && core.membership().contains(peer)) {
-            accountedFor.add(peer);
+        if (isActive() && core.membership().isVoter(peer)) {
+            unreachable.add(peer);
         }
     }
 
-    /** Whether the core may see the message now. A vote that is held back comes from {@link #takeVotes} later. */
+    /** Whether the core may see the message now. A vote that is held back comes from {@link #takeInputs} later. */
     public boolean admits(Message message) {
         if (!isActive() || RemovalInquiry.matches(message)) {
             return true;
         }
-        NodeId known = survivor;
-        if (known != null && supportsEmptyLog(message)) {
-            refuse(known);
+        boolean allowed = !explicit || isRequestedElection(message) || isInRequestedElection();
+        if ((evidence.exists() || !allowed) && supportsEmptyLog(message)) {
             return false;
         }
         if (message instanceof RequestVoteReply vote
                 && vote.granted()
-                && core.membership().isVoter(vote.from())
-                && mustWait()) {
+                && vote.term() == core.currentTerm()
+                && core.membership().isVoter(vote.from())) {
             heldVotes.put(vote.from(), vote);
             return false;
         }
@@ -89,23 +159,26 @@ public final class BootstrapGuard {
     }
 
     /** With a committed entry on a majority, an empty log can win only by the votes of nodes that lost theirs. */
-    private static boolean supportsEmptyLog(Message message) {
+    static boolean supportsEmptyLog(Message message) {
         return (message instanceof RequestVoteReply vote && vote.granted())
                 || (message instanceof PreVoteReply preVote && preVote.granted())
                 || (message instanceof RequestVote request && request.last().index() == 0)
                 || (message instanceof PreVote question && question.last().index() == 0);
     }
 
-    private void refuse(NodeId known) {
-        if (!refusing) {
-            refusing = true;
-            refusingSinceNanos = clock.nanoTime();
-        }
-        // A node that starts late in a new group refuses a few votes too, before the leader reaches it.
-        if (!warned && clock.nanoTime() - refusingSinceNanos >= patienceNanos) {
-            warned = true;
-            NodeLog.LOG.warn("node={} term={} {}", core.self().value(), core.currentTerm(), describe(known));
-        }
+    /** Returns the input that starts an operator's bootstrap with these stores, all of which have just reported to be empty. */
+    Input request(Map<NodeId, Long> surveyed, long despite) {
+        evidence.dismiss(despite);
+        lostHistory = despite;
+        requested = true;
+        requestedTerm = core.currentTerm() + 1;
+        stores.clear();
+        stores.putAll(surveyed);
+        return new Input.FirstEntryChosen(firstEntries.naming(stores), /* campaign= */ true);
+    }
+
+    boolean isInRequestedElection() {
+        return core.currentTerm() == requestedTerm && core.role() == RaftRole.CANDIDATE;
     }
 
     /** The voters for whose reply a vote is held. */
@@ -115,8 +188,20 @@ public final class BootstrapGuard {
 
     private List<NodeId> unheard() {
         return core.membership().voters().stream()
-                .filter(id -> !id.equals(core.self()) && !accountedFor.contains(id))
+                .filter(id -> !id.equals(core.self()) && !isAccountedFor(id))
                 .toList();
+    }
+
+    /** An operator's bootstrap needs the vote of every surveyed store, which also shows that each has dismissed its evidence. */
+    private boolean isAccountedFor(NodeId voter) {
+        if (!isInRequestedElection()) {
+            return stores.containsKey(voter) || unreachable.contains(voter);
+        }
+        RequestVoteReply vote = heldVotes.get(voter);
+        if (vote != null && stores.getOrDefault(voter, 0L) == 0) {
+            stores.put(voter, vote.storeId()); // a release without stamps
+        }
+        return vote != null && vote.storeId() == stores.getOrDefault(voter, 0L);
     }
 
     /** The patience needs no timer: a candidate whose votes are held starts another election. */
@@ -127,31 +212,22 @@ public final class BootstrapGuard {
         if (firstHeldNanos.isEmpty()) {
             firstHeldNanos = OptionalLong.of(clock.nanoTime());
         }
-        return clock.nanoTime() - firstHeldNanos.getAsLong() < patienceNanos;
+        return isInRequestedElection() || clock.nanoTime() - firstHeldNanos.getAsLong() < patienceNanos;
     }
 
-    /** The held votes, once no voter is awaited any more. */
-    public List<Message> takeVotes() {
-        if (refusing && !isActive()) {
-            refusing = false;
-        }
-        if (heldVotes.isEmpty() || (isActive() && mustWait())) {
+    /** The first entry and the held votes, once no voter is awaited any more. */
+    public List<Input> takeInputs() {
+        if (heldVotes.isEmpty()) {
             return List.of();
         }
-        List<Message> votes = List.copyOf(heldVotes.values());
+        heldVotes.values().removeIf(vote -> vote.term() != core.currentTerm() || !isActive() || evidence.exists());
+        if (heldVotes.isEmpty() || mustWait()) {
+            return List.of();
+        }
+        List<Input> inputs = new ArrayList<>();
+        inputs.add(new Input.FirstEntryChosen(firstEntries.naming(stores), /* campaign= */ false));
+        heldVotes.values().forEach(vote -> inputs.add(new Input.Received(vote)));
         heldVotes.clear();
-        return votes;
-    }
-
-    /** Present from the first refusal until a leader has sent entries. */
-    Optional<RaftHealth.Problem> problem() {
-        return Optional.ofNullable(refusing ? survivor : null)
-                .map(known -> new RaftHealth.Problem(RaftHealth.Kind.CANNOT_VOTE, describe(known)));
-    }
-
-    private static String describe(NodeId known) {
-        return "this server is empty, but node " + known.value() + " has the group's data, so it does not bootstrap"
-                + " again; start the other voters, or follow 'Quorum loss' in the operations guide if a majority lost"
-                + " their disks";
+        return inputs;
     }
 }

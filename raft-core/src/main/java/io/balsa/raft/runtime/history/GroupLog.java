@@ -1,5 +1,6 @@
 package io.balsa.raft.runtime.history;
 
+import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.core.Ready;
 import io.balsa.raft.runtime.snapshot.SnapshotContent;
@@ -16,12 +17,14 @@ import io.balsa.raft.storage.Storage;
 import io.balsa.raft.storage.StorageException;
 import io.balsa.raft.storage.StoredState;
 import java.io.IOException;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 
@@ -39,6 +42,7 @@ public final class GroupLog {
     private final NavigableMap<Long, GroupState> receivedSnapshots = new ConcurrentSkipListMap<>();
     private GroupState committed = GroupState.BASELINE;
     private long committedIndex;
+    private SortedMap<NodeId, Long> initialStores = Collections.emptySortedMap();
     private long holdingTerm; // its leader appends no command before the first entry is committed
 
     /** Recovers the state from a resuming database, or else the newest snapshot, and the entries after it. */
@@ -57,6 +61,7 @@ public final class GroupLog {
             committed = read(stored.snapshot().get());
             committedIndex = last.index();
         }
+        initialStores = initialStoresOf(committed);
         while (last.index() < stored.last().index()) {
             List<EntryRun> runs = storage.read(last.index() + 1, stored.last().index(), SCAN_BYTES);
             if (runs.isEmpty()) {
@@ -77,6 +82,15 @@ public final class GroupLog {
     /** The state at the end of the log. */
     public GroupState latest() {
         return pending.isEmpty() ? committed : pending.lastEntry().getValue();
+    }
+
+    /** The stores that the first entry names. A snapshot has them only until the first membership entry, which repeats them. */
+    public SortedMap<NodeId, Long> initialStores() {
+        return initialStores;
+    }
+
+    private static SortedMap<NodeId, Long> initialStoresOf(GroupState state) {
+        return state.history().upgraded() ? Collections.emptySortedMap() : state.enrolled();
     }
 
     /** The committed library level, given a commit index that no Ready has reported yet. */
@@ -120,6 +134,7 @@ public final class GroupLog {
             pending.clear();
             committed = Objects.requireNonNull(receivedSnapshots.get(snapshot.index()), "installed but not received");
             committedIndex = snapshot.index();
+            initialStores = initialStoresOf(committed);
         });
         for (int i = 0; i < ready.entries().size(); i++) {
             EntryRun run = ready.entries().get(i);
@@ -140,6 +155,9 @@ public final class GroupLog {
             if (index > committedIndex) {
                 append(run, index, index == run.firstIndex() ? previousTerm : run.term());
             }
+        }
+        if (run.firstIndex() == 1) {
+            initialStores = initialStoresOf(pending.getOrDefault(1L, committed));
         }
         if (run.kind() == EntryKind.NO_OP && run.payload(run.firstIndex()).hasRemaining()) {
             holdingTerm = run.term();

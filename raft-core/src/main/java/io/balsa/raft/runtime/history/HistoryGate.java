@@ -6,10 +6,12 @@ import io.balsa.raft.SupportedLevels;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.RaftRole;
+import io.balsa.raft.core.Input;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.core.Readiness;
 import io.balsa.raft.core.Ready;
 import io.balsa.raft.message.AppendEntriesAccepted;
+import io.balsa.raft.message.HeartbeatReply;
 import io.balsa.raft.message.LevelProbe;
 import io.balsa.raft.message.Message;
 import io.balsa.raft.message.MessageCodec;
@@ -32,6 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -96,6 +99,7 @@ public final class HistoryGate {
     private final GroupLog log;
     private final HistoryRules rules;
     private final BootstrapGuard bootstrap;
+    private final BootstrapHealth bootstrapHealth;
     private final Transport transport;
     private final SupportedLevels supported;
     private final Clock clock;
@@ -112,23 +116,44 @@ public final class HistoryGate {
     private long nextRoundNanos;
 
     public HistoryGate(
-            RaftCore core, GroupLog log, NodeParts parts, SupportedLevels supported, long storeId, Clock clock) {
+            RaftCore core,
+            GroupLog log,
+            NodeParts parts,
+            SupportedLevels supported,
+            BootstrapGuard.Setup setup,
+            Clock clock) {
         this.core = core;
         this.log = log;
-        this.storeId = storeId;
+        storeId = setup.firstEntries().self().storeId();
         this.clock = clock;
         rules = new HistoryRules(core, log, storeId);
         transport = parts.transport();
         this.supported = supported;
         timeoutNanos = parts.config().electionTimeout().toNanos();
-        bootstrap = new BootstrapGuard(core, clock, timeoutNanos);
+        bootstrap = new BootstrapGuard(core, setup, clock, timeoutNanos);
+        bootstrapHealth = new BootstrapHealth(core, bootstrap, timeoutNanos);
         nextRoundNanos = clock.nanoTime();
+        bootstrapHealth.update(nextRoundNanos);
         view = currentView();
         historyId = view.historyId();
     }
 
     public BootstrapGuard bootstrap() {
         return bootstrap;
+    }
+
+    /**
+     * Ends a full cycle: tells the core of the stores that a new first entry names, stores new evidence and updates the health. A node
+     * with a leader is about to get entries, so it does not store evidence.
+     */
+    public void pollBootstrap(Consumer<Input> step, long nowNanos) {
+        if (core.membershipIndex() == 0 && !core.initialStores().equals(log.initialStores())) {
+            step.accept(new Input.InitialStores(log.initialStores()));
+        }
+        if (bootstrap.isActive() && core.leader().isEmpty()) {
+            bootstrap.evidence().save();
+        }
+        bootstrapHealth.update(nowNanos);
     }
 
     /** Sets the source of the readiness that stamps report. It is asked in each {@link #onReady}. */
@@ -159,6 +184,12 @@ public final class HistoryGate {
     /** The stamp to put ahead of a message; empty if the peer may be unable to decode it. The caller must not change it. */
     public byte[] stampFor(Message message) {
         View now = view;
+        if (BootstrapGuard.isRequestedElection(message) && bootstrap.lostHistory() != 0) {
+            return stamp(now, message.to())
+                    .withHeardOf(bootstrap.lostHistory())
+                    .encode()
+                    .array();
+        }
         byte[] stamp = sharedStamp(now, message.to());
         return isVote(message) && stamp.length > 0
                 ? stamp(now, message.to()).forVote(lastWhenAsked).encode().array()
@@ -196,12 +227,15 @@ public final class HistoryGate {
         return stamp;
     }
 
+    /** The stamp of a probe's reply or a greeting, which also passes on this node's evidence of an existing cluster. */
     public Stamp stamp(NodeId peer) {
-        return stamp(view, peer);
+        return stamp(view, peer).withHeardOf(bootstrap.heardOf());
     }
 
     private Stamp stamp(View now, NodeId peer) {
-        long enrolled = now.latest.enrolled().getOrDefault(peer, 0L);
+        // Below level 2 the map holds only the initial stores, which must not make an earlier release trust another
+        // history.
+        long enrolled = now.latest.isStrict() ? now.latest.enrolled().getOrDefault(peer, 0L) : 0;
         return new Stamp(
                 now.latest.history(), now.established, now.committed, supported, storeId, enrolled, now.readiness);
     }
@@ -247,6 +281,12 @@ public final class HistoryGate {
         Link link = link(message.from());
         learn(link, peer, message);
         bootstrap.observe(peer, message);
+        if (bootstrap.heardOf() != 0 && !bootstrap.evidence().permits(peer.history())) {
+            return refuseOtherHistory(link, peer, message);
+        }
+        if (bootstrap.heardOf() != 0 && BootstrapGuard.supportsEmptyLog(message) && !LevelProbe.matches(message)) {
+            sendNotice(link, LevelProbe.reply(core.self(), message.from(), LevelProbe.NO_SURVEY));
+        }
         HistoryRules.Verdict verdict = rules.judge(peer, message);
         boolean refusedByPeer = message instanceof PreVoteReply reply
                 && LevelProbe.matches(reply)
@@ -267,11 +307,35 @@ public final class HistoryGate {
             return message instanceof PreVote;
         }
         if (message instanceof AppendEntriesAccepted) {
+            if (rules.hasRivalFirstEntry(peer)) {
+                return false;
+            }
             link.finding = null;
         }
         return HistoryRules.isFromLeader(message)
                 ? follows(link, peer, message.from())
                 : admitsToElection(peer, message);
+    }
+
+    /** The admitted message as the core should see it. A peer with a rival first entry shows that it is alive, but confirms no round. */
+    public Message discounted(Stamp peer, Message message) {
+        return message instanceof HeartbeatReply reply && rules.hasRivalFirstEntry(peer)
+                ? new HeartbeatReply(reply.term(), reply.from(), reply.to(), 0, reply.storeId(), 0)
+                : message;
+    }
+
+    /** An empty node copies no history but the one that it has heard of. An uncommitted id may just have lost to that one. */
+    private boolean refuseOtherHistory(Link link, Stamp peer, Message message) {
+        if (peer.established()) {
+            report(
+                    link,
+                    RaftHealth.Kind.FOREIGN_HISTORY,
+                    "node " + message.from().value() + " has history " + peer.history()
+                            + ", but this server is empty and "
+                            + bootstrap.evidence().describe() + ": there are two clusters of this name. Stop the one"
+                            + " that does not belong. If that is the latter, empty this server's directory again");
+        }
+        return false;
     }
 
     /** A voter supports no log that is behind its own, so such a vote was meant for a store that this node has lost (ADR 25). */
@@ -364,7 +428,10 @@ public final class HistoryGate {
     }
 
     private void sendStamped(Message message) {
-        send(message.to(), MessageCodec.encode(encodedStamp(view, message.to()), message));
+        byte[] stamp = bootstrap.heardOf() == 0
+                ? encodedStamp(view, message.to())
+                : stamp(message.to()).encode().array();
+        send(message.to(), MessageCodec.encode(stamp, message));
     }
 
     private void send(NodeId peer, List<ByteBuffer> parts) {
@@ -420,7 +487,8 @@ public final class HistoryGate {
 
     public List<RaftHealth.Problem> problems() {
         return Stream.concat(
-                        bootstrap.problem().stream(), links.values().stream().flatMap(link -> recent(link).stream()))
+                        bootstrapHealth.problem().stream(),
+                        links.values().stream().flatMap(link -> recent(link).stream()))
                 .toList();
     }
 }

@@ -43,7 +43,11 @@ final class HistoryRules {
     Verdict judge(Stamp peer, Message message) {
         History own = log.latest().history();
         History other = peer.history();
-        if (log.isBootstrapping() && other.exists() && own.id() != other.id() && collides(message)) {
+        boolean isRival = log.isBootstrapping()
+                && other.exists()
+                && own.id() != other.id()
+                && other.forkFrom(own).isEmpty();
+        if (isRival && collides(message)) {
             return Verdict.FOREIGN;
         }
         if (core.role() == RaftRole.LEADER) {
@@ -56,7 +60,9 @@ final class HistoryRules {
             return Verdict.TRUSTED;
         }
         boolean strict = log.committed().isStrict();
-        if (!strict && (!other.exists() || peer.enrolledStore() == storeId)) {
+        boolean enrolled =
+                peer.enrolledStore() == storeId && !log.committed().history().exists();
+        if (!strict && (!other.exists() || enrolled)) {
             return Verdict.TRUSTED;
         }
         if (log.isEstablished()) {
@@ -66,6 +72,21 @@ final class HistoryRules {
             return Verdict.TRUSTED; // its choice of an id may lose to a rival's
         }
         return peer.isStrict() && !mayPrecede(other) ? Verdict.FOREIGN : Verdict.TRUSTED;
+    }
+
+    /**
+     * Whether the peer's log began with another first entry than this one's. Two first leaders can share a term, if one has lost its
+     * disk and the other has got its votes. Such a peer may be replying to the other leader.
+     */
+    boolean hasRivalFirstEntry(Stamp peer) {
+        History own = log.latest().history();
+        return isOriginal(own)
+                && isOriginal(peer.history())
+                && own.id() != peer.history().id();
+    }
+
+    private static boolean isOriginal(History history) {
+        return history.exists() && !history.upgraded() && history.forks().isEmpty();
     }
 
     /** Binds the node to this leader's history until its own log names it, so that it cannot copy from two at once. */
@@ -84,7 +105,9 @@ final class HistoryRules {
     private Verdict judgeAgainst(History own, Stamp peer) {
         boolean mayCatchUp = !peer.established()
                 || own.forkFrom(peer.history()).isPresent()
-                || (!peer.isStrict() && log.latest().enrolled().containsValue(peer.storeId()));
+                || (!peer.isStrict()
+                        && log.latest().isStrict()
+                        && log.latest().enrolled().containsValue(peer.storeId()));
         return mayCatchUp ? Verdict.BEHIND : Verdict.FOREIGN;
     }
 

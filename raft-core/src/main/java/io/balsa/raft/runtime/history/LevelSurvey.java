@@ -71,7 +71,12 @@ public final class LevelSurvey {
         return replies.keySet().containsAll(core.membership().members().keySet());
     }
 
-    private SortedSet<NodeId> silent() {
+    /** The stamps of the members that have replied, this node included. */
+    SortedMap<NodeId, Stamp> replies() {
+        return replies;
+    }
+
+    SortedSet<NodeId> silent() {
         SortedSet<NodeId> silent = new TreeSet<>(core.membership().members().keySet());
         silent.removeAll(replies.keySet());
         return silent;
@@ -88,7 +93,9 @@ public final class LevelSurvey {
 
     /** The state that activating these levels leads to. A cluster without a history id gets one. */
     public GroupState activation(GroupState current, Levels levels) {
-        if (current.isStrict()) {
+        // Until a membership entry repeats the initial stores, a snapshot can get them only from the state.
+        if (current.isStrict()
+                || (core.membershipIndex() == 0 && !current.enrolled().isEmpty())) {
             return new GroupState(levels, current.history(), false, current.enrolled())
                     .withPolicyPaused(current.policyPaused());
         }

@@ -22,6 +22,8 @@ import java.util.List;
  * @param enrolledStore the receiver's store according to {@link GroupState#enrolled}; 0 if it is not listed
  * @param readiness whether the sender could lead; left out if it is ready and nothing follows
  * @param voterLast with a vote, the end of the sender's log; otherwise zero, and left out
+ * @param heardOf the id of a committed history that the empty sender has heard of; otherwise 0, and left out. With the vote request
+ *     of an operator's bootstrap, it is the history that the operator has given up
  */
 public record Stamp(
         History history,
@@ -31,7 +33,8 @@ public record Stamp(
         long storeId,
         long enrolledStore,
         Readiness readiness,
-        LogPosition voterLast) {
+        LogPosition voterLast,
+        long heardOf) {
 
     /** The size of the fields from the levels to the enrolled store. */
     private static final int TAIL_BYTES = 5 * Integer.BYTES + 2 * Long.BYTES;
@@ -56,11 +59,16 @@ public record Stamp(
             long storeId,
             long enrolledStore,
             Readiness readiness) {
-        this(history, established, levels, supported, storeId, enrolledStore, readiness, LogPosition.ZERO);
+        this(history, established, levels, supported, storeId, enrolledStore, readiness, LogPosition.ZERO, 0);
     }
 
     Stamp forVote(LogPosition last) {
-        return new Stamp(history, established, levels, supported, storeId, enrolledStore, readiness, last);
+        return new Stamp(history, established, levels, supported, storeId, enrolledStore, readiness, last, heardOf);
+    }
+
+    Stamp withHeardOf(long historyId) {
+        return new Stamp(
+                history, established, levels, supported, storeId, enrolledStore, readiness, voterLast, historyId);
     }
 
     @SuppressWarnings("ReferenceEquality") // a real stamp may have the same fields
@@ -73,9 +81,10 @@ public record Stamp(
     }
 
     public ByteBuffer encode() {
-        boolean hasPosition = !voterLast.equals(LogPosition.ZERO);
+        boolean hasPosition = heardOf != 0 || !voterLast.equals(LogPosition.ZERO);
         boolean hasReadiness = hasPosition || readiness != Readiness.READY;
         int length = history.sizeBytes() + 1 + TAIL_BYTES + (hasReadiness ? 1 : 0) + (hasPosition ? POSITION_BYTES : 0);
+        length += heardOf == 0 ? 0 : Long.BYTES; // an empty sender has no forks, so there is space
         ByteBuffer out =
                 ByteBuffer.allocate(2 + length).put(MessageCodec.STAMPED).put((byte) length);
         history.writeTo(out);
@@ -87,6 +96,9 @@ public record Stamp(
         }
         if (hasPosition) {
             out.putLong(voterLast.index()).putInt((int) Math.min(voterLast.term(), Integer.MAX_VALUE));
+        }
+        if (heardOf != 0) {
+            out.putLong(heardOf);
         }
         return out.flip();
     }
@@ -103,15 +115,19 @@ public record Stamp(
         }
         ByteBuffer in = frame.slice(frame.position() + 2, size - 2);
         try {
-            return new Stamp(
+            Stamp stamp = new Stamp(
                     History.readFrom(in),
                     in.get() != 0,
                     new Levels(in.getInt(), in.getInt()),
                     new SupportedLevels(in.getInt(), in.getInt(), in.getInt()),
                     in.getLong(),
                     in.getLong(),
-                    readReadiness(in),
-                    in.remaining() < POSITION_BYTES ? LogPosition.ZERO : new LogPosition(in.getLong(), in.getInt()));
+                    readReadiness(in));
+            if (in.remaining() < POSITION_BYTES) {
+                return stamp;
+            }
+            Stamp longer = stamp.forVote(new LogPosition(in.getLong(), in.getInt()));
+            return in.remaining() < Long.BYTES ? longer : longer.withHeardOf(in.getLong());
         } catch (BufferUnderflowException | IllegalArgumentException e) {
             throw new MalformedMessageException("invalid history stamp of " + size + " bytes", e);
         }

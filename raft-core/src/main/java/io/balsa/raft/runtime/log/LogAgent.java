@@ -1,5 +1,6 @@
 package io.balsa.raft.runtime.log;
 
+import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.core.Input;
 import io.balsa.raft.core.Ready;
 import io.balsa.raft.core.SnapshotWork;
@@ -71,6 +72,7 @@ public final class LogAgent extends AbstractAgent {
     private final ByteBudget unsynced;
     private final DiskSpaceMonitor diskSpace;
     private final Inbox<Write> writes = new Inbox<>();
+    private final Inbox<Membership> initialMemberships = new Inbox<>();
     private List<Write> deferred = List.of(); // while the disk is full; bounded by the core
 
     private @Nullable List<Write> written; // by prepare, and not yet synced
@@ -110,6 +112,12 @@ public final class LogAgent extends AbstractAgent {
         wake();
     }
 
+    /** Stores another initial membership ahead of later writes, if the store is still empty and supports that. */
+    public void replaceInitialMembership(Membership initial) {
+        initialMemberships.put(initial);
+        wake();
+    }
+
     private static long bytesOf(List<EntryRun> runs) {
         long bytes = 0;
         for (int i = 0; i < runs.size(); i++) {
@@ -127,6 +135,10 @@ public final class LogAgent extends AbstractAgent {
     private List<Write> writeQueued() {
         List<Write> batch = writes.takeAll();
         taken = batch.size();
+        if (!initialMemberships.isEmpty()) {
+            initialMemberships.takeAll().forEach(storage::replaceInitialMembership);
+            taken++;
+        }
         if (!deferred.isEmpty()) {
             batch.forEach(this::defer);
             if (!diskSpace.isDue()) {
@@ -292,6 +304,6 @@ public final class LogAgent extends AbstractAgent {
 
     @Override
     public boolean hasWork() {
-        return !writes.isEmpty();
+        return !writes.isEmpty() || !initialMemberships.isEmpty();
     }
 }

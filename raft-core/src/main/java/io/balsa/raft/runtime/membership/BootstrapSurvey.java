@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * would not do, because two wiped disks are a majority of three. Voters and followers check as well as candidates: a candidate that was
  * paused may hold outdated answers, but it needs a wiped node, and that node has asked afresh.
  *
- * <p>The same goes for a node with only the first entries of a log, which may be a wiped node that has begun to catch up.
+ * <p>The same goes for a store of an earlier release with only the first entries of a log, which may be a wiped node that has begun to catch up.
  *
  * <p>Only drops messages. Runs on the consensus thread.
  */
@@ -106,10 +106,11 @@ public final class BootstrapSurvey {
                 && !isCommitted(log.latest().history());
     }
 
-    /** Whether this voter's log ends before the entry with the store ids, so that it would count the votes of wiped nodes. */
+    /** Whether this voter's log ends before the entry with the store ids, so that it would count the votes of wiped nodes. The core keeps a marked store safe without this. */
     public boolean lacksStoreIds() {
         Membership membership = core.membership();
-        return membership.storeOf(core.self()) == 0
+        return !core.isMarked()
+                && membership.storeOf(core.self()) == 0
                 && membership.isVoter(core.self())
                 && core.lastIndex() > 0
                 && membership.voters().equals(initial.voters())

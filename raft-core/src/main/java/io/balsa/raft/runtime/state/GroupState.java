@@ -11,7 +11,6 @@ import io.balsa.raft.storage.StoredState;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.Collections;
-import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -22,7 +21,8 @@ import java.util.TreeMap;
  *
  * @param confirmed false between an activation and the entry that repeats it after its commit. The repetition lets a node that
  *     restarts without a commit index know that the activation is final
- * @param enrolled the members' store ids when library level 2 was activated: those stores may hold data without a history id
+ * @param enrolled the members' store ids when library level 2 was activated: those stores may hold data without a history id.
+ *     In the first entry, and until the log has a membership entry, it holds the initial stores instead (ADR 25)
  * @param initial whether this is the activation, not yet confirmed, by which a cluster's first leader raised it to
  *     {@link #BOOTSTRAP_LEVEL} or above
  * @param policyPaused whether an operator has paused the membership policy; only from {@link #PAUSE_LEVEL}
@@ -59,22 +59,29 @@ public record GroupState(
     }
 
     /**
-     * The payload of this node's no-ops while nothing is committed; it takes effect only at index 1. Releases without feature
-     * levels ignore it, so it starts above the baseline only if no initial member can run such a release. Only a sole member
-     * knows that all members support its highest level.
+     * The state that this node's first entry would set; empty if the node supports no history ids. Releases without feature levels
+     * ignore that entry's payload, so it starts above the baseline only if no initial member can run such a release. Only a sole
+     * member knows that all members support its highest level.
      *
      * @param lowest the levels to start at or above, which the caller knows that all initial members support
      */
-    public static byte[] bootstrapPayload(StoredState stored, SupportedLevels supported, Levels lowest) {
+    public static Optional<GroupState> first(StoredState stored, SupportedLevels supported, Levels lowest) {
         if (supported.maxLibrary() < STRICT_LEVEL) {
-            return new byte[0];
+            return Optional.empty();
         }
         int application = Math.max(supported.minApplication(), lowest.application());
         int common = Math.max(lowest.library(), application > 1 ? STRICT_LEVEL : 1);
         int library = stored.initialMembership().members().size() == 1 ? supported.maxLibrary() : common;
         Levels levels = new Levels(library, application);
-        History history = new History(stored.identity().storeId() | 1, false, List.of());
-        return new GroupState(levels, history, true, Collections.emptySortedMap()).encode();
+        // A leader that crashes can lose a first entry that others have, but not its term, so its next entry gets
+        // another id.
+        History history =
+                History.of((stored.identity().storeId() + 2 * stored.hardState().currentTerm()) | 1);
+        return Optional.of(new GroupState(levels, history, true, Collections.emptySortedMap()));
+    }
+
+    public GroupState withEnrolled(SortedMap<NodeId, Long> stores) {
+        return new GroupState(levels, history, confirmed, stores, initial, policyPaused);
     }
 
     /** Whether the run holds only commands, with or without sessions, and so leaves the state as it is. */

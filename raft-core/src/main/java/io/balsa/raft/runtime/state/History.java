@@ -25,6 +25,11 @@ public record History(long id, boolean upgraded, List<Fork> forks) {
     /** A forced membership that branched off the history {@code parent} after the entry {@code shared}. */
     public record Fork(long parent, LogPosition shared) {}
 
+    /** A history of which only the id is known. */
+    public static History of(long id) {
+        return new History(id, false, List.of());
+    }
+
     public boolean exists() {
         return id != 0;
     }

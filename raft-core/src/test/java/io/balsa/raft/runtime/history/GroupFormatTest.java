@@ -117,8 +117,20 @@ final class GroupFormatTest {
         assertThat(read).isEqualTo(voteStamp(history, new LogPosition(99, Integer.MAX_VALUE)));
     }
 
+    @Test
+    void theStampOfAnEmptyNodeEndsWithTheHistoryThatItHasHeardOf() {
+        Stamp stamp = new Stamp(History.NONE, false, Levels.BASELINE, SupportedLevels.DEFAULT, 10, 11, Readiness.READY)
+                .withHeardOf(0x1122334455667788L);
+
+        assertThat(HexFormat.of().formatHex(stamp.encode().array()))
+                .startsWith("5344")
+                .endsWith("0b" + "00" + "0000000000000000" + "00000000" + "1122334455667788");
+        assertThat(Stamp.of(stamp.encode())).isEqualTo(stamp);
+    }
+
     private static Stamp voteStamp(History history, LogPosition last) {
-        return new Stamp(history, true, new Levels(2, 3), new SupportedLevels(2, 1, 4), 10, 11, Readiness.READY, last);
+        return new Stamp(
+                history, true, new Levels(2, 3), new SupportedLevels(2, 1, 4), 10, 11, Readiness.READY, last, 0);
     }
 
     @Test

@@ -16,6 +16,7 @@ import io.balsa.raft.testkit.plan.Trait;
 import io.balsa.raft.testkit.scenario.DatabaseScenario;
 import io.balsa.raft.testkit.scenario.HistoryScenario;
 import io.balsa.raft.testkit.scenario.LifecycleCluster;
+import io.balsa.raft.testkit.scenario.LostDisksScenario;
 import io.balsa.raft.testkit.scenario.LostMajorityScenario;
 import io.balsa.raft.testkit.scenario.UpgradeScenario;
 import io.balsa.raft.testkit.workload.OutcomeCounts;
@@ -207,6 +208,8 @@ public final class ClusterRun {
             new DatabaseScenario(new LifecycleCluster(plan.seed(), trace), draws, coverage).run();
         } else if (draws.chance(0.05)) {
             new LostMajorityScenario(new LifecycleCluster(plan.seed(), trace), draws).run(coverage);
+        } else if (draws.chance(0.2)) {
+            new LostDisksScenario(new LifecycleCluster(plan.seed(), trace), draws).run(coverage);
         }
     }
 

@@ -11,6 +11,7 @@ import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.LogEntry;
 import io.balsa.raft.storage.StoredState;
+import io.balsa.raft.testkit.oracle.InitialStores;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -68,7 +69,7 @@ final class MembershipTracker {
         Log log = log(id);
         log.memberships.clear();
         log.unsynced.clear();
-        log.memberships.put(0L, stored.initialMembership());
+        log.memberships.put(0L, InitialStores.initialMembershipOf(stored));
         stored.snapshot().ifPresent(snapshot -> log.memberships.put(snapshot.membershipIndex(), snapshot.membership()));
         for (LogEntry entry : stored.memberships()) {
             log.memberships.put(entry.index(), Membership.decode(entry.data()));

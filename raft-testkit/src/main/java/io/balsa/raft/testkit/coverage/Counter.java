@@ -196,6 +196,8 @@ public enum Counter {
     FOREIGN_HISTORIES_REFUSED("foreign histories refused", 100),
     /** A majority lost its disks, and did not bootstrap over the survivor's data. */
     SECOND_BOOTSTRAPS_REFUSED("second bootstraps refused", 20),
+    /** Disks were wiped and partly copied until only one intact copy was left, and that copy survived. */
+    LAST_COPIES_KEPT("last copies kept", 100),
     /** A rolling upgrade ended with all nodes at the new levels. */
     LEVELS_ACTIVATED("feature levels activated", 50),
 

@@ -69,6 +69,8 @@ final class EventMarks implements Input.Handler, Notice.Handler {
                     case SNAPSHOT_FAILED -> Mark.CHANGE_REFUSAL_SNAPSHOT_FAILED;
                     case LEVEL_NOT_SUPPORTED -> Mark.CHANGE_REFUSAL_LEVEL_NOT_SUPPORTED;
                     case LEVEL_BELOW_ACTIVE -> Mark.CHANGE_REFUSAL_LEVEL_BELOW_ACTIVE;
+                    case MEMBER_SILENT -> Mark.CHANGE_REFUSAL_MEMBER_SILENT;
+                    case HISTORY_EXISTS -> Mark.CHANGE_REFUSAL_HISTORY_EXISTS;
                 });
     }
 
@@ -156,6 +158,12 @@ final class EventMarks implements Input.Handler, Notice.Handler {
     public void onTransferRequested(Input.TransferRequested input) {
         coverage.see(Mark.INPUT_TRANSFER_REQUESTED);
     }
+
+    @Override
+    public void onInitialStores(Input.InitialStores input) {}
+
+    @Override
+    public void onFirstEntryChosen(Input.FirstEntryChosen input) {}
 
     @Override
     public void onPreVoteSwitched(Input.PreVoteSwitched input) {

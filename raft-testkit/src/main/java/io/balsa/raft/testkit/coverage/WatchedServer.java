@@ -8,6 +8,7 @@ import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.HardState;
 import io.balsa.raft.storage.SnapshotInfo;
 import io.balsa.raft.storage.StoredState;
+import io.balsa.raft.testkit.oracle.InitialStores;
 import io.balsa.raft.testkit.oracle.LeaderMessages;
 import io.balsa.raft.testkit.oracle.LoggedMemberships;
 import java.util.ArrayDeque;
@@ -70,7 +71,7 @@ final class WatchedServer {
         log.compactThrough(stored.base().index());
         memberships.resetTo(stored.snapshot()
                 .map(LoggedMemberships.Entry::of)
-                .orElseGet(() -> new LoggedMemberships.Entry(0, stored.initialMembership())));
+                .orElseGet(() -> new LoggedMemberships.Entry(0, InitialStores.initialMembershipOf(stored))));
         runs.forEach(this::append);
     }
 

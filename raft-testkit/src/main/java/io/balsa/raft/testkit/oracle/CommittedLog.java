@@ -17,6 +17,7 @@ final class CommittedLog {
     private long[] results = new long[64]; // hashes of command results; 0 if none was seen
     private int[] lastCommands = new int[64]; // by index: the last command at or before it
     private final LoggedMemberships memberships;
+    final InitialStores initialStores = new InitialStores(); // of rival first entries too
     private long forcedIndex; // of the forced membership after a restore; 0 if there is none
     private int size;
     private int startOfLastTerm = 1;

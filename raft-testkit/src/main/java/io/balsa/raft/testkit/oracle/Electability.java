@@ -12,7 +12,7 @@ import java.util.function.Predicate;
  *
  * <p>A live majority is not always enough. Under its uncommitted membership, a candidate may need the vote of a server
  * with a more up-to-date log. That server refuses the vote, and may not campaign either, because it considers itself a
- * learner.
+ * learner, or has copied only entries that do not name its store.
  */
 final class Electability {
 
@@ -32,7 +32,11 @@ final class Electability {
                 .membership();
         Predicate<NodeId> votes =
                 id -> servers.contains(id) && wouldVote(views.apply(id).store(), candidate.store());
+        boolean isUnnamed = candidate.isMarked
+                && candidate.store().last() > 0
+                && candidate.store().log.storeOf(candidate.id) == 0;
         return membership.isVoter(candidate.id)
+                && !isUnnamed
                 && !candidate.store().isUnderRepair()
                 && Quorums.isQuorum(membership, votes);
     }

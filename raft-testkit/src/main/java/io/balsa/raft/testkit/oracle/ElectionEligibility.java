@@ -98,10 +98,13 @@ final class ElectionEligibility {
         return !isLogComplete;
     }
 
+    /** Whether its log names another store, or none although the store may have replaced a lost one. */
     private boolean hasLostStore(RaftCore core) {
-        long recordedStore = core.membership().storeOf(self);
+        long recordedStore = core.membershipIndex() == 0
+                ? view.log.storeOf(self)
+                : core.membership().storeOf(self);
         long store = view.store().id;
-        return recordedStore != 0 && store != 0 && recordedStore != store;
+        return recordedStore == 0 ? view.isMarked && core.lastIndex() > 0 : store != 0 && recordedStore != store;
     }
 
     static boolean isOnlyVoter(RaftCore core) {

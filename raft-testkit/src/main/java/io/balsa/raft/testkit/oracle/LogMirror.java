@@ -1,5 +1,6 @@
 package io.balsa.raft.testkit.oracle;
 
+import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.LogPosition;
@@ -75,6 +76,14 @@ final class LogMirror {
         return memberships;
     }
 
+    /** The store that this log names for a member, in its latest membership or else its first entry; 0 if there is none. */
+    long storeOf(NodeId id) {
+        LoggedMemberships.Entry latest = memberships.latest();
+        return latest.index() == 0 && last > 0
+                ? committedLog.initialStores.storeOf(hashAt(1), id)
+                : latest.membership().storeOf(id);
+    }
+
     /** Appends entries, replacing any from their first index on. */
     void append(EntryRun run, long[] entryHashes) {
         if (run.firstIndex() > last + 1) {
@@ -95,6 +104,9 @@ final class LogMirror {
         for (int i = 0; i < entryHashes.length; i++) {
             hash = EntryHashes.mix(hash, entryHashes[i]);
             hashes[first - 1 + i] = hash;
+        }
+        if (first == 1) {
+            committedLog.initialStores.onFirstEntry(hashes[0], run);
         }
         memberships.truncateFrom(first);
         memberships.append(run);

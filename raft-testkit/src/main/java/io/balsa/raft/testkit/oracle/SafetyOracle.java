@@ -12,6 +12,7 @@ import io.balsa.raft.core.Ready;
 import io.balsa.raft.message.Message;
 import io.balsa.raft.message.RequestVote;
 import io.balsa.raft.message.TimeoutNow;
+import io.balsa.raft.runtime.state.StoreMark;
 import io.balsa.raft.session.SessionLimits;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
@@ -155,7 +156,8 @@ public final class SafetyOracle implements ServerEvents {
         ServerView view = view(id);
         StoreView before = view.store();
         boolean hadStarted = view.hasStarted;
-        view.initialMembership = stored.initialMembership();
+        view.initialMembership = InitialStores.initialMembershipOf(stored);
+        view.isMarked = StoreMark.isMarked(stored);
         new StartRules(view, committedLog, knownEntries, stored, entries).start();
         view.acknowledged.onStart();
         adoptLatestMembership(view);

@@ -44,7 +44,8 @@ final class StartRules {
         storeId = stored.identity().storeId();
         promisedEnd = stored.promised();
         requireCommitted();
-        LoggedMemberships.Entry initialMembership = new LoggedMemberships.Entry(0, stored.initialMembership());
+        LoggedMemberships.Entry initialMembership =
+                new LoggedMemberships.Entry(0, InitialStores.initialMembershipOf(stored));
         recoveredLog = new LogMirror(committedLog, initialMembership);
         recoveredLog.resetToSnapshot(
                 base.index(), snapshot.map(LoggedMemberships.Entry::of).orElse(initialMembership));

@@ -67,6 +67,8 @@ public final class Refusals {
             case SNAPSHOT_FAILED -> "the snapshot could not be read or written";
             case LEVEL_NOT_SUPPORTED -> "a member does not support these feature levels";
             case LEVEL_BELOW_ACTIVE -> "feature levels cannot be lowered";
+            case MEMBER_SILENT -> "an initial member did not reply; start all of them, then repeat the request";
+            case HISTORY_EXISTS -> "the cluster exists already; start the servers that have its data";
         };
     }
 }

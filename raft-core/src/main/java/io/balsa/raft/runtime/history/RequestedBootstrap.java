@@ -1,0 +1,109 @@
+package io.balsa.raft.runtime.history;
+
+import io.balsa.raft.ChangeRefusedException;
+import io.balsa.raft.OutcomeUnknownException;
+import io.balsa.raft.RaftException;
+import io.balsa.raft.cluster.ChangeRefusal;
+import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.core.Input;
+import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.runtime.state.History;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * An operator's request to bootstrap (ADR 25). It surveys the initial members once per election timeout, and starts an election if all
+ * of them are empty. The request succeeds when this node has a committed history. Runs on the consensus thread.
+ */
+public final class RequestedBootstrap {
+
+    /** Members that have just started may need a few election timeouts to connect. */
+    private static final int MAX_SURVEYS = 5;
+
+    private final RaftCore core;
+    private final BootstrapGuard guard;
+    private final long despite;
+    private int surveys;
+    private boolean campaigned; // with the current survey
+    private boolean everCampaigned;
+
+    /** @param despite the id of a history that the operator has given up; 0 if there is none */
+    public RequestedBootstrap(RaftCore core, BootstrapGuard guard, long despite) {
+        this.core = core;
+        this.guard = guard;
+        this.despite = despite;
+    }
+
+    /** The input that starts the election, if the survey has just shown that all members are empty. */
+    public Optional<Input> start(LevelSurvey survey) {
+        if (campaigned
+                || !survey.isComplete()
+                || !guard.isActive()
+                || guard.isInRequestedElection()
+                || existingCluster(survey).isPresent()
+                || survey.replies().values().stream()
+                        .anyMatch(stamp -> stamp.history().exists())) {
+            return Optional.empty();
+        }
+        campaigned = true;
+        everCampaigned = true;
+        Map<NodeId, Long> stores = new TreeMap<>();
+        survey.replies().forEach((id, stamp) -> stores.put(id, stamp.storeId()));
+        return Optional.of(guard.request(stores, despite));
+    }
+
+    /** Why this node, which has no committed history, can never serve the request. */
+    public Optional<RaftException> refusal() {
+        if (!core.membership().isVoter(core.self())) {
+            return refused(ChangeRefusal.NOT_A_VOTER, "node " + core.self().value() + " is not an initial voter");
+        }
+        return core.membershipIndex() > 0
+                ? refused(ChangeRefusal.HISTORY_EXISTS, "node " + core.self().value() + " has data")
+                : Optional.empty();
+    }
+
+    /** Ends an expired survey. Returns the failure of the request, or nothing if another survey should follow. */
+    public Optional<RaftException> afterSurvey(LevelSurvey survey) {
+        campaigned = false;
+        boolean isLast = ++surveys == MAX_SURVEYS;
+        Optional<String> existing = existingCluster(survey);
+        if (existing.isPresent() && !everCampaigned && (isLast || core.leader().isEmpty())) {
+            return refused(ChangeRefusal.HISTORY_EXISTS, existing.get());
+        }
+        if (!isLast) {
+            return Optional.empty();
+        }
+        if (!survey.isComplete() && !everCampaigned && core.lastIndex() == 0) {
+            return refused(
+                    ChangeRefusal.MEMBER_SILENT,
+                    BootstrapHealth.named(survey.silent()) + " did not reply; start all initial members");
+        }
+        return Optional.of(new OutcomeUnknownException(
+                "the bootstrap did not finish in time; check the health of the initial members, and repeat it"));
+    }
+
+    private Optional<String> existingCluster(LevelSurvey survey) {
+        for (Map.Entry<NodeId, Stamp> reply : survey.replies().entrySet()) {
+            if (reply.getValue().established()) {
+                return Optional.of("node " + reply.getKey().value() + " has the data of history "
+                        + reply.getValue().history());
+            }
+        }
+        for (Map.Entry<NodeId, Stamp> reply : survey.replies().entrySet()) {
+            NodeId id = reply.getKey();
+            long heardOf =
+                    id.equals(core.self()) ? guard.heardOf() : reply.getValue().heardOf();
+            if (heardOf != 0 && heardOf != despite) {
+                return Optional.of("node " + id.value() + " has heard of a cluster with history " + History.of(heardOf)
+                        + "; start the nodes that have its data or, if that data is lost or unwanted, bootstrap despite"
+                        + " this history");
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static Optional<RaftException> refused(ChangeRefusal reason, String cause) {
+        return Optional.of(new ChangeRefusedException(reason, "cannot bootstrap: " + cause));
+    }
+}

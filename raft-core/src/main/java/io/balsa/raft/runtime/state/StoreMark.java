@@ -1,0 +1,47 @@
+package io.balsa.raft.runtime.state;
+
+import io.balsa.raft.cluster.Member;
+import io.balsa.raft.cluster.Membership;
+import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.storage.StoredState;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * What a store records about its own start, in its own member of the stored initial membership (ADR 25). Every storage keeps that
+ * membership, and earlier releases read it without harm. The member's store id field holds one of these values:
+ *
+ * <ul>
+ *   <li>0, if an earlier release created the store;
+ *   <li>the store's own id, which marks it as created empty;
+ *   <li>the id of a history that the store has heard of while it was empty, which marks it too.
+ * </ul>
+ *
+ * <p>A store that was created to join is absent from its initial membership, and is marked by that.
+ */
+public final class StoreMark {
+
+    private StoreMark() {}
+
+    public static boolean isMarked(StoredState stored) {
+        NodeId self = stored.identity().node();
+        return !stored.initialMembership().contains(self)
+                || stored.initialMembership().storeOf(self) != 0;
+    }
+
+    /** The id of the history that the store has heard of; 0 if there is none. */
+    public static long evidence(StoredState stored) {
+        long value = stored.initialMembership().storeOf(stored.identity().node());
+        return value == stored.identity().storeId() ? 0 : value;
+    }
+
+    /** The membership with this value for the node, if the node is a member. */
+    public static Membership with(Membership initial, NodeId self, long value) {
+        if (!initial.contains(self) || initial.storeOf(self) == value) {
+            return initial;
+        }
+        SortedMap<NodeId, Member> members = new TreeMap<>(initial.members());
+        members.computeIfPresent(self, (id, member) -> member.withStore(value));
+        return new Membership(members, initial.voters(), initial.outgoingVoters(), initial.learners());
+    }
+}

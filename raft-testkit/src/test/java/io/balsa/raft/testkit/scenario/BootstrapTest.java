@@ -1,0 +1,312 @@
+package io.balsa.raft.testkit.scenario;
+
+import static io.balsa.raft.testkit.scenario.LifecycleCluster.MILLISECOND;
+import static io.balsa.raft.testkit.scenario.LifecycleCluster.SECOND;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.balsa.raft.ChangeRefusedException;
+import io.balsa.raft.PipelineConfig;
+import io.balsa.raft.RaftHealth.Kind;
+import io.balsa.raft.RaftNode;
+import io.balsa.raft.SnapshotConfig;
+import io.balsa.raft.SupportedLevels;
+import io.balsa.raft.cluster.ChangeRefusal;
+import io.balsa.raft.cluster.Membership;
+import io.balsa.raft.runtime.agent.NodeParts;
+import io.balsa.raft.storage.StorageException;
+import io.balsa.raft.storage.file.OfflineStore;
+import io.balsa.raft.testkit.Draws;
+import io.balsa.raft.testkit.coverage.Counter;
+import io.balsa.raft.testkit.coverage.Coverage;
+import io.balsa.raft.testkit.scenario.LifecycleCluster.Store;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+@DisplayName("The bootstrap and lost disks")
+final class BootstrapTest {
+
+    private static final int SEEDS = Integer.getInteger("lifecycle.seeds", 25);
+    private static final List<Integer> ALL = List.of(1, 2, 3);
+
+    private final LifecycleCluster cluster = new LifecycleCluster(1, Optional.empty());
+    private boolean explicit;
+
+    @BeforeEach
+    void copyOneEntryAtATime() {
+        cluster.config()
+                .pipelining(new PipelineConfig(1, 1))
+                .snapshots(SnapshotConfig.builder().everyEntries(0).build());
+    }
+
+    @Test
+    void theLastCopySurvivesAnyWipes() {
+        Coverage coverage = new Coverage();
+
+        for (long seed = 1; seed <= SEEDS; seed++) {
+            new LostDisksScenario(new LifecycleCluster(seed, Optional.empty()), new Draws(seed)).run(coverage);
+        }
+
+        assertThat(coverage.of(Counter.LAST_COPIES_KEPT)).isEqualTo(SEEDS);
+    }
+
+    @Test
+    void aFollowerWithOnlyTheFirstEntrySucceedsTheFirstLeader() {
+        startEmpty(1, 2, 3);
+        int leader = cluster.awaitLeader(1, 2, 3).store().id();
+        int[] others = IntStream.of(1, 2, 3).filter(id -> id != leader).toArray();
+        awaitFirstEntry(others[0]);
+
+        cluster.kill(leader);
+
+        assertThat(node(others[0]).status().lastIndex()).isEqualTo(1);
+        cluster.write("after", others);
+    }
+
+    @Test
+    void aMemberThatStartsLateReplacesOneThatHasStopped() {
+        startEmpty(1, 2);
+        cluster.write("before", 1, 2);
+        assertThat(node(1).health().has(Kind.BOOTSTRAP_INCOMPLETE)).isTrue();
+        cluster.kill(2);
+        cluster.advance(5 * SECOND);
+
+        startEmpty(3);
+        cluster.write("after", 1, 3);
+
+        assertThat(node(1).health().has(Kind.BOOTSTRAP_INCOMPLETE)).isFalse();
+        assertThat(node(3).health().has(Kind.BOOTSTRAP_INCOMPLETE)).isFalse();
+    }
+
+    @Test
+    void aStoreThatItsLogDoesNotNameWaitsForALeader() {
+        startEmpty(1, 2);
+        cluster.write("before", 1, 2);
+        startEmpty(3);
+        awaitFirstEntry(3);
+        cluster.kill(1);
+        cluster.kill(2);
+
+        startEmpty(2);
+        cluster.advance(10 * SECOND);
+
+        assertThat(node(3).status().leader()).isEmpty();
+        assertThat(node(3).health().problems())
+                .anyMatch(problem ->
+                        problem.kind() == Kind.CANNOT_VOTE && problem.sentence().contains("node 1 and node 2"));
+    }
+
+    @Test
+    void emptyNodesRememberASurvivorAcrossRestartsAndTellEachOther() {
+        String history = leaveEvidenceOnNodeTwo();
+
+        start(cluster.get(2).store());
+        startEmpty(1, 3);
+        cluster.advance(15 * SECOND);
+
+        for (int id : ALL) {
+            assertThat(node(id).status().lastIndex()).isZero();
+            assertThat(node(id).health().problems())
+                    .anyMatch(problem -> problem.kind() == Kind.CANNOT_VOTE
+                            && problem.sentence().contains(history));
+        }
+    }
+
+    @Test
+    void aNodeWithEvidenceFollowsNoOtherHistory() {
+        leaveEvidenceOnNodeTwo();
+        Store witness = cluster.get(2).store();
+        cluster.killAll();
+        startEmpty(1, 3);
+        cluster.write("second history", 1, 3);
+
+        start(witness);
+        cluster.advance(5 * SECOND);
+
+        assertThat(node(2).status().lastIndex()).isZero();
+        assertThat(node(2).health().has(Kind.FOREIGN_HISTORY)).isTrue();
+    }
+
+    @Test
+    void aNodeWithEvidenceFollowsAForcedFork() {
+        startEmpty(1, 2, 3);
+        cluster.write("kept", 1, 2, 3);
+        Store survivor = cluster.get(1).store();
+        cluster.killAll();
+        start(survivor);
+        startEmpty(2);
+        cluster.await("the evidence", () -> node(2).health().has(Kind.CANNOT_VOTE));
+        cluster.kill(1);
+
+        OfflineStore.on(survivor.disk())
+                .forceMembership(Membership.ofVoters(List.of(LifecycleCluster.member(1), LifecycleCluster.member(2))));
+        start(survivor);
+        cluster.write("recovered", 1, 2);
+
+        assertThat(cluster.get(2).journal()).contains("kept");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anOperatorOverridesEvidenceOnlyByItsHistoryId(boolean explicitMode) {
+        String history = leaveEvidenceOnNodeTwo();
+        explicit = explicitMode;
+        start(cluster.get(2).store());
+        startEmpty(1, 3);
+
+        assertRefused(node(1).membership().bootstrap(), ChangeRefusal.HISTORY_EXISTS, history);
+        assertRefused(node(1).membership().bootstrapDespite("0123456789abcdef"), ChangeRefusal.HISTORY_EXISTS, history);
+        String next = bootstrapDespite(history);
+
+        assertThat(next).isNotEqualTo(history);
+        cluster.write("anew", 1, 2, 3);
+    }
+
+    @Test
+    void explicitNodesStartOnceWhenAsked() {
+        explicit = true;
+        startEmpty(1, 2, 3);
+        cluster.advance(10 * SECOND);
+        assertThat(cluster.all()).allMatch(each -> each.node().health().has(Kind.AWAITS_BOOTSTRAP));
+        assertThat(cluster.all()).allMatch(each -> each.node().status().term() == 0);
+
+        List<CompletableFuture<String>> results =
+                ALL.stream().map(id -> node(id).membership().bootstrap()).toList();
+        results.forEach(cluster::awaitDone);
+        cluster.write("first", 1, 2, 3);
+        String history = node(1).historyId().orElseThrow();
+
+        assertThat(results).allSatisfy(result -> assertThat(result).isCompletedWithValue(history));
+        assertThat(cluster.awaitDone(node(2).membership().bootstrap())).isCompletedWithValue(history);
+        assertThat(cluster.all())
+                .allMatch(each -> each.node().health().problems().isEmpty());
+    }
+
+    @Test
+    void anExplicitBootstrapNeedsEveryInitialMember() {
+        explicit = true;
+        startEmpty(1, 2);
+
+        assertRefused(node(1).membership().bootstrap(), ChangeRefusal.MEMBER_SILENT, "node 3");
+    }
+
+    @Test
+    void anExplicitBootstrapIsRefusedBesideDataEvenDespiteItsId() {
+        startEmpty(1, 2, 3);
+        cluster.write("kept", 1, 2, 3);
+        String history = node(1).historyId().orElseThrow();
+        Store survivor = cluster.get(1).store();
+        cluster.killAll();
+        explicit = true;
+        start(survivor);
+        startEmpty(2, 3);
+
+        assertRefused(
+                node(2).membership().bootstrapDespite(history), ChangeRefusal.HISTORY_EXISTS, "node 1 has the data");
+    }
+
+    @Test
+    void explicitNodesDoNotVoteInAnAutomaticBootstrap() {
+        startEmpty(1);
+        explicit = true;
+        startEmpty(2, 3);
+
+        cluster.advance(15 * SECOND);
+
+        assertThat(cluster.all()).allMatch(each -> each.node().status().lastIndex() == 0);
+    }
+
+    @Test
+    void anEmptyStoreTakesACorrectedMemberListForGood() {
+        explicit = true;
+        startEmpty(1, 2);
+        List<Store> corrected = List.of(withMembers(1, List.of(1, 2, 4)), withMembers(2, List.of(1, 2, 4)));
+        cluster.killAll();
+
+        corrected.forEach(this::start);
+        start(cluster.newStore(4, List.of(1, 2, 4)));
+        cluster.awaitDone(node(1).membership().bootstrap()).join();
+        corrected.forEach(this::start);
+
+        cluster.write("first", 1, 2, 4);
+    }
+
+    @Test
+    void aStoreWithEntriesRefusesAnotherMemberList() {
+        startEmpty(1, 2);
+        awaitFirstEntry(2);
+        cluster.advance(30 * MILLISECOND);
+        Store other = withMembers(2, List.of(2));
+        cluster.killAll();
+
+        assertThatThrownBy(() -> start(other))
+                .isInstanceOf(StorageException.class)
+                .hasMessageContaining("start it with the initial membership");
+    }
+
+    /** Forms a cluster and loses all its disks, the last after the empty node 2 has heard of it. Returns its history id. */
+    private String leaveEvidenceOnNodeTwo() {
+        startEmpty(1, 2, 3);
+        cluster.write("lost", 1, 2, 3);
+        String history = node(1).historyId().orElseThrow();
+        Store survivor = cluster.get(1).store();
+        cluster.killAll();
+        start(survivor);
+        startEmpty(2);
+        cluster.await("the evidence", () -> node(2).health().has(Kind.CANNOT_VOTE));
+        cluster.kill(1);
+        cluster.advance(SECOND);
+        return history;
+    }
+
+    private String bootstrapDespite(String history) {
+        return cluster.awaitDone(node(1).membership().bootstrapDespite(history)).join();
+    }
+
+    private void assertRefused(CompletableFuture<String> result, ChangeRefusal reason, String text) {
+        assertThatThrownBy(cluster.awaitDone(result)::join)
+                .cause()
+                .hasMessageContaining(text)
+                .isInstanceOfSatisfying(
+                        ChangeRefusedException.class,
+                        refused -> assertThat(refused.reason()).isEqualTo(reason));
+    }
+
+    private void awaitFirstEntry(int id) {
+        for (int waited = 0; waited < 20_000 && node(id).status().lastIndex() == 0; waited++) {
+            cluster.advance(MILLISECOND);
+        }
+        assertThat(node(id).status().lastIndex()).isPositive();
+    }
+
+    private Store withMembers(int id, List<Integer> voters) {
+        return new Store(
+                id, cluster.get(id).store().disk(), cluster.newStore(id, voters).initial());
+    }
+
+    private void startEmpty(int... ids) {
+        for (int id : ids) {
+            start(cluster.newStore(id, ALL));
+        }
+    }
+
+    private void start(Store store) {
+        cluster.start(
+                store,
+                SupportedLevels.DEFAULT,
+                UnaryOperator.identity(),
+                NodeParts.Options.DEFAULT.withExplicitBootstrap(explicit));
+    }
+
+    private RaftNode node(int id) {
+        return cluster.get(id).node();
+    }
+}
