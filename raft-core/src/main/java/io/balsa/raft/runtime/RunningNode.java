@@ -579,6 +579,8 @@ public final class RunningNode implements Transport.Receiver {
             problems.addAll(selfManagement.problems()); // an obsolete replica may be asking to join again
         } else if (removal.isObsolete()) {
             problems.add(HealthCheck.OBSOLETE);
+        } else {
+            gate.bootstrapProblem().ifPresent(problems::add);
         }
         return problems;
     }

@@ -80,6 +80,7 @@ class HealthTest {
         for (NodeId peer : List.of(TWO, THREE)) {
             stepped.receive(new HeartbeatReply(term, peer, ONE, 1, peer.value(), 0));
         }
+        stepped.acknowledge(); // commits the entry with the first store, so that the second can follow
         stepped.advance(Duration.ofMillis(100));
         assertThat(node.health().problems()).isEmpty();
 
@@ -102,7 +103,10 @@ class HealthTest {
         }
 
         assertThat(seen).extracting(RaftHealth::ready).containsExactly(false, true, true);
-        assertThat(seen.get(0).problems()).extracting(RaftHealth.Problem::kind).containsExactly(RaftHealth.Kind.BEHIND);
+        assertThat(seen.get(0).problems())
+                .extracting(RaftHealth.Problem::kind)
+                .containsExactly(
+                        RaftHealth.Kind.BOOTSTRAP_INCOMPLETE, RaftHealth.Kind.BEHIND); // no entry names a store
     }
 
     private List<NodeId> transferTargets() {

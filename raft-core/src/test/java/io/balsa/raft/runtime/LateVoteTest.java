@@ -2,13 +2,22 @@ package io.balsa.raft.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.cluster.RaftRole;
 import io.balsa.raft.message.AppendEntries;
 import io.balsa.raft.message.MessageCodec;
 import io.balsa.raft.message.RequestVoteReply;
+import io.balsa.raft.runtime.state.GroupState;
+import io.balsa.raft.storage.EntryKind;
+import io.balsa.raft.storage.EntryRun;
+import io.balsa.raft.storage.HardState;
+import io.balsa.raft.storage.MemoryStorage;
 import io.balsa.raft.transport.Frame;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
@@ -54,15 +63,24 @@ final class LateVoteTest {
     }
 
     @Test
-    void doesNotElectACandidateThatHasSinceLostItsLog() {
+    void findsNoCandidateInANewStoreThatHasOnlyTheFirstEntry() {
         cluster.stop(candidate);
         cluster.wipe(candidate);
         cluster.start(candidate);
-        // With only the first entry, it is not empty and does not know the store ids either.
-        cluster.deliver(cluster.sent(AppendEntries.class).stream()
-                .filter(append -> append.to().value() == candidate && append.lastIndex() == 1)
-                .findFirst()
-                .orElseThrow());
+        cluster.deliver(firstEntry());
+        cluster.advance(Duration.ofSeconds(10));
+
+        votes.forEach(cluster::deliver);
+
+        assertThat(cluster.node(candidate).status().lastIndex()).isOne();
+        assertThat(cluster.node(candidate).status().role()).isEqualTo(RaftRole.FOLLOWER);
+    }
+
+    @Test
+    void doesNotElectAnEarlierReleasesStoreThatHasReplacedItsCandidate() {
+        cluster.stop(candidate);
+        cluster.stores.put(candidate, unmarkedStoreWithFirstEntry());
+        cluster.start(candidate);
         awaitCampaign();
         assertThat(cluster.node(candidate).status().term()).isEqualTo(term);
         assertThat(cluster.node(candidate).status().lastIndex()).isOne();
@@ -73,6 +91,26 @@ final class LateVoteTest {
         cluster.loses = message -> false;
         cluster.advance(Duration.ofSeconds(20));
         assertThat(cluster.applied(candidate)).containsExactly("acknowledged");
+    }
+
+    private AppendEntries firstEntry() {
+        return cluster.sent(AppendEntries.class).stream()
+                .filter(append -> append.to().value() == candidate && append.lastIndex() == 1)
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /** Earlier releases neither mark a store nor name stores in the first entry, so the store campaigns. */
+    private MemoryStorage unmarkedStoreWithFirstEntry() {
+        EntryRun first = firstEntry().runs().get(0);
+        GroupState unnamed = GroupState.decode(first.payload(1)).withEnrolled(Collections.emptySortedMap());
+        MemoryStorage store = new MemoryStorage();
+        store.open(new NodeIdentity("test", NodeId.of(candidate), 99), SteppedNode.voters(1, 2, 3));
+        store.writeHardState(new HardState(first.term(), Optional.empty()));
+        store.append(EntryRun.of(1, first.term(), EntryKind.NO_OP, List.of(unnamed.encode())));
+        store.sync();
+        store.close();
+        return store;
     }
 
     private void awaitCampaign() {

@@ -35,8 +35,9 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.AfterEach;
@@ -124,9 +125,10 @@ final class LeavingRoutineTest {
         return new AppendEntriesAccepted(2, follower, ONE, matchIndex);
     }
 
-    /** Appends and commits an entry that sets the levels. */
-    private static AppendEntries stateEntry(LogPosition previous, EntryKind kind, Levels levels) {
-        byte[] state = new GroupState(levels, HISTORY, true, Collections.emptySortedMap()).encode();
+    /** Appends and commits an entry that sets the levels, and names this node's store. */
+    private AppendEntries stateEntry(LogPosition previous, EntryKind kind, Levels levels) {
+        Map<NodeId, Long> stores = Map.of(ONE, node.node.identity().storeId(), TWO, 0L, THREE, 0L);
+        byte[] state = new GroupState(levels, HISTORY, true, new TreeMap<>(stores)).encode();
         EntryRun run = EntryRun.of(previous.index() + 1, 1, kind, List.of(state));
         return new AppendEntries(1, TWO, ONE, previous, List.of(run), run.lastIndex());
     }

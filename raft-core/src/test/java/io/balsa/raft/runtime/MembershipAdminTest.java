@@ -32,7 +32,6 @@ import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.MemoryStorage;
-import io.balsa.raft.storage.StorageException;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
@@ -326,8 +325,10 @@ class MembershipAdminTest {
         try (SteppedNode again = new SteppedNode(voters(4), SteppedNode.config().build(), store).start()) {
             assertThat(again.trace).contains("members [4]");
         }
-        SteppedNode founder = new SteppedNode(voters(1, 2), SteppedNode.config().build(), store);
-        org.assertj.core.api.Assertions.assertThatThrownBy(founder::start).isInstanceOf(StorageException.class);
+        try (SteppedNode initial =
+                new SteppedNode(voters(1, 2), SteppedNode.config().build(), store).start()) {
+            assertThat(initial.status().membership()).isEqualTo(voters(1, 2));
+        }
     }
 
     @Test

@@ -6,6 +6,7 @@ import static io.balsa.raft.runtime.LocalCluster.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.balsa.raft.Levels;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.ReadPolicy;
@@ -51,6 +52,8 @@ class NodeMetricsTest {
     void isTrue() throws Exception {
         try (LocalCluster cluster = new LocalCluster(3).config(CONFIG).startAll()) {
             RaftNode leader = cluster.node(cluster.awaitServingLeader());
+            await().atMost(PATIENCE).until(() -> leader.levels().orElseThrow().library() == Levels.LATEST_LIBRARY);
+            applied(leader, "after the new cluster's own entries");
             RaftMetrics before = leader.metrics();
             for (int i = 0; i < 100; i++) {
                 applied(leader, "c" + i);

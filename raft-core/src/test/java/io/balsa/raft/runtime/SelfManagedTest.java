@@ -172,7 +172,7 @@ final class SelfManagedTest {
 
         cluster.start(wiped.get(1));
         cluster.advance(REPLACE_AFTER);
-        assertThat(problems(wiped.get(0), Kind.AWAITS_MEMBERS))
+        assertThat(problems(wiped.get(0), Kind.CANNOT_VOTE))
                 .singleElement()
                 .asString()
                 .contains("node " + survivor);
@@ -238,7 +238,7 @@ final class SelfManagedTest {
         assertThat(problems(leader, Kind.CANNOT_VOTE))
                 .singleElement()
                 .asString()
-                .contains("is on node 4,");
+                .contains("node 4 has the group's data");
         assertThat(cluster.node(replaced).status().lastIndex()).isZero();
     }
 

@@ -58,7 +58,7 @@ final class SteppedCluster implements AutoCloseable {
     private final Membership founding;
     private final UnaryOperator<NodeParts> customize;
     private final SortedMap<Long, Server> servers = new TreeMap<>();
-    private final SortedMap<Long, MemoryStorage> stores = new TreeMap<>();
+    final SortedMap<Long, MemoryStorage> stores = new TreeMap<>();
     private final Deque<Frame> network = new ArrayDeque<>();
     private long nowNanos = 1_000_000_000_000L;
     private long lives;

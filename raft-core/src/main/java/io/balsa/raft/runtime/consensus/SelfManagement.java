@@ -244,8 +244,11 @@ public final class SelfManagement implements Supervisor {
 
     private void publishProblems(long nowNanos) {
         List<Problem> found = new ArrayList<>();
+        Optional<Problem> atStart = gate.bootstrapProblem();
         survey.problem(nowNanos)
-                .filter(any -> !joiner.isRefused(nowNanos) && !gate.bootstrap().holdsBack())
+                .filter(any -> atStart.isEmpty() || atStart.get().kind() == Kind.BOOTSTRAP_INCOMPLETE)
+                .or(() -> atStart)
+                .filter(any -> !joiner.isRefused(nowNanos))
                 .ifPresent(found::add);
         joiner.problem(removal.isObsolete(), nowNanos).ifPresent(found::add);
         rivals.problem(nowNanos).ifPresent(found::add);

@@ -71,7 +71,7 @@ public final class BootstrapGuard {
     }
 
     /** Whether this node is empty, and will not bootstrap without an operator. */
-    public boolean holdsBack() {
+    boolean holdsBack() {
         return isActive() && (explicit || evidence.exists());
     }
 

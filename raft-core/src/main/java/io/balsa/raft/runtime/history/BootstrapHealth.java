@@ -26,13 +26,15 @@ final class BootstrapHealth {
 
     private final RaftCore core;
     private final BootstrapGuard guard;
+    private final long storeId;
     private final long quietNanos;
     private @Nullable Membership complete; // the latest membership that was found to name every voter's store
     private long sinceNanos;
     private boolean logged;
     private volatile @Nullable Problem problem;
 
-    BootstrapHealth(RaftCore core, BootstrapGuard guard, long timeoutNanos) {
+    BootstrapHealth(RaftCore core, BootstrapGuard guard, long storeId, long timeoutNanos) {
+        this.storeId = storeId;
         this.core = core;
         this.guard = guard;
         quietNanos = QUIET_TIMEOUTS * timeoutNanos;
@@ -67,7 +69,9 @@ final class BootstrapHealth {
         List<NodeId> emptySeats = core.membership().voters().stream()
                 .filter(id -> core.storeOf(id) == 0)
                 .toList();
-        if (core.isUnnamed() && core.leader().isEmpty()) {
+        long initialStore = core.membershipIndex() == 0 ? core.storeOf(core.self()) : 0;
+        boolean isUnnamed = core.isUnnamed() || (initialStore != 0 && initialStore != storeId);
+        if (isUnnamed && core.leader().isEmpty()) {
             return new Problem(
                     Kind.CANNOT_VOTE,
                     "this server has copied only the start of the log, which does not name its store, so it waits for a"

@@ -36,7 +36,6 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -131,7 +130,7 @@ public final class HistoryGate {
         this.supported = supported;
         timeoutNanos = parts.config().electionTimeout().toNanos();
         bootstrap = new BootstrapGuard(core, setup, clock, timeoutNanos);
-        bootstrapHealth = new BootstrapHealth(core, bootstrap, timeoutNanos);
+        bootstrapHealth = new BootstrapHealth(core, bootstrap, storeId, timeoutNanos);
         nextRoundNanos = clock.nanoTime();
         bootstrapHealth.update(nextRoundNanos);
         view = currentView();
@@ -485,10 +484,12 @@ public final class HistoryGate {
         return historyId;
     }
 
+    /** Why this node does not campaign at the start of its log, or that the log has empty seats. Called by any thread. */
+    public Optional<RaftHealth.Problem> bootstrapProblem() {
+        return bootstrapHealth.problem();
+    }
+
     public List<RaftHealth.Problem> problems() {
-        return Stream.concat(
-                        bootstrapHealth.problem().stream(),
-                        links.values().stream().flatMap(link -> recent(link).stream()))
-                .toList();
+        return links.values().stream().flatMap(link -> recent(link).stream()).toList();
     }
 }
