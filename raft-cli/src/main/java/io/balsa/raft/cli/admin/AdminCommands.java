@@ -353,10 +353,12 @@ public final class AdminCommands {
             return local ? ReadPolicy.LOCAL : ReadPolicy.LINEARIZABLE;
         }
 
-        final int export(URI server, Path file) {
+        /** With {@code --local}, reports what the file lacks of the server's log, or of another that ends at this index. */
+        final int export(URI server, Path file, long otherLastIndex) {
+            JsonNode before = local ? options.client().status(server) : MissingNode.getInstance();
             SnapshotInfo info = client().backup(server, file, policy(), progress.start(spec)::read);
             if (local) {
-                warnOfMissingWrites(server, info);
+                warnOfMissingWrites(server, before, otherLastIndex, info);
             }
             Map<String, @Nullable Object> json = AdminJson.snapshot(info);
             json.put("server", server.toString());
@@ -367,13 +369,13 @@ public final class AdminCommands {
             return ExitCode.OK;
         }
 
-        private void warnOfMissingWrites(URI server, SnapshotInfo info) {
-            JsonNode status = options.client().status(server);
+        /** The status precedes the export, so that later writes do not count. A survivor may still name a dead leader. */
+        private void warnOfMissingWrites(URI server, JsonNode status, long otherLastIndex, SnapshotInfo info) {
             if (Reports.excludes(status, status.path("id").asLong(0))) {
                 warn(server + " is not a member, so the file lacks what the group has written without it");
             }
-            long lastIndex = status.path("lastIndex").asLong(0);
-            if (!status.path("leaderId").isNumber() && lastIndex > info.index()) {
+            long lastIndex = Math.max(otherLastIndex, status.path("lastIndex").asLong(0));
+            if (lastIndex > info.index()) {
                 warn(ClusterBackup.leftOut(lastIndex, info.index()));
             }
         }
@@ -394,7 +396,7 @@ public final class AdminCommands {
         public Integer call() {
             URI server = options.servers().get(0);
             if (file != null) {
-                return export(server, file);
+                return export(server, file, 0);
             }
             JsonNode answer = client().snapshot(server);
             print(
@@ -436,7 +438,12 @@ public final class AdminCommands {
             Survey.Response source = Collections.max(
                     survey.responses(),
                     Comparator.comparing(response -> response.report().orElse(MissingNode.getInstance()), better));
-            return export(source.server(), file);
+            long lastIndex = survey.responses().stream()
+                    .flatMap(response -> response.report().stream())
+                    .mapToLong(health -> health.path("lastIndex").asLong(0))
+                    .max()
+                    .orElse(0);
+            return export(source.server(), file, lastIndex);
         }
 
         private static boolean canExport(JsonNode health) {
