@@ -228,13 +228,11 @@ public final class RunningNode implements Transport.Receiver {
         leaders = new LeaderWatch(status::read, apply);
         divergence = divergenceWatch(core, sender);
         watchdog = new Watchdog(parts, seams.clock(), apply, load, snapshots, log, restorer::isPending);
-        gate.announce(readinessCheck(core)::sample);
         features = new FeatureCoordinator(core, group, gate, peers, apply, config, seams.clock());
         Leadership leadership = new Leadership(seams.clock(), this::retryRead);
         loader = new FollowerLoader(load, leadership, quarantine, this::step, seams.hosting());
         removal = new RemovalWatch(core, sender, config);
-        Requests requests = new Requests(peers, apply, completer, pendingBytes, leadership);
-        consensus = consensusAgent(core, group, sender, dispatcher(core, sender, leadership, requests), requests);
+        consensus = consensusAgent(core, group, sender, leadership);
         agents = new AgentGroup(seams.clock(), List.of(consensus, log, load, snapshots, apply));
     }
 
@@ -299,9 +297,11 @@ public final class RunningNode implements Transport.Receiver {
         return new ReadyDispatcher(core, seams.probe(), gate, targets, leadership, requests, monitor);
     }
 
-    private ConsensusAgent consensusAgent(
-            RaftCore core, GroupLog group, Sender sender, ReadyDispatcher dispatcher, Requests requests) {
+    private ConsensusAgent consensusAgent(RaftCore core, GroupLog group, Sender sender, Leadership leadership) {
+        Requests requests = new Requests(peers, apply, completer, pendingBytes, leadership);
+        ReadyDispatcher dispatcher = dispatcher(core, sender, leadership, requests);
         NodeMessageRouter router = router(core, sender, requests);
+        gate.announce(readinessCheck(core)::sample);
         Supervisor supervisor = Supervisor.NONE;
         if (seams.hosting().isPresent()) {
             supervisor = new HostUpkeep(core, seams.hosting().get(), parts.config(), dispatcher, router);

@@ -57,7 +57,8 @@ class HostDirectoryRecoveryTest {
             cluster.stop(3);
             copy(cluster.data(3), elsewhere.data(3));
             elsewhere.start(3);
-            ShardCluster.eventually().until(() -> elsewhere.host(3).group(0).status().term() > 0);
+            ShardCluster.eventually()
+                    .until(() -> elsewhere.host(3).group(0).status().term() > 0);
 
             cluster.start(3);
 

@@ -94,7 +94,7 @@ final class RunningTransport {
                 streams::keepAliveFor,
                 streams::isOpenFrom,
                 new AddressBook()));
-        this.duplicates = new DuplicateProcesses(streams, links, options, System::nanoTime);
+        this.duplicates = new DuplicateProcesses(dialer.incarnation(), streams, links, options, System::nanoTime);
         this.handler = newHandler();
     }
 
@@ -104,15 +104,7 @@ final class RunningTransport {
         tls.ifPresent(layer -> layer.startAs(self, refusals::onRefused));
         ConnectionCheck check = new ConnectionCheck(tls, options.security().plainAllowed());
         HelloHandler hello = new HelloHandler(
-                self,
-                dialer.incarnation(),
-                options.protocols(),
-                check,
-                refusals,
-                sessions,
-                streams,
-                duplicates,
-                links::onAccepted);
+                self, options.protocols(), check, refusals, sessions, streams, duplicates, links::onAccepted);
         StreamHandler stream = new StreamHandler(
                 refusals,
                 check,

@@ -52,6 +52,7 @@ public final class DuplicateProcesses {
         }
     }
 
+    private final long ownIncarnation;
     private final InboundStreams streams;
     private final ListedPeers listed;
     private final LongSupplier clock;
@@ -60,12 +61,22 @@ public final class DuplicateProcesses {
     private final Map<String, Rival> rivals = new LinkedHashMap<>(); // by peer and incarnation
 
     public DuplicateProcesses(
-            InboundStreams streams, ListedPeers listed, HttpTransportOptions options, LongSupplier nanoClock) {
+            long ownIncarnation,
+            InboundStreams streams,
+            ListedPeers listed,
+            HttpTransportOptions options,
+            LongSupplier nanoClock) {
+        this.ownIncarnation = ownIncarnation;
         this.streams = streams;
         this.listed = listed;
         this.clock = nanoClock;
         this.silenceNanos = options.silenceTimeout().toNanos();
         this.reportNanos = 2 * (silenceNanos + options.reconnect().max().toNanos()); // spans a rival's backoff
+    }
+
+    /** The random number by which peers tell this process from another with the same id. */
+    long ownIncarnation() {
+        return ownIncarnation;
     }
 
     /** Why this authenticated hello must be refused in favor of another process; empty if it need not be. */

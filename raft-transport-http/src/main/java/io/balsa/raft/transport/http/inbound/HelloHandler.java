@@ -26,7 +26,6 @@ public final class HelloHandler {
     private static final String DISPATCHER_THREAD = "HTTP-Dispatcher";
 
     private final NodeIdentity self;
-    private final long incarnation;
     private final ProtocolRange protocols;
     private final ConnectionCheck check;
     private final Sessions sessions;
@@ -38,7 +37,6 @@ public final class HelloHandler {
 
     public HelloHandler(
             NodeIdentity self,
-            long incarnation,
             ProtocolRange protocols,
             ConnectionCheck check,
             RefusalLog refusals,
@@ -47,7 +45,6 @@ public final class HelloHandler {
             DuplicateProcesses duplicates,
             Consumer<Hello> onAccepted) {
         this.self = self;
-        this.incarnation = incarnation;
         this.protocols = protocols;
         this.check = check;
         this.refusals = refusals;
@@ -99,7 +96,7 @@ public final class HelloHandler {
             reason = "this server itself is " + self.node() + "; node ids must be unique";
         } else {
             // The sender has reached the node that it wanted, so even a refusal says which process that is.
-            exchange.getResponseHeaders().set(Hello.INCARNATION, Hello.hex(incarnation));
+            exchange.getResponseHeaders().set(Hello.INCARNATION, Hello.hex(duplicates.ownIncarnation()));
             reason = duplicates.refusalReason(hello).orElse(null);
         }
         if (reason != null) {
