@@ -12,15 +12,22 @@ import io.balsa.raft.RaftHealth.Problem;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.MembershipChange;
 import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.message.AppendEntries;
 import io.balsa.raft.message.Message;
 import io.balsa.raft.runtime.agent.NodeParts;
+import io.balsa.raft.runtime.state.GroupState;
 import io.balsa.raft.storage.EntryKind;
+import io.balsa.raft.storage.EntryRun;
+import io.balsa.raft.storage.HardState;
+import io.balsa.raft.storage.MemoryStorage;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
@@ -213,6 +220,38 @@ final class SelfManagedTest {
                 .singleElement()
                 .asString()
                 .contains("Quorum loss");
+    }
+
+    @Test
+    void anEarlierReleasesStoreWithOnlyTheFirstEntryIsNotElectedByAWipedNode() {
+        long survivor = start();
+        long partial = voterAfter(survivor);
+        cluster.stop(survivor);
+        List.of(partial, voterAfter(partial)).forEach(this::wipe);
+        cluster.stores.put(partial, unmarkedStoreWithFirstEntry(partial));
+
+        List.of(1L, 2L, 3L).forEach(cluster::start);
+        cluster.advance(REPLACE_AFTER);
+
+        assertThat(cluster.node(partial).status().leader()).isEmpty();
+        assertThat(cluster.node(partial).status().lastIndex()).isOne();
+    }
+
+    /** Earlier releases neither mark a store nor name stores in the first entry, so the core lets the store campaign. */
+    private MemoryStorage unmarkedStoreWithFirstEntry(long id) {
+        EntryRun first = cluster.sent(AppendEntries.class).stream()
+                .flatMap(append -> append.runs().stream())
+                .filter(run -> run.firstIndex() == 1)
+                .findFirst()
+                .orElseThrow();
+        GroupState unnamed = GroupState.decode(first.payload(1)).withEnrolled(Collections.emptySortedMap());
+        MemoryStorage store = new MemoryStorage();
+        store.open(new NodeIdentity("test", NodeId.of(id), 99), SteppedNode.voters(1, 2, 3));
+        store.writeHardState(new HardState(first.term(), Optional.empty()));
+        store.append(EntryRun.of(1, first.term(), EntryKind.NO_OP, List.of(unnamed.encode())));
+        store.sync();
+        store.close();
+        return store;
     }
 
     private static boolean carriesMembership(Message message) {
