@@ -50,6 +50,7 @@ class CredentialsMatrixTest {
             "GET /admin/features",
             "GET /admin/snapshot");
     private static final List<String> CHANGES = List.of(
+            "POST /admin/bootstrap",
             "POST /admin/members",
             "DELETE /admin/members/9",
             "POST /admin/members/9/promote",

@@ -16,7 +16,8 @@ import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 
 /**
- * The routes below {@code /admin/}: membership and its policy, leadership, feature levels, snapshots and digests. Thread-safe.
+ * The routes below {@code /admin/}: the bootstrap, membership and its policy, leadership, feature levels, snapshots and digests.
+ * Thread-safe.
  *
  * <p>200 means that the operation completed; 409 that it was refused; 307 and 503 that it had no effect; 504 that the
  * outcome is unknown. Changes, exports and digests need {@link Right#ADMIN}; {@link Right#READ} suffices for the rest.
@@ -59,6 +60,9 @@ public final class AdminApi implements Route.Handler {
 
     /** Whether this method and path name an operation. */
     public static boolean supports(String method, String path) {
+        if (path.equals(BootstrapCall.PATH)) {
+            return method.equals("POST");
+        }
         try {
             return AdminRoute.of(path).kind().knows(method);
         } catch (HttpProblem e) {
@@ -74,6 +78,9 @@ public final class AdminApi implements Route.Handler {
 
     /** Handles a request that arrived at an alias of {@code path}. */
     public Response handle(Request request, String path) throws IOException {
+        if (path.equals(BootstrapCall.PATH)) {
+            return bootstrap(request);
+        }
         AdminRoute route = AdminRoute.of(path);
         String method = request.exchange().method();
         if (!route.kind().knows(method)) {
@@ -87,6 +94,16 @@ public final class AdminApi implements Route.Handler {
         }
         allowOnly(route.kind().parameters(method), request);
         return new AdminCall(nodes.apply(request.group()), addresses, downloads, digests, request).run(route);
+    }
+
+    private Response bootstrap(Request request) {
+        if (!request.exchange().method().equals("POST")) {
+            return Response.error(405, "allowed methods: POST").with("Allow", "POST");
+        }
+        request.caller().require(Set.of(Right.ADMIN), request.group());
+        OwnOrigin.refuseCrossOrigin(request.exchange());
+        allowOnly(List.of(), request);
+        return new BootstrapCall(nodes.apply(request.group()), request).run();
     }
 
     /** Ignoring a misspelt parameter would make a conditional change unconditional. */
