@@ -1,6 +1,7 @@
 package io.balsa.raft.cli;
 
 import io.balsa.raft.cli.admin.AdminCommands;
+import io.balsa.raft.cli.admin.BootstrapCommand;
 import io.balsa.raft.cli.admin.MembersCommand;
 import io.balsa.raft.cli.admin.PolicyCommand;
 import io.balsa.raft.cli.admin.StatusCommand;
@@ -30,6 +31,7 @@ public abstract class MainCommand implements Runnable {
             StatusCommand.class,
             DoctorCommand.class,
             EventsCommand.class,
+            BootstrapCommand.class,
             MembersCommand.class,
             AdminCommands.Add.class,
             AdminCommands.Remove.class,

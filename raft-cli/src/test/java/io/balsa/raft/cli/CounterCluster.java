@@ -82,6 +82,11 @@ final class CounterCluster implements AutoCloseable {
         start(builder(id, 1, 2, 3).selfManaged(peer(id), policy));
     }
 
+    /** Starts a node that waits for an explicit bootstrap, and whose initial members are 1, 2 and 3. */
+    void startExplicit(long id) throws IOException {
+        start(builder(id, 1, 2, 3).explicitBootstrap());
+    }
+
     private RaftNode.Builder builder(long id, long... members) {
         RaftNode.Builder builder = RaftNode.builder()
                 .cluster(name)

@@ -54,7 +54,9 @@ public final class Doctor {
         DUPLICATE_ID(28),
         /** The answers to {@code --may-stop}. */
         SAFE_TO_STOP(0),
-        UNSAFE_TO_STOP(25);
+        UNSAFE_TO_STOP(25),
+        /** Empty servers wait for an explicit bootstrap, and none knows of any data. */
+        AWAITS_BOOTSTRAP(29);
 
         private final int exitCode;
 
@@ -83,6 +85,7 @@ public final class Doctor {
     private final Set<Long> answering;
     private final GroupFindings groups;
     private final Optional<PolicyFindings> policy;
+    private final BootstrapFindings bootstrap;
 
     /** From the reports of all servers that answer, and how many were asked and do not. */
     Doctor(Collection<ServerReport> reports, int silent, Census census, Optional<PolicyFindings> policy) {
@@ -97,6 +100,7 @@ public final class Doctor {
                 : census.voters();
         this.answering = reports.stream().map(ServerReport::id).collect(Collectors.toCollection(TreeSet::new));
         this.groups = new GroupFindings(census, answering, !hosts.isEmpty());
+        this.bootstrap = new BootstrapFindings(groups, silent, policy.isPresent());
     }
 
     Diagnosis diagnose() {
@@ -109,6 +113,7 @@ public final class Doctor {
                 .or(groups::split)
                 .or(() -> ownProblem("FOREIGN_HISTORY", Finding.FOREIGN_HISTORY, "the foreign data is untouched"))
                 .or(() -> ownProblem("STOPPED", Finding.SERVER_DOWN, restartAdvice()))
+                .or(bootstrap::lostVoters)
                 .or(() -> policy.flatMap(PolicyFindings::lostQuorum))
                 .or(groups::lostQuorum)
                 .or(() -> policy.flatMap(findings -> findings.awaitedServers(unasked())))
@@ -125,11 +130,13 @@ public final class Doctor {
                 .or(hosts.isEmpty() ? this::lag : () -> ownProblem("PEER_LAGS", Finding.LAGGING, "check that host"))
                 .or(() -> ownProblem("STALLED", Finding.UNHEALTHY, "see the log of that server"))
                 .or(groups::lag)
+                .or(bootstrap::newGroup)
                 .or(() -> policy.flatMap(PolicyFindings::unansweredGreetings))
                 .or(hosts.isEmpty() ? this::noLeader : groups::withoutLeader)
                 .or(this::missingServers)
                 .or(() -> policy.flatMap(PolicyFindings::outsider))
                 .or(groups::outsider)
+                .or(() -> ownProblem("BOOTSTRAP_INCOMPLETE", Finding.UNHEALTHY, "'remove' a voter that will never run"))
                 .or(this::anyProblem)
                 .or(() -> policy.flatMap(PolicyFindings::belowTarget))
                 .or(this::unaskedVoters)

@@ -56,7 +56,8 @@ import tools.jackson.databind.JsonNode;
             "24:a server has never been reached at its address",
             "25:--may-stop: a group would lose its quorum",
             "26:empty self-managed servers wait for an initial member",
-            "27:a self-managed cluster has fewer voters than its policy wants"
+            "27:a self-managed cluster has fewer voters than its policy wants",
+            "29:empty servers wait for an explicit bootstrap"
         })
 public final class DoctorCommand extends Subcommand {
 

@@ -12,7 +12,7 @@ import java.util.function.Function;
 /** The findings that need a comparison of a group's replicas. Each names the first group that it applies to. */
 record GroupFindings(Census census, Set<Long> answering, boolean hosted) {
 
-    private Optional<Diagnosis> first(Finding finding, Function<GroupView, Optional<String>> check) {
+    Optional<Diagnosis> first(Finding finding, Function<GroupView, Optional<String>> check) {
         List<String> found = census.groups().stream()
                 .flatMap(group -> check.apply(group).stream())
                 .toList();

@@ -87,15 +87,20 @@ record ServerReport(
         for (JsonNode problem : json.path("problems")) {
             if (!PolicyFindings.isNote(json, problem)) {
                 problems.merge(
-                        problem.path("kind").asString(),
-                        problem.path("sentence").asString(),
-                        (first, next) -> first + "; " + next);
+                        problem.path("kind").asString(), sentenceOf(problem), (first, next) -> first + "; " + next);
             }
         }
         if (problems.isEmpty() && !json.path("ready").asBoolean(false)) {
             problems.put("NOT_READY", "it is not ready to serve");
         }
         return problems;
+    }
+
+    /** An empty server suggests a bootstrap, but it does not know what the other servers have. */
+    private static String sentenceOf(JsonNode problem) {
+        return problem.path("kind").asString("").equals("AWAITS_BOOTSTRAP")
+                ? "a replica on this server is empty, and waits for a leader"
+                : problem.path("sentence").asString();
     }
 
     /** What it says of a problem of this kind, if it has it. */

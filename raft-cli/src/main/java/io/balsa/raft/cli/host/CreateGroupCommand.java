@@ -7,6 +7,7 @@ import io.balsa.raft.text.Lists;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -87,9 +88,25 @@ final class CreateGroupCommand extends GroupCommands.EachGroup {
         for (Member voter : voters) {
             levels.create(voter.id().value(), group, voters);
         }
+        bootstrapIfWaiting(hosts, group);
     }
 
-    /** Adds the replicas that an interrupted command left out. Those of a group that has lived only join it. */
+    /** Hosts with the explicit bootstrap only create their replicas. */
+    private void bootstrapIfWaiting(Hosts hosts, int group) throws CommandFailure {
+        if (waits(hosts.view(group))) {
+            new GroupBootstrap(options, Optional.empty())
+                    .run(() -> new GroupBootstrap.Reports(
+                            hosts.view(group), hosts::address, hosts.errorsOfNamed(Set.of())));
+        }
+    }
+
+    private static boolean waits(GroupView group) {
+        return !group.current().hasLived()
+                && group.replicas().values().stream()
+                        .anyMatch(replica -> replica.awaitsBootstrap() || replica.hasEvidence());
+    }
+
+    /** Does what an interrupted command left out. The missing replicas of a group that has lived only join it. */
     private void complete(Hosts hosts, GroupView group, List<Member> voters, boolean hasTombstone, StartLevels levels)
             throws CommandFailure {
         Optional<String> loss = group.needsRecovery(hosts.running().keySet());
@@ -101,7 +118,7 @@ final class CreateGroupCommand extends GroupCommands.EachGroup {
                 .filter(id -> group.on(id).isEmpty())
                 .toList();
         boolean asRequested = current.members().equals(voters) && !hasTombstone;
-        if (!asRequested || missing.isEmpty()) {
+        if (!asRequested || (missing.isEmpty() && !waits(group))) {
             boolean acceptable = asRequested || current.hasLived();
             if (ifNotExists && acceptable) {
                 return;
@@ -115,6 +132,9 @@ final class CreateGroupCommand extends GroupCommands.EachGroup {
             } else {
                 levels.create(id, group.group(), voters);
             }
+        }
+        if (!current.hasLived()) {
+            bootstrapIfWaiting(hosts, group.group());
         }
     }
 }

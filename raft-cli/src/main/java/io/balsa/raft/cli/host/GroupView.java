@@ -38,6 +38,13 @@ public record GroupView(Replica current, SortedMap<Long, Replica> replicas) {
         return Optional.ofNullable(replicas.get(host));
     }
 
+    /** The replicas that have entries. */
+    public List<Replica> holders() {
+        return replicas.values().stream()
+                .filter(replica -> replica.lastIndex() > 0)
+                .toList();
+    }
+
     /** Whether the leader itself reported, and no membership change is under way. */
     public boolean isSettled() {
         return current.leads() && !current.isChanging();

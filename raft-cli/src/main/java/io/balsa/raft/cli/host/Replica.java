@@ -154,6 +154,21 @@ public record Replica(JsonNode json) {
         return !leads() && hasProblem("CANNOT_VOTE");
     }
 
+    /** Whether it is empty and never starts the group by itself. */
+    public boolean awaitsBootstrap() {
+        return hasProblem("AWAITS_BOOTSTRAP");
+    }
+
+    /** Whether it is empty, but has heard that the group has had data. */
+    public boolean hasEvidence() {
+        return lastIndex() == 0 && cannotVote();
+    }
+
+    /** Whether it has failed or could not be opened, so that its indexes prove nothing. */
+    boolean isStopped() {
+        return lastIndex() < 0 || json.path("state").asString("").equals("stopped");
+    }
+
     /** Whether it serves, votes and stores entries. Older releases report only the first problem, which on a leader may be a peer's. */
     public boolean isWorking() {
         return json.path("ready").asBoolean(leads() || problem().isEmpty())

@@ -1,0 +1,152 @@
+package io.balsa.raft.cli.host;
+
+import io.balsa.raft.cli.common.ClusterOptions;
+import io.balsa.raft.cli.common.CommandFailure;
+import io.balsa.raft.remote.admin.HttpAnswer;
+import io.balsa.raft.remote.admin.json.StrictJson;
+import java.net.URI;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.LongFunction;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+
+/**
+ * Bootstraps a group unless it exists. A node asks only the initial members, so this class first checks every server that the
+ * operator has named: a spare may hold the only copy of the data.
+ */
+public final class GroupBootstrap {
+
+    private static final Duration ELECTION_PATIENCE = Duration.ofSeconds(10);
+
+    private final ClusterOptions options;
+    private final Optional<String> despite;
+
+    /**
+     * What the servers report about a group.
+     *
+     * @param addresses the client address of each server that has a replica
+     * @param silent why servers in {@code --cluster} gave no report
+     */
+    public record Reports(GroupView group, LongFunction<URI> addresses, List<String> silent) {}
+
+    /** Asks the servers afresh. */
+    @FunctionalInterface
+    public interface Source {
+        Reports ask() throws CommandFailure;
+    }
+
+    /**
+     * A group that exists.
+     *
+     * @param historyId null if the group runs at library level 1
+     * @param changed whether this command has bootstrapped it
+     */
+    public record Result(@Nullable String historyId, boolean changed) {}
+
+    /** @param despite the id of a lost history, whose evidence is to be overridden */
+    public GroupBootstrap(ClusterOptions options, Optional<String> despite) {
+        this.options = options;
+        this.despite = despite;
+    }
+
+    /** Returns only if the group exists afterwards. */
+    public Result run(Source source) throws CommandFailure {
+        long beganNanos = System.nanoTime();
+        while (true) {
+            Reports reports = source.ask();
+            GroupView group = reports.group();
+            Optional<String> split = group.split();
+            if (split.isPresent()) {
+                throw new CommandFailure(split.get());
+            }
+            if (exists(group)) {
+                return new Result(historyId(group), false);
+            }
+            List<Long> holders = group.holders().stream().map(Replica::host).toList();
+            if (holders.isEmpty()) {
+                return start(reports);
+            }
+            // A first entry alone may belong to a bootstrap that is under way.
+            if (group.holders().stream().anyMatch(Replica::hasLived)
+                    || System.nanoTime() - beganNanos
+                            > options.timeout(ELECTION_PATIENCE).toNanos()) {
+                throw new CommandFailure("refused: servers " + holders + " have data, but no leader; a bootstrap would"
+                        + " start a second cluster. Run 'doctor'");
+            }
+            pause();
+        }
+    }
+
+    /** Whether the group has committed entries, and a leader or enough voters with data to elect one. */
+    public static boolean exists(GroupView group) {
+        Replica current = group.current();
+        long intact = group.holders().stream()
+                .filter(replica -> current.hasVoter(replica.host()) && !replica.cannotVote())
+                .count();
+        return current.hasLived()
+                && (2 * intact > current.voters().size() || current.leads() || followsUnaskedLeader(group));
+    }
+
+    /** A leader that has lost its disk is remembered by its followers for a while. */
+    private static boolean followsUnaskedLeader(GroupView group) {
+        return group.current()
+                .leaderId()
+                .filter(leader -> group.on(leader).isEmpty())
+                .isPresent();
+    }
+
+    private static @Nullable String historyId(GroupView group) {
+        return group.holders().stream()
+                .filter(replica -> !group.isOutsider(replica))
+                .flatMap(replica -> replica.json().path("historyId").stringValueOpt().stream())
+                .findFirst()
+                .orElse(null);
+    }
+
+    private Result start(Reports reports) throws CommandFailure {
+        String unknown = reports.group().replicas().values().stream()
+                .filter(Replica::isStopped)
+                .map(replica -> "the replica on server " + replica.host() + " is stopped")
+                .collect(Collectors.joining("; "));
+        if (!reports.silent().isEmpty() || !unknown.isEmpty()) {
+            throw new CommandFailure("refused: cannot check that every server is empty: "
+                    + (unknown.isEmpty() ? String.join("; ", reports.silent()) : unknown));
+        }
+        Replica voter = reports.group().replicas().values().stream()
+                .filter(replica -> replica.hasVoter(replica.host()))
+                .findFirst()
+                .orElseThrow(() -> new CommandFailure("none of the servers "
+                        + reports.group().replicas().keySet() + " is an initial voter; add one to --cluster"));
+        JsonNode reply = send(reports.addresses().apply(voter.host()), voter.group());
+        return new Result(
+                reply.path("historyId").asString(), reply.path("changed").asBoolean());
+    }
+
+    private JsonNode send(URI server, int group) throws CommandFailure {
+        HttpAnswer answer = options.clientOf(List.of(server), options.timeout(Hosts.DEFAULT_TIMEOUT))
+                .http()
+                .sendLongRunning(
+                        "POST",
+                        "/admin/bootstrap?group=" + group,
+                        StrictJson.write(
+                                despite.map(id -> Map.of("despite", id)).orElse(Map.of())));
+        if (answer.status() == 404) {
+            throw new CommandFailure(
+                    server + " has no bootstrap route: it runs an older release, or its admin API is" + " not enabled");
+        }
+        return answer.requireSuccess().json();
+    }
+
+    private static void pause() throws CommandFailure {
+        try {
+            HostCommands.pause();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new CommandFailure("interrupted while waiting for the first election");
+        }
+    }
+}
