@@ -260,7 +260,7 @@ class ArgumentsTest {
                 id,
                 "c",
                 peers,
-                mode,
+                new ServerSettings.Startup(mode, /* explicitBootstrap= */ false),
                 new ServerSettings.Ports(
                         Endpoint.parse(listen), Endpoint.parse(http), new PeerSecurity(), new ClientSecurity()),
                 directory,

@@ -21,8 +21,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -128,6 +132,85 @@ class KvSelfManagedIT {
             new Operator(processes).assertNothingMissing(wiped, written);
             assertThat(write("after-")).isNotEmpty();
         });
+    }
+
+    @Test
+    @Tag("soak")
+    @DisplayName("with the explicit bootstrap forms no cluster from wiped initial members, and recovers from a spare")
+    void recoversFromSpares() throws IOException {
+        run(PLAIN.withSlots(5).withExtras("--self-managed", "--explicit-bootstrap"), () -> {
+            List<Long> all = List.of(1L, 2L, 3L, 4L, 5L);
+            cluster.start(all);
+            awaitDoctor("AWAITS_BOOTSTRAP", "run 'bootstrap'");
+            succeed("bootstrap", "--cluster", addresses(all));
+            awaitSettled();
+            assertThat(voters()).isEqualTo(INITIAL);
+            Map<String, String> written = write("before-");
+            assertThat(written).isNotEmpty();
+            all.forEach(cluster::kill);
+            deleteData(INITIAL);
+
+            cluster.start(INITIAL);
+            INITIAL.forEach(id -> awaitProblem(id, "AWAITS_BOOTSTRAP"));
+            assertNoCluster();
+            assertNoBootstrap(all);
+            cluster.start(List.of(4L, 5L));
+            String advice = awaitDoctor("NO_QUORUM", "only servers [4, 5]");
+            assertNoBootstrap(all);
+
+            long survivor = followRecovery(advice);
+            awaitSettled();
+            awaitHealthy(survivor);
+            new Operator(processes).assertNothingMissing(all, written);
+            assertThat(write("after-")).isNotEmpty();
+            System.out.println("recovered " + written.size() + " keys by this advice: " + advice);
+        });
+    }
+
+    /** Takes the servers and the command from the doctor's sentence, and returns the forced server. */
+    private long followRecovery(String advice) throws IOException {
+        Matcher steps = Pattern.compile(
+                        "\\(1\\) stop servers \\[4, 5].*\\(2\\) run '(force-membership .* --id (\\d) .*?)';"
+                                + " \\(3\\) start server \\2 as before; \\(4\\) empty the directories of \\[(\\d)] and start them")
+                .matcher(advice);
+        assertThat(steps.find()).as(advice).isTrue();
+        long survivor = Long.parseLong(steps.group(2));
+        List<Long> other = List.of(Long.parseLong(steps.group(3)));
+
+        List.of(4L, 5L).forEach(cluster::kill);
+        succeed(Stream.of(steps.group(1).split(" "))
+                .map(word -> word.equals("DIR") ? processes.dataOf(survivor).toString() : word)
+                .toArray(String[]::new));
+        cluster.start(List.of(survivor));
+        deleteData(other);
+        cluster.start(other);
+        return survivor;
+    }
+
+    /** Neither does the doctor advise a bootstrap, nor does the command perform one. */
+    private void assertNoBootstrap(List<Long> ids) {
+        assertThat(balsa("doctor", "--cluster", addresses(ids)).out()).doesNotContain("'bootstrap", "balsa bootstrap");
+        Jar.Run bootstrap = balsa("bootstrap", "--cluster", addresses(ids));
+        assertThat(bootstrap.exitCode()).as(bootstrap.toString()).isEqualTo(1);
+        assertThat(processes.leader()).isZero();
+    }
+
+    /** Returns the diagnosis. */
+    private String awaitDoctor(String finding, String phrase) {
+        AtomicReference<String> line = new AtomicReference<>("");
+        cluster.await("the finding " + finding, () -> {
+            line.set(balsa("doctor", "--cluster", addresses(cluster.running()))
+                    .out()
+                    .lines()
+                    .findFirst()
+                    .orElse("no output"));
+            return line.get().startsWith(finding) && line.get().contains(phrase) ? "" : line.get();
+        });
+        return line.get();
+    }
+
+    private String addresses(List<Long> ids) {
+        return ids.stream().map(id -> processes.client(id).toString()).collect(Collectors.joining(","));
     }
 
     @Test

@@ -97,6 +97,11 @@ public final class ServerCommand extends Subcommand {
             description = "Join an existing cluster instead of bootstrapping; waits for 'kvstore add'.")
     private boolean join;
 
+    @Option(
+            names = "--explicit-bootstrap",
+            description = "Never start a new cluster unasked; wait for 'kvstore bootstrap'. Keep it on in production.")
+    private boolean explicitBootstrap;
+
     @Mixin
     private final SelfManagedOptions selfManaged = new SelfManagedOptions();
 
@@ -217,7 +222,9 @@ public final class ServerCommand extends Subcommand {
                     id,
                     cluster,
                     members,
-                    selfManaged.mode(spec.commandLine().getParseResult(), join, id, members, listen),
+                    new ServerSettings.Startup(
+                            selfManaged.mode(spec.commandLine().getParseResult(), join, id, members, listen),
+                            explicitBootstrap),
                     new Ports(listen, http, security, clientSecurity),
                     data,
                     timing,

@@ -42,10 +42,13 @@ final class NodeAssembly {
         }
         settings.peers().addresses().forEach((id, address) -> builder.member(id, address.toString()));
         settings.peers().overrides().forEach((id, address) -> builder.addressOverride(id, address.toString()));
-        if (settings.mode() instanceof SelfManaged own) {
+        if (settings.startup().mode() instanceof SelfManaged own) {
             builder.selfManaged(own.address().toString(), own.policy());
-        } else if (settings.mode() == StartMode.Manual.JOIN) {
+        } else if (settings.startup().mode() == StartMode.Manual.JOIN) {
             builder.join();
+        }
+        if (settings.startup().explicitBootstrap()) {
+            builder.explicitBootstrap();
         }
         return new Assembled(builder.build(), transport);
     }

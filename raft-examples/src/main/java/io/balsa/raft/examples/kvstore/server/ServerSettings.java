@@ -16,7 +16,7 @@ import java.util.Optional;
  * @param id its node id
  * @param cluster name of the cluster
  * @param peers the initial members, which include this server unless it is self-managed; or, if it joins, current members
- * @param mode whether it bootstraps, joins, or finds that out by itself
+ * @param startup what it does with an empty directory
  * @param ports where it listens, and for whom
  * @param data its directory
  * @param timing its timeouts
@@ -28,13 +28,21 @@ public record ServerSettings(
         long id,
         String cluster,
         Peers peers,
-        StartMode mode,
+        Startup startup,
         Ports ports,
         Path data,
         Timing timing,
         SnapshotSettings snapshots,
         Serving serving,
         EventLogConfig events) {
+
+    /**
+     * What a server does with an empty directory.
+     *
+     * @param mode whether it bootstraps, joins, or finds that out by itself
+     * @param explicitBootstrap whether a new cluster waits for an operator to bootstrap it
+     */
+    public record Startup(StartMode mode, boolean explicitBootstrap) {}
 
     /**
      * Where it listens.
@@ -72,6 +80,7 @@ public record ServerSettings(
         if (ports.clients.isHttps() && !ports.clientSecurity.usesTls()) {
             throw new IllegalArgumentException("--http serves plain HTTP unless --http-tls-certificate is given");
         }
+        StartMode mode = startup.mode;
         boolean joins = mode == StartMode.Manual.JOIN;
         boolean listed = peers.addresses().containsKey(id);
         if (mode == StartMode.Manual.BOOTSTRAP && !listed) {
@@ -103,6 +112,7 @@ public record ServerSettings(
     }
 
     private String hostAmongPeers() {
+        StartMode mode = startup.mode;
         if (mode == StartMode.Manual.JOIN) {
             return ports.peers.host();
         }

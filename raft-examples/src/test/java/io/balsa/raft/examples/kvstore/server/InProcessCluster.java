@@ -58,7 +58,7 @@ public final class InProcessCluster implements AutoCloseable {
                 id,
                 cluster,
                 new Peers(peers, overrides),
-                StartMode.Manual.BOOTSTRAP,
+                new ServerSettings.Startup(StartMode.Manual.BOOTSTRAP, /* explicitBootstrap= */ false),
                 new ServerSettings.Ports(
                         hostPort(raft, id), hostPort(clients, id), new PeerSecurity(), new ClientSecurity()),
                 data,

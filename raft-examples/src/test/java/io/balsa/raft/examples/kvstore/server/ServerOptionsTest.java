@@ -21,6 +21,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
@@ -162,13 +163,33 @@ class ServerOptionsTest {
         }
     }
 
+    @Test
+    @DisplayName("with --explicit-bootstrap serves only after an administrator's bootstrap")
+    void awaitsBootstrap() throws Exception {
+        Path grants = Files.write(
+                directory.resolve("access"),
+                List.of("token read user read" + SECRET, "token admin user admin" + SECRET));
+
+        try (KvServer server = start(PEERS, /* explicitBootstrap= */ true, "--http-access=" + grants)) {
+            assertThat(status(server, "POST /admin/bootstrap", "read")).isEqualTo(403);
+            assertThat(status(server, "GET /health/ready", "")).isEqualTo(503);
+
+            assertThat(status(server, "POST /admin/bootstrap", "admin")).isEqualTo(200);
+            await().until(() -> status(server, "GET /health/ready", "") == 200);
+        }
+    }
+
     private KvServer start(String peers, String... options) throws CommandFailure {
+        return start(peers, /* explicitBootstrap= */ false, options);
+    }
+
+    private KvServer start(String peers, boolean explicitBootstrap, String... options) throws CommandFailure {
         Endpoint anyPort = Endpoint.parse("127.0.0.1:0");
         ServerSettings settings = new ServerSettings(
                 1,
                 "balsa",
                 Peers.parse(peers),
-                StartMode.Manual.BOOTSTRAP,
+                new ServerSettings.Startup(StartMode.Manual.BOOTSTRAP, explicitBootstrap),
                 new ServerSettings.Ports(
                         anyPort,
                         anyPort,
