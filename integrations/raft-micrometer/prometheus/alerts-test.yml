@@ -46,6 +46,23 @@ tests:
         exp_samples:
           - {labels: '{alertname="RaftServerDown", instance="a"}', value: 1}
 
+  - name: a bootstrap that is awaited or incomplete for long is reported, and so is lost data
+    interval: 30s
+    input_series:
+      - {series: 'raft_problem{job="ledger", instance="a", kind="awaits_bootstrap"}', values: 1+0x30}
+      - {series: 'raft_problem{job="ledger", instance="b", kind="bootstrap_incomplete"}', values: 1+0x30}
+      - {series: 'raft_problem{job="ledger", instance="c", kind="cannot_vote"}', values: 1+0x30}
+      - {series: 'raft_problem{job="ledger", instance="d", kind="awaits_bootstrap"}', values: 1 0+0x29}
+      - {series: 'raft_problem{job="ledger", instance="d", kind="bootstrap_incomplete"}', values: 0 1 0+0x28}
+      - {series: 'raft_problem{job="ledger", instance="d", kind="policy_paused"}', values: 1+0x30}
+    promql_expr_test:
+      - expr: group by (alertname, instance) (max_over_time(ALERTS{alertstate="firing"}[1h]))
+        eval_time: 15m
+        exp_samples:
+          - {labels: '{alertname="RaftAwaitsBootstrap", instance="a"}', value: 1}
+          - {labels: '{alertname="RaftBootstrapIncomplete", instance="b"}', value: 1}
+          - {labels: '{alertname="RaftCannotVote", instance="c"}', value: 1}
+
   - name: a node is quarantined
     interval: 30s
     input_series:

@@ -13,6 +13,21 @@ groups:
         for: 30s
         annotations:
           summary: The node knows no leader.
+      - alert: RaftAwaitsBootstrap
+        expr: raft_problem{kind="awaits_bootstrap"} == 1
+        for: 1m
+        annotations:
+          summary: The node is empty and no leader has reached it. Unless the cluster is new, data was lost; run balsa doctor.
+      - alert: RaftBootstrapIncomplete
+        expr: raft_problem{kind="bootstrap_incomplete"} == 1
+        for: 1m
+        annotations:
+          summary: An initial voter has not taken part since the bootstrap; start or remove it.
+      - alert: RaftCannotVote
+        expr: raft_problem{kind="cannot_vote"} == 1
+        for: 5m
+        annotations:
+          summary: The node or one of its followers has lost data and has not caught up; run balsa doctor.
       - alert: RaftQuarantined
         expr: raft_quarantined == 1
         annotations:

@@ -42,6 +42,7 @@ final class Sample implements MetricVisitor {
         state("raft_term", "Latest term seen by this node", status.term());
         state("raft_commit_index", "Highest index known to be committed", status.commitIndex());
         state("raft_quarantined", "1 if this node's state machine has diverged", quarantined ? 1 : 0);
+        problems("raft_problem", "1 if this node has this problem", node.health());
     }
 
     Sample(RaftHost host) {
@@ -56,10 +57,13 @@ final class Sample implements MetricVisitor {
         state("raft_host_draining", "1 if the host gives up leadership", status.draining() ? 1 : 0);
         counter("raft_host_applied_entries_total", "Entries applied by all groups", Map.of(), (double)
                 status.appliedEntries());
-        RaftHealth health = host.health();
+        problems("raft_host_problem", "1 if the host or any group has this problem", host.health());
+    }
+
+    private void problems(String name, String help, RaftHealth health) {
         for (RaftHealth.Kind kind : RaftHealth.Kind.values()) {
             Map<String, String> labels = Map.of("kind", kind.name().toLowerCase(Locale.ROOT));
-            gauge("raft_host_problem", "1 if the host or any group has this problem", labels, health.has(kind) ? 1 : 0);
+            gauge(name, help, labels, health.has(kind) ? 1 : 0);
         }
     }
 

@@ -67,10 +67,13 @@ class RaftMeterBinderTest {
                 "raft_role{role=\"follower\"} 0.0",
                 "raft_term 1.0",
                 "raft_elections_won_total 1.0",
+                "raft_problem{kind=\"stopped\"} 0.0",
+                "raft_problem{kind=\"awaits_bootstrap\"} 0.0",
+                "raft_problem{kind=\"bootstrap_incomplete\"} 0.0",
                 "raft_quarantined 0.0");
         node.close();
         awaitLines("raft_commit_index " + node.status().commitIndex() + ".0");
-        awaitLines("raft_has_leader 0.0", "raft_role{role=\"leader\"} 0.0");
+        awaitLines("raft_has_leader 0.0", "raft_role{role=\"leader\"} 0.0", "raft_problem{kind=\"stopped\"} 1.0");
     }
 
     @Test
