@@ -5,19 +5,22 @@
    which covers loss, delay, duplication and reordering. A leader only appends, so its log and commit index stand for all its
    AppendEntries, heartbeats and snapshots. Replies that refuse a request matter only for their term.
 
-   An entry is identified by its index and term, and commands have no content. Logs keep the prefix that a snapshot covers. *)
-EXTENDS Naturals, Sequences, FiniteSets
+   Within a history, an entry is identified by its index and term. Commands have no content. Logs keep the prefix that a snapshot
+   covers. *)
+EXTENDS Naturals, Sequences, FiniteSets, TLC
 
-CONSTANTS Server, InitialVoters, MaxTerm
+CONSTANTS
+    Server, InitialVoters, MaxTerm,
+    Unmarked    \* the servers whose first store was created by a release that did not mark its stores
 
 VARIABLES
     node,       \* by server: its memory
     queue,      \* by server: the writes that wait for a sync, oldest first
     disk,       \* by server: its durable term, vote, log and repair target
     snapshot,   \* by server: the entries in its newest durable snapshot
-    led,        \* by term: its leader, with that leader's latest log and commit index
+    led,        \* by term and leader: that leader's latest log and commit index
     sent,       \* by term: the other messages
-    committed   \* the longest committed log; only the properties read it
+    committed   \* by history: the longest committed log; only the properties read it
 
 vars == <<node, queue, disk, snapshot, led, sent, committed>>
 
@@ -25,20 +28,29 @@ None == 0
 Max(a, b) == IF a > b THEN a ELSE b
 
 -----------------------------------------------------------------------------
-(* Logs. A position is <<term, index>>. *)
+(* Logs. A position is <<term, index>>. A server that is elected with an empty log starts a history, whose id is in the first entry.
+   Servers that lost their disks can start another history beside the first. Every message carries its sender's history id. *)
 
 Prefix(log, k) == SubSeq(log, 1, k)
 IsPrefix(a, b) == Len(a) <= Len(b) /\ a = Prefix(b, Len(a))
 TermAt(log, k) == IF k = 0 THEN 0 ELSE log[k].term
 Last(log) == <<TermAt(log, Len(log)), Len(log)>>
-Has(log, other, k) == k <= Len(log) /\ TermAt(log, k) = TermAt(other, k)
+History(log) == IF log = <<>> THEN <<>> ELSE log[1].history
+SameHistory(a, b) == History(a) = History(b)
+Has(log, other, k) == k <= Len(log) /\ TermAt(log, k) = TermAt(other, k) /\ (k > 0 => SameHistory(log, other))
 AsUpToDate(p, q) == p[1] > q[1] \/ (p[1] = q[1] /\ p[2] >= q[2])
 Nothing == <<0, 0>>
 Unknown == 1000000000   \* an index beyond any log
 
+\* Each term begins with a no-op. Leaders append other entries only once the first entry is committed, so a log with one proves that commit.
+IsNoOp(log, k) == TermAt(log, k) # TermAt(log, k - 1)
+ProvesHistory(log) == \E k \in 2..Len(log) : ~IsNoOp(log, k)
+KnowsHistory(n) == n.commit > 0 \/ ProvesHistory(n.log)
+
 -----------------------------------------------------------------------------
-(* Memberships. A voter is <<server, store id>>, where the id is None until a leader records it. A joint membership has old voters.
-   All other servers are learners. Each entry holds the index of the membership that is in effect there. *)
+(* Memberships. A voter is <<server, store id>>, or an empty seat if the id is None. A joint membership has old voters. All other servers
+   are learners. The first entry holds the initial voters with their stores, and counts as a membership. Each entry holds the index of
+   the membership that is in effect there. *)
 
 Initial == [voters |-> {<<i, None>> : i \in InitialVoters}, old |-> {}]
 MembershipIndex(log, k) == IF k = 0 THEN 0 ELSE log[k].since
@@ -50,6 +62,8 @@ Change(n, m) == [term |-> n.term, since |-> Len(n.log) + 1, holds |-> <<m>>]
 Self(i) == <<i, node[i].store>>
 Ids(voters) == {v[1] : v \in voters}
 All(m) == m.voters \cup m.old
+EmptySeats(m) == Ids({v \in All(m) : v[2] = None})
+IsMarked(store) == store \notin Unmarked \X {1}
 
 \* A reply from another store than the recorded one does not count.
 CountsAs(sender, voter) == sender[1] = voter[1] /\ voter[2] \in {None, sender[2]}
@@ -76,14 +90,15 @@ Stored(n) == [term |-> n.term, vote |-> n.vote, log |-> n.log, target |-> n.targ
 IsDurable(i, k) == Has(disk[i].log, node[i].log, k) \/ Has(snapshot[i], node[i].log, k)
 
 NoMessages == [preVoteRequests |-> {}, preVotes |-> {}, voteRequests |-> {}, votes |-> {}, acks |-> {}, reads |-> <<>>, echoes |-> {}]
-NoLeader == [leaders |-> {}, log |-> <<>>, commit |-> 0]
+Leaders(t) == {led[t][store] : store \in DOMAIN led[t]}
+Committed(log) == IF History(log) \in DOMAIN committed THEN committed[History(log)] ELSE <<>>
 
 Init ==
     /\ node = [i \in Server |-> Started(EmptyDisk, 1, 0)]
     /\ queue = [i \in Server |-> <<>>]
     /\ disk = [i \in Server |-> EmptyDisk]
     /\ snapshot = [i \in Server |-> <<>>]
-    /\ led = [t \in 0..MaxTerm |-> NoLeader]
+    /\ led = [t \in 0..MaxTerm |-> <<>>]
     /\ sent = [t \in 0..MaxTerm |-> NoMessages]
     /\ committed = <<>>
 
@@ -91,19 +106,22 @@ Init ==
 Become(i, n) ==
     /\ node' = [node EXCEPT ![i] = n]
     /\ led' = IF n.role # "leader" THEN led
-              ELSE [led EXCEPT ![n.term] = [leaders |-> @.leaders \cup {Self(i)}, log |-> n.log, commit |-> n.commit]]
-    /\ committed' = IF n.commit > Len(committed) THEN Prefix(n.log, n.commit) ELSE committed
+              ELSE [led EXCEPT ![n.term] = (Self(i) :> [log |-> n.log, commit |-> n.commit]) @@ @]
+    /\ committed' = IF n.commit > Len(Committed(n.log)) THEN (History(n.log) :> Prefix(n.log, n.commit)) @@ committed ELSE committed
 
-\* Acks and heartbeat echoes are <<sender, number>>. Each implies the lower numbers, so only the highest is kept.
-Reached(replies, k) == {r[1] : r \in {r \in replies : r[2] >= k}}
-Raise(replies, sender, k) ==
-    IF k = 0 \/ sender \in Reached(replies, k) THEN replies ELSE {r \in replies : r[1] # sender} \cup {<<sender, k>>}
+\* Acks and heartbeat echoes are <<sender, its history, number>>. Each implies the lower numbers, so only the highest is kept.
+\* A leader counts only those of its own history.
+Reached(replies, log, k) == {r[1] : r \in {r \in replies : r[2] = History(log) /\ r[3] >= k}}
+Raise(replies, sender, log, k) ==
+    IF k = 0 \/ sender \in Reached(replies, log, k) THEN replies
+    ELSE {r \in replies : <<r[1], r[2]>> # <<sender, History(log)>>} \cup {<<sender, History(log), k>>}
 
 Update(i, n) == Become(i, n) /\ UNCHANGED <<queue, disk, snapshot, sent>>
 Send(messages) == sent' = messages /\ UNCHANGED <<node, queue, disk, snapshot, led, committed>>
+Pending(n) == [disk |-> Stored(n), asks |-> n.role = "candidate", acks |-> n.matched]
 Write(i, n) ==
     /\ Become(i, n)
-    /\ queue' = [queue EXCEPT ![i] = Append(@, [disk |-> Stored(n), asks |-> n.role = "candidate", acks |-> n.matched])]
+    /\ queue' = [queue EXCEPT ![i] = Append(@, Pending(n))]
     /\ UNCHANGED <<disk, snapshot, sent>>
 
 \* A vote is <<sender, candidate, the sender's last position>>, and may be repeated. With a later position that adds nothing.
@@ -112,30 +130,36 @@ WithVote(messages, i, d) ==
     ELSE [messages EXCEPT ![d.term].votes = @ \cup {<<Self(i), d.vote, Last(d.log)>>}]
 
 \* Vote requests, votes and acks leave only after the sync. A candidate's own vote is no exception.
+Persist(i, w) ==
+    /\ disk' = [disk EXCEPT ![i] = w.disk]
+    /\ sent' = [WithVote(sent, i, w.disk) EXCEPT
+                   ![w.disk.term].voteRequests = IF w.asks THEN @ \cup {<<i, Last(w.disk.log)>>} ELSE @,
+                   ![w.disk.term].acks = Raise(@, Self(i), w.disk.log, w.acks)]
+
 Sync(i) ==
     /\ queue[i] # <<>>
-    /\ \E w \in {Head(queue[i])} :
-        /\ disk' = [disk EXCEPT ![i] = w.disk]
-        /\ sent' = [WithVote(sent, i, w.disk) EXCEPT
-                       ![w.disk.term].voteRequests = IF w.asks THEN @ \cup {<<i, Last(w.disk.log)>>} ELSE @,
-                       ![w.disk.term].acks = Raise(@, Self(i), w.acks)]
+    /\ \E w \in {Head(queue[i])} : Persist(i, w)
     /\ queue' = [queue EXCEPT ![i] = Tail(@)]
     /\ UNCHANGED <<node, snapshot, led, committed>>
 
 -----------------------------------------------------------------------------
-(* Elections. A request is <<candidate, its last position>>, and a grant begins with <<sender, candidate>>. *)
+(* Elections. A request is <<candidate, its last position>>, and a grant begins with <<sender, candidate>>. Terms and votes pass
+   between histories here, although the real nodes drop most of them. *)
 
 InTerm(n, t) == [n EXCEPT !.term = t, !.vote = None, !.role = "follower", !.matched = 0]
 Supporters(grants, i) == {g[1] : g \in {g \in grants : g[2] = i}}
 Supports(n, request) == n.target = Nothing /\ AsUpToDate(request[2], Last(n.log))
+
+\* A marked store may have copied only the start of a log, so an empty seat does not show that it is a voter.
+IsNamed(i, voter) == IF IsMarked(Self(i)) /\ node[i].log # <<>> THEN voter = Self(i) ELSE CountsAs(Self(i), voter)
 
 \* A server that its latest membership removes may hold the only copy of that entry, so it campaigns until the entry is committed.
 MayCampaign(i) ==
     LET n == node[i]
         since == MembershipIndex(n.log, Len(n.log))
     IN  /\ n.role # "leader" /\ n.target = Nothing /\ n.term < MaxTerm
-        /\ IF i \in Ids(All(Membership(n))) THEN \E v \in All(Membership(n)) : CountsAs(Self(i), v)
-           ELSE since > n.commit /\ \E former \in All(MembershipAt(n.log, since - 1)) : CountsAs(Self(i), former)
+        /\ IF i \in Ids(All(Membership(n))) THEN \E v \in All(Membership(n)) : IsNamed(i, v)
+           ELSE since > n.commit /\ \E former \in All(MembershipAt(n.log, since - 1)) : IsNamed(i, former)
 
 AdoptTerm(i, t) == t > node[i].term /\ Write(i, InTerm(node[i], t))
 
@@ -160,21 +184,49 @@ Vote(i, request) ==
         /\ n.vote = None /\ Supports(n, request)
         /\ Write(i, [n EXCEPT !.vote = request[1]])
 
-\* A vote from a more up-to-date log was meant for a store that the candidate has lost. A new leader appends a no-op.
-Win(i) ==
+\* A vote from a more up-to-date log was meant for a store that the candidate has lost.
+IsElected(i, m) ==
     LET n == node[i]
         votes == {v \in sent[n.term].votes : AsUpToDate(Last(n.log), v[3])}
-    IN  /\ n.role = "candidate" /\ IsQuorum(Supporters(votes, i), Membership(n))
-        /\ Write(i, [n EXCEPT !.role = "leader", !.log = Append(@, Command(n))])
+    IN  n.role = "candidate" /\ IsQuorum(Supporters(votes, i), m)
+
+Lead(i, noOp) == Write(i, [node[i] EXCEPT !.role = "leader", !.log = Append(@, noOp)])
+
+Win(i) == node[i].log # <<>> /\ IsElected(i, Membership(node[i])) /\ Lead(i, Command(node[i]))
+
+\* A first leader names itself and the stores that it has heard from. Each store was empty once, and messages can be late, so these are any
+\* stores that have existed. A leader of an earlier release names none.
+MayName(i, m) ==
+    /\ m.old = {} /\ Ids(m.voters) = InitialVoters /\ Cardinality(m.voters) = Cardinality(InitialVoters)
+    /\ \A v \in m.voters : v[2] <= node[v[1]].store
+    /\ Self(i) \in m.voters \/ (m = Initial /\ ~IsMarked(Self(i)))
+
+Bootstrap(i, m) ==
+    LET n == node[i]
+    IN  /\ n.log = <<>> /\ IsElected(i, Initial) /\ MayName(i, m) = TRUE
+        /\ Lead(i, [history |-> <<Self(i), n.term>>] @@ Change(n, m))
+
+\* The operator may command this at any time, on any initial voter. All initial voters have replied, and only those stores' votes count.
+BootstrapExplicitly(i, m) == EmptySeats(m) = {} /\ IsElected(i, m) /\ Bootstrap(i, m)
 
 -----------------------------------------------------------------------------
-(* Replication. *)
+(* Replication. The argument "leader" is one of Leaders(t), for the server's current term t. *)
 
 Leads(i) == node[i].role = "leader"
-Follows(i) == node[i].role = "follower" /\ led[node[i].term].leaders # {}
 HasCommittedInTerm(n) == TermAt(n.log, n.commit) = n.term
 
-Propose(i, count) == Leads(i) /\ Write(i, [node[i] EXCEPT !.log = @ \o [k \in 1..count |-> Command(node[i])]])
+\* A server keeps a history that it knows to be committed. Any other log gives way, unless it ends in the current term.
+MayCopy(i, log) ==
+    LET n == node[i]
+    IN  /\ SameHistory(n.log, log) \/ n.log = <<>> \/ (~KnowsHistory(n) /\ Last(n.log)[1] < n.term)
+        /\ SameHistory(snapshot[i], log) \/ snapshot[i] = <<>>
+Hears(i, leader) == node[i].role = "follower" /\ MayCopy(i, leader.log) = TRUE
+Follows(i, leader) == node[i].role = "follower" /\ SameHistory(node[i].log, leader.log)
+Copied(n, log) == [n EXCEPT !.log = log, !.matched = IF SameHistory(n.log, log) THEN @ ELSE 0]
+
+Propose(i, count) ==
+    /\ Leads(i) /\ (KnowsHistory(node[i]) \/ InitialVoters = {i}) = TRUE
+    /\ Write(i, [node[i] EXCEPT !.log = @ \o [k \in 1..count |-> Command(node[i])]])
 
 \* A membership takes effect when it is appended.
 Reconfigure(i, m) ==
@@ -184,58 +236,67 @@ Reconfigure(i, m) ==
         /\ Write(i, [n EXCEPT !.log = Append(@, Change(n, m))])
 
 \* An AppendEntries with the entries after "previous", up to "last". Only a conflict truncates the log.
-Accept(i, previous, last) ==
+Accept(i, leader, previous, last) ==
     LET n == node[i]
-        from == led[n.term].log
+        from == leader.log
         merged == IF Has(n.log, from, last) THEN n.log ELSE Prefix(n.log, previous) \o SubSeq(from, previous + 1, last)
-    IN  /\ Follows(i) /\ n.commit <= previous /\ previous <= last /\ last <= Len(from)
-        /\ Has(n.log, from, previous)
-        /\ Write(i, Repaired([n EXCEPT !.log = merged, !.matched = Max(@, last)]))
+    IN  /\ Hears(i, leader) /\ n.commit <= previous /\ previous <= last /\ last <= Len(from)
+        /\ Has(n.log, from, previous) = TRUE
+        /\ Write(i, Repaired([Copied(n, merged) EXCEPT !.matched = Max(@, last)]))
 
 \* The reply to entries or a snapshot below the commit index.
-AckCommitted(i) == Follows(i) /\ node[i].commit > node[i].matched /\ Write(i, [node[i] EXCEPT !.matched = node[i].commit])
+AckCommitted(i, leader) == Follows(i, leader) /\ node[i].commit > node[i].matched /\ Write(i, [node[i] EXCEPT !.matched = node[i].commit])
 
 \* The leader counts itself only once its own copy is durable, and does not wait for that if the followers are a quorum.
 Commit(i, k) ==
     LET n == node[i]
     IN  /\ Leads(i) /\ n.commit < k /\ k <= Len(n.log)
         /\ n.log[k].term = n.term
-        /\ IsQuorum(Reached(sent[n.term].acks, k) \cup (IF IsDurable(i, k) THEN {Self(i)} ELSE {}), Membership(n))
+        /\ IsQuorum(Reached(sent[n.term].acks, n.log, k) \cup (IF IsDurable(i, k) THEN {Self(i)} ELSE {}), Membership(n))
         /\ Update(i, [n EXCEPT !.commit = k])
 
-LearnCommit(i, k) ==
+LearnCommit(i, leader, k) ==
     LET n == node[i]
-    IN  /\ Follows(i) /\ n.commit < k /\ k <= led[n.term].commit
+    IN  /\ Follows(i, leader) /\ n.commit < k /\ k <= leader.commit
         /\ k <= IF Last(n.log)[1] = n.term THEN Len(n.log) ELSE n.matched
         /\ Update(i, [n EXCEPT !.commit = k])
 
 -----------------------------------------------------------------------------
-(* Snapshots. A server takes or receives one of entries that a leader has reported as committed. It bypasses the queue of writes. *)
+(* Snapshots. A server takes or receives one of entries that a leader of its term, or of an earlier one, has reported as committed.
+   It bypasses the queue of writes. *)
 
-SaveSnapshot(i, t, k) ==
-    /\ t <= node[i].term /\ Len(snapshot[i]) < k /\ k <= led[t].commit
-    /\ snapshot' = [snapshot EXCEPT ![i] = Prefix(led[t].log, k)]
+SaveSnapshot(i, leader, k) ==
+    /\ Len(snapshot[i]) < k /\ k <= leader.commit /\ MayCopy(i, leader.log) = TRUE
+    /\ snapshot' = [snapshot EXCEPT ![i] = Prefix(leader.log, k)]
     /\ UNCHANGED <<node, queue, disk, led, sent, committed>>
 
 WithSnapshot(n, entries) == Repaired(IF Has(n.log, entries, Len(entries)) THEN n ELSE [n EXCEPT !.log = entries])
 
 InstallSnapshot(i, k) ==
     /\ node[i].commit < k /\ k <= Len(snapshot[i])
-    /\ Write(i, [WithSnapshot(node[i], Prefix(snapshot[i], k)) EXCEPT !.commit = k])
+    /\ Write(i, Repaired([Copied(node[i], WithSnapshot(node[i], Prefix(snapshot[i], k)).log) EXCEPT !.commit = k]))
 
 -----------------------------------------------------------------------------
 (* ReadIndex. The heartbeats that follow a leader's r-th read have round r. Echoes do not wait for the disk. *)
 
-Read(i) == Leads(i) /\ Send([sent EXCEPT ![node[i].term].reads = Append(@, [commit |-> node[i].commit, mustSee |-> Len(committed)])])
+Reads(t, log) == IF History(log) \in DOMAIN sent[t].reads THEN sent[t].reads[History(log)] ELSE <<>>
 
-Echo(i, r) == Follows(i) /\ r <= Len(sent[node[i].term].reads) /\ Send([sent EXCEPT ![node[i].term].echoes = Raise(@, Self(i), r)])
+Read(i) ==
+    LET n == node[i]
+        reads == Append(Reads(n.term, n.log), [commit |-> n.commit, mustSee |-> Len(Committed(n.log))])
+    IN  Leads(i) /\ Send([sent EXCEPT ![n.term].reads = (History(n.log) :> reads) @@ @])
+
+Echo(i, leader, r) ==
+    LET n == node[i]
+    IN  /\ Hears(i, leader) /\ r <= Len(Reads(n.term, leader.log))
+        /\ Send([sent EXCEPT ![n.term].echoes = Raise(@, Self(i), leader.log, r)])
 
 \* Whether a leader may answer its r-th read with read index k.
 MayServe(i, r, k) ==
     LET n == node[i]
-    IN  /\ Leads(i) /\ r \in 1..Len(sent[n.term].reads)
-        /\ sent[n.term].reads[r].commit <= k /\ k <= n.commit /\ TermAt(n.log, k) = n.term
-        /\ IsQuorum(Reached(sent[n.term].echoes, r) \cup {Self(i)}, Membership(n))
+    IN  /\ Leads(i) /\ r \in 1..Len(Reads(n.term, n.log))
+        /\ Reads(n.term, n.log)[r].commit <= k /\ k <= n.commit /\ TermAt(n.log, k) = n.term
+        /\ IsQuorum(Reached(sent[n.term].echoes, n.log, r) \cup {Self(i)}, Membership(n))
 
 -----------------------------------------------------------------------------
 (* Faults. Each includes the restart, because a server that is down just takes no steps. *)
@@ -269,8 +330,9 @@ Corrupt(i, k, log, target) ==
         /\ Recover(i, [d EXCEPT !.log = log, !.target = target], Prefix(snapshot[i], k), node[i].store)
 
 \* The leader answers a request that the server sent since its restart.
-LearnRepairBound(i) ==
-    Follows(i) /\ node[i].target[2] = Unknown /\ Update(i, [node[i] EXCEPT !.bound = Last(led[node[i].term].log)])
+LearnRepairBound(i, leader) ==
+    /\ Hears(i, leader) /\ node[i].target[2] = Unknown
+    /\ Update(i, [node[i] EXCEPT !.bound = Last(leader.log)])
 
 FinishRepair(i) ==
     LET n == node[i]
@@ -279,38 +341,69 @@ FinishRepair(i) ==
 
 -----------------------------------------------------------------------------
 
+AllLeaders == UNION {Leaders(t) : t \in 0..MaxTerm}
+
 Next == \E i \in Server :
-    \/ Sync(i) \/ StepDown(i) \/ RequestPreVote(i) \/ WinPreVote(i) \/ Campaign(i) \/ Win(i) \/ AckCommitted(i)
-    \/ Read(i) \/ Crash(i) \/ Wipe(i) \/ LearnRepairBound(i) \/ FinishRepair(i)
-    \/ \E voters, old \in SUBSET (Server \X Nat) : Reconfigure(i, [voters |-> voters, old |-> old])
+    \/ Sync(i) \/ StepDown(i) \/ RequestPreVote(i) \/ WinPreVote(i) \/ Campaign(i) \/ Win(i)
+    \/ Read(i) \/ Crash(i) \/ Wipe(i) \/ FinishRepair(i)
+    \/ \E m \in [voters : SUBSET (Server \X Nat), old : SUBSET (Server \X Nat)] : Bootstrap(i, m) \/ BootstrapExplicitly(i, m) \/ Reconfigure(i, m)
     \/ \E t \in 0..MaxTerm, j, k \in Nat, position \in Nat \X Nat, candidate \in Server :
         \/ AdoptTerm(i, t) \/ GrantPreVote(i, t, <<candidate, position>>) \/ Vote(i, <<candidate, position>>)
-        \/ Accept(i, j, k) \/ Commit(i, k) \/ LearnCommit(i, k) \/ SaveSnapshot(i, t, k) \/ InstallSnapshot(i, k) \/ Echo(i, k)
-        \/ Propose(i, k)
-        \/ j <= Len(led[t].log) /\ Corrupt(i, k, Prefix(led[t].log, j), position)
+        \/ Propose(i, k) \/ Commit(i, k) \/ InstallSnapshot(i, k)
+        \/ \E leader \in Leaders(node[i].term) :
+            Accept(i, leader, j, k) \/ AckCommitted(i, leader) \/ LearnCommit(i, leader, k) \/ Echo(i, leader, k) \/ LearnRepairBound(i, leader)
+        \/ \E leader \in Leaders(t) :
+            \/ t <= node[i].term /\ SaveSnapshot(i, leader, k)
+            \/ j <= Len(leader.log) /\ Corrupt(i, k, Prefix(leader.log, j), position)
 
 Spec == Init /\ [][Next]_vars
 
-HasStoreIds(log, k) == \A v \in All(MembershipAt(log, k)) : v[2] # None
+-----------------------------------------------------------------------------
+(* The window. Any store counts in an empty seat, so the properties assume that the server in such a seat loses no disk too early.
+   The explicit bootstrap leaves no empty seat, and so meets both assumptions whenever disks are lost. *)
 
-\* The properties assume this of every Wipe(i): all other servers have stored the store ids, including i's, and keep them.
-StoreIdsAreKnown(i) ==
-    \A j \in Server \ {i} : \E k \in 1..Len(committed) :
-        Has(disk[j].log, committed, k) /\ HasStoreIds(committed, k) /\ i \in Ids(All(MembershipAt(committed, k)))
+HasFilledSeat(log, i) == ProvesHistory(log) /\ i \notin EmptySeats(MembershipAt(log, Len(log)))
 
-\* They also assume this of every Campaign(i): no vote from before the store ids is still on its way to a lost store.
-NoEarlyVoteIsInFlight(i) == \A v \in sent[node[i].term + 1].votes : v[2] = i => HasStoreIds(led[v[3][1]].log, v[3][2])
+\* Assumed of every Wipe(i): each store that could campaign while i's seat is empty has stored a membership in which it is not.
+\* That includes the stores that were removed since.
+WindowIsClosed(i) ==
+    \A leader \in AllLeaders : \A k \in 1..Len(leader.log), j \in Server :
+        LET m == MembershipAt(leader.log, k)
+            mayCampaign == Self(j) \in All(m) \/ (j \in EmptySeats(m) /\ ~IsMarked(Self(j)))
+        IN  i \in EmptySeats(m) /\ mayCampaign => HasFilledSeat(disk[j].log, i)
 
-ElectionSafety == \A t \in 0..MaxTerm : Cardinality(led[t].leaders) <= 1
+\* Assumed of every Bootstrap(i, m): no vote that a lost store of an empty seat cast for a later term is still on its way.
+NoEarlierVoteIsInFlight(i, m) ==
+    \A t \in node[i].term + 1..MaxTerm : \A v \in sent[t].votes : v[1][1] \in EmptySeats(m) /\ node[v[2]].term < t => v[1] = Self(v[1][1])
 
-LogMatching == \A i \in Server : IsPrefix(node[i].log, led[Last(node[i].log)[1]].log)
+-----------------------------------------------------------------------------
+(* Raft's properties hold within each history. *)
 
-LeaderCompleteness ==
-    LET terms == {t \in 0..MaxTerm : led[t].leaders # {}}
-    IN  \A t, u \in terms : t < u => IsPrefix(Prefix(led[t].log, led[t].commit), led[u].log)
+ElectionSafety == \A t \in 0..MaxTerm : \A a, b \in DOMAIN led[t] : a # b => ~SameHistory(led[t][a].log, led[t][b].log)
 
-StateMachineSafety == \A i \in Server : IsPrefix(Prefix(node[i].log, node[i].commit), committed) /\ IsPrefix(snapshot[i], committed)
+LogMatching == \A i \in Server : node[i].log = <<>> \/ \E leader \in Leaders(Last(node[i].log)[1]) : IsPrefix(node[i].log, leader.log)
 
-IsFresh(i, r, k) == k >= sent[node[i].term].reads[r].mustSee
-ReadsAreFresh == \A i \in Server : \A r \in 1..Len(sent[node[i].term].reads), k \in 1..node[i].commit : MayServe(i, r, k) => IsFresh(i, r, k)
+ForLaterLeaders(Property(_, _)) ==
+    LET terms == {t \in 0..MaxTerm : DOMAIN led[t] # {}}
+    IN  \A t, u \in terms : t < u => \A earlier \in Leaders(t), later \in Leaders(u) : Property(earlier, later)
+
+LeaderCompleteness == ForLaterLeaders(LAMBDA a, b : SameHistory(a.log, b.log) => IsPrefix(Prefix(a.log, a.commit), b.log))
+
+StateMachineSafety ==
+    \A i \in Server : \A log \in {Prefix(node[i].log, node[i].commit), snapshot[i]} : IsPrefix(log, Committed(log))
+
+IsFresh(i, r, k) == k >= Reads(node[i].term, node[i].log)[r].mustSee
+ReadsAreFresh ==
+    \A i \in Server : \A r \in 1..Len(Reads(node[i].term, node[i].log)), k \in 1..node[i].commit : MayServe(i, r, k) => IsFresh(i, r, k)
+
+\* No other history overwrites a committed command or membership. Only corruption and the loss of the disk remove one.
+KeepsCommitted(i) ==
+    LET log == disk[i].log
+    IN  \A k \in 1..Len(log) : ~IsNoOp(log, k) /\ Has(Committed(log), log, k) => Has(disk'[i].log, log, k)
+CopiesSurvive == [][\A i \in Server : node'[i].store = node[i].store => KeepsCommitted(i)]_vars
+
+\* A second history needs a quorum of empty stores. Without one, the properties above hold across all logs, as they do in Raft.
+OneHistory ==
+    /\ \A t \in 0..MaxTerm : Cardinality(DOMAIN led[t]) <= 1
+    /\ ForLaterLeaders(LAMBDA a, b : a.commit > 0 => SameHistory(a.log, b.log))
 =============================================================================

@@ -13,12 +13,20 @@ Recovered(i, found) == <<node'[i].term, node'[i].vote, Last(node'[i].log), node'
 
 Serves(i, read) == MayServe(i, read[1], read[2]) /\ IsFresh(i, read[1], read[2])
 
+LeadersOf(i) == Leaders(node[i].term)
+
+\* The core counts its first entry as no membership, and learns of that entry's stores separately.
+UsesMembership(n, index, m) ==
+    IF index = 0 THEN MembershipIndex(n.log, Len(n.log)) <= 1 ELSE MembershipIndex(n.log, Len(n.log)) = index /\ Membership(n) = m
+
+LogUpTo(position) == IF position[2] = 0 THEN {<<>>} ELSE {Prefix(leader.log, position[2]) : leader \in Leaders(position[1])}
+
 Take(name, i, s) ==
     CASE name = "Sync" -> Sync(i)
-      [] name = "Accept" -> Accept(i, s[3], s[4]) /\ Last(node'[i].log) = s[5]
-      [] name = "sendsAck" -> Holds(<<i, s[4]>> \in Reached(sent[s[3]].acks, s[5]))
-      [] name = "LearnCommit" -> LearnCommit(i, s[3])
-      [] name = "Echo" -> Echo(i, s[3])
+      [] name = "Accept" -> \E leader \in LeadersOf(i) : Accept(i, leader, s[3], s[4]) /\ Last(node'[i].log) = s[5]
+      [] name = "sendsAck" -> Holds(\E ack \in sent[s[3]].acks : ack[1] = <<i, s[4]>> /\ ack[3] >= s[5])
+      [] name = "LearnCommit" -> \E leader \in LeadersOf(i) : LearnCommit(i, leader, s[3])
+      [] name = "Echo" -> \E leader \in LeadersOf(i) : Echo(i, leader, s[3])
       [] name = "Propose" -> Propose(i, s[3])
       [] name = "Commit" -> Commit(i, s[3])
       [] name = "Read" -> Read(i)
@@ -36,18 +44,21 @@ Take(name, i, s) ==
       [] name = "Vote" -> Vote(i, s[3])
       [] name = "sendsVote" -> Holds(<<i, s[4]>> \in Supporters(sent[s[3]].votes, s[5]))
       [] name = "Win" -> Win(i)
+      [] name = "Bootstrap" -> Bootstrap(i, s[3])
+      [] name = "usesInitialStores" -> Holds(Membership(node[i]) = s[3])
       \* The core may have served these reads before or after the change.
       [] name = "Reconfigure" -> Reconfigure(i, s[3]) /\ (\A read \in s[4] : Serves(i, read) \/ Serves(i, read)') = TRUE
-      [] name = "usesMembership" -> Holds(MembershipIndex(node[i].log, Len(node[i].log)) = s[3] /\ (s[3] = 0 \/ Membership(node[i]) = s[4]))
-      [] name = "AckCommitted" -> AckCommitted(i)
-      [] name = "SaveSnapshot" -> \E t \in s[3][1]..node[i].term : SaveSnapshot(i, t, s[3][2]) /\ Last(snapshot'[i]) = s[3]
+      [] name = "usesMembership" -> Holds(UsesMembership(node[i], s[3], s[4]))
+      [] name = "AckCommitted" -> \E leader \in LeadersOf(i) : AckCommitted(i, leader)
+      [] name = "SaveSnapshot" ->
+            \E t \in s[3][1]..node[i].term : \E leader \in Leaders(t) : SaveSnapshot(i, leader, s[3][2]) /\ Last(snapshot'[i]) = s[3]
       [] name = "InstallSnapshot" -> InstallSnapshot(i, s[3])
       [] name = "Crash" -> Crash(i) /\ Recovered(i, s[3])
       [] name = "Wipe" -> Wipe(i) /\ Recovered(i, s[3])
-      [] name = "Corrupt" -> Corrupt(i, s[3][4], Prefix(led[s[3][3][1]].log, s[3][3][2]), s[4]) /\ Recovered(i, s[3])
-      [] name = "LearnRepairBound" -> LearnRepairBound(i)
+      [] name = "Corrupt" -> \E log \in LogUpTo(s[3][3]) : Corrupt(i, s[3][4], log, s[4]) /\ Recovered(i, s[3])
+      [] name = "LearnRepairBound" -> \E leader \in LeadersOf(i) : LearnRepairBound(i, leader)
       [] name = "FinishRepair" -> FinishRepair(i)
-      [] name = "isSafe" -> Holds(ElectionSafety /\ LogMatching /\ LeaderCompleteness /\ StateMachineSafety)
+      [] name = "isSafe" -> Holds(ElectionSafety /\ LogMatching /\ LeaderCompleteness /\ StateMachineSafety /\ OneHistory)
 
 \* TLC's register with the number of a run counts its possible steps.
 Start == run \in 1..Len(Runs) /\ step = 0 /\ Init /\ TLCSet(run, 0)

@@ -153,6 +153,9 @@ final class ProcessRecorder {
             membershipIndex = core.membershipIndex();
             run.add("usesMembership", id, membershipIndex, run.describe(membership));
         }
+        if (input instanceof Input.InitialStores && membershipIndex == 0) {
+            run.add("usesInitialStores", id, run.describeInitialStores(core));
+        }
         before = now;
         input = null;
     }
@@ -185,7 +188,7 @@ final class ProcessRecorder {
     private void recordLeader(RaftCore core, CoreView now, Set<List<Long>> served) {
         long last = before.last().index();
         if (!before.leads()) {
-            write("Win");
+            recordWin(core);
             noOpIndex = ++last;
         }
         boolean reconfigures = core.membershipIndex() > last;
@@ -206,6 +209,14 @@ final class ProcessRecorder {
         commit("Commit", now.commit());
         if (!reconfigures) {
             served.forEach(read -> run.add("serves", id, read));
+        }
+    }
+
+    private void recordWin(RaftCore core) {
+        if (before.last().index() == 0) {
+            write("Bootstrap", run.describeInitialStores(core));
+        } else {
+            write("Win");
         }
     }
 

@@ -23,6 +23,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
 /** Records a simulated run as the steps of {@code spec/Trace.tla}. It judges nothing. */
@@ -87,14 +88,19 @@ final class RunRecorder implements ServerEvents {
     Map<String, Object> describe(Membership membership) {
         return Map.of(
                 "voters",
-                withStores(membership.voters(), membership),
+                withStores(membership.voters(), membership::storeOf),
                 "old",
-                withStores(membership.outgoingVoters(), membership));
+                withStores(membership.outgoingVoters(), membership::storeOf));
     }
 
-    private Set<List<Object>> withStores(Set<NodeId> voters, Membership membership) {
+    /** The initial voters with the stores that the core takes its first entry to name. Its log must have no membership entry. */
+    Map<String, Object> describeInitialStores(RaftCore core) {
+        return Map.of("voters", withStores(core.membership().voters(), core::storeOf), "old", Set.of());
+    }
+
+    private Set<List<Object>> withStores(Set<NodeId> voters, ToLongFunction<NodeId> storeOf) {
         return voters.stream()
-                .map(id -> List.<Object>of(id, storeNumber(id, membership.storeOf(id))))
+                .map(id -> List.<Object>of(id, storeNumber(id, storeOf.applyAsLong(id))))
                 .collect(Collectors.toSet());
     }
 

@@ -24,16 +24,26 @@ class SpecificationTest {
         ACK_BEFORE_SYNC(
                 "crashes",
                 "UNCHANGED <<disk, snapshot, sent>>",
-                "UNCHANGED <<disk, snapshot>> /\\ sent' = [sent EXCEPT ![n.term].acks = Raise(@, Self(i), n.matched)]"),
+                "UNCHANGED <<disk, snapshot>> /\\ sent' = [sent EXCEPT ![n.term].acks = Raise(@, Self(i), n.log, n.matched)]"),
         LEADER_COUNTS_UNSYNCED_COPY("crashes", "IF IsDurable(i, k)", "IF TRUE"),
         WIPED_VOTER_VOTES("wipes", "Supporters(votes, i)", "Ids(Supporters(votes, i)) \\X {1}"),
         VOTE_FOR_A_LOST_STORE_COUNTS("wipes", "AsUpToDate(Last(n.log), v[3])", "TRUE"),
-        DEMOTED_STORE_CAMPAIGNS("wipes", "CountsAs(Self(i), former)", "former[1] = i"),
-        EARLY_VOTE_ARRIVES("bootstrap", "HasStoreIds(led[v[3][1]].log, v[3][2])", "TRUE"),
+        DEMOTED_STORE_CAMPAIGNS("wipes", "IsNamed(i, former)", "former[1] = i"),
+        WIPED_FIRST_SERVER_LEADS_ALONE("growth", "THEN voter = Self(i)", "THEN CountsAs(Self(i), voter)"),
+        PARTIAL_COPY_OVERWRITES_SURVIVOR("upgraded", "THEN voter = Self(i)", "THEN CountsAs(Self(i), voter)"),
+        INITIAL_STORES_IGNORED("explicit", "IsElected(i, Membership(node[i]))", "IsElected(i, Initial)"),
+        SURVIVOR_FOLLOWS_ANOTHER_HISTORY("majority", "~KnowsHistory(n)", "TRUE"),
+        HISTORY_ID_IS_THE_STORE_ID("restart", "<<Self(i), n.term>>", "Self(i)"),
+        DISK_LOST_IN_THE_WINDOW("automatic", "HasFilledSeat(disk[j].log, i)", "TRUE"),
+        EARLIER_VOTE_ARRIVES("leftovers", "v[1] = Self(v[1][1])", "TRUE"),
+        WINDOW_IGNORES_REMOVED_VOTER(
+                "removal",
+                "HasFilledSeat(disk[j].log, i)",
+                "HasFilledSeat(disk[j].log, i) \\/ j \\notin Ids(All(MembershipAt(leader.log, Len(leader.log))))"),
         VOTE_UNDER_REPAIR("repair", "n.target = Nothing /\\ AsUpToDate(request[2]", "AsUpToDate(request[2]"),
         OLD_VOTERS_IGNORED("joint", "IsMajority(senders, m.old)", "TRUE"),
         SNAPSHOT_DROPS_MATCHING_TAIL("snapshots", "Has(n.log, entries, Len(entries))", "entries = <<>>"),
-        READ_NOT_CONFIRMED("reads", "Reached(sent[n.term].echoes, r)", "All(Membership(n))");
+        READ_NOT_CONFIRMED("reads", "Reached(sent[n.term].echoes, n.log, r)", "All(Membership(n))");
 
         private final String model;
         private final String original;
@@ -83,7 +93,8 @@ class SpecificationTest {
     void aFlawHasACounterexample(Flaw flaw) throws Exception {
         String flawed = specification().replace(flaw.original, flaw.replacement);
 
-        assertThat(check(flaw.name(), flaw.model, flawed)).containsPattern("Invariant \\w+ is violated");
+        assertThat(check(flaw.name(), flaw.model, flawed))
+                .containsPattern("(Invariant|Action property) \\w+ is violated");
     }
 
     private static String specification() throws IOException {

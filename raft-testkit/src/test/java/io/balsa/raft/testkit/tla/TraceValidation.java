@@ -28,7 +28,7 @@ public final class TraceValidation {
             ====
             """;
     private static final String CONFIGURATION = """
-            CONSTANTS Server <- Servers  InitialVoters <- Voters  MaxTerm = %s
+            CONSTANTS Server <- Servers  InitialVoters <- Voters  Unmarked = {}  MaxTerm = %s
             INIT Start  NEXT Steps  VIEW View  CHECK_DEADLOCK FALSE
             """;
 

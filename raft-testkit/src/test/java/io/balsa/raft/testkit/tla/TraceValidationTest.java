@@ -28,7 +28,9 @@ class TraceValidationTest {
     @Test
     @Tag("long")
     void aFewRunsAreAccepted() throws Exception {
-        assertThat(validate(1, 12)).containsKeys("Win", "Commit", "Reconfigure", "InstallSnapshot", "serves");
+        assertThat(validate(1, 12))
+                .containsKeys(
+                        "Bootstrap", "usesInitialStores", "Win", "Commit", "Reconfigure", "InstallSnapshot", "serves");
     }
 
     @Test
@@ -40,6 +42,29 @@ class TraceValidationTest {
         List<Optional<String>> rejections = TraceValidation.check(List.of(String.join("\n", lines)), directory);
 
         assertThat(rejections).containsExactly(Optional.of("seed 1, step 2: <<\"Win\", 1>>,"));
+    }
+
+    @Test
+    @Tag("long")
+    void aVoterInAnEmptySeatMayNotCampaignWithEntries(@TempDir Path directory) throws Exception {
+        String run = """
+                << \\* seed 1, servers 3, voters 3, terms 2
+                <<"Campaign", 1>>,
+                <<"Sync", 1>>,
+                <<"AdoptTerm", 2, 1>>,
+                <<"Vote", 2, <<1, <<0, 0>>>>>>,
+                <<"Sync", 2>>,
+                <<"Sync", 2>>,
+                <<"Bootstrap", 1, [voters |-> {<<1, 1>>, <<2, 1>>, <<3, 0>>}, old |-> {}]>>,
+                <<"Accept", 2, 0, 1, <<1, 1>>>>,
+                <<"AdoptTerm", 3, 1>>,
+                <<"Accept", 3, 0, 1, <<1, 1>>>>,
+                <<"Campaign", 2>>,
+                <<"Campaign", 3>> >>""";
+
+        List<Optional<String>> rejections = TraceValidation.check(List.of(run), directory);
+
+        assertThat(rejections).containsExactly(Optional.of("seed 1, step 12: <<\"Campaign\", 3>> >>"));
     }
 
     @Test
