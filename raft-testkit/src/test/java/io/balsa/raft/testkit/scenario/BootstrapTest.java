@@ -72,6 +72,21 @@ final class BootstrapTest {
     }
 
     @Test
+    void aFollowerWithOnlyTheFirstEntryDoesNotCountAWipedVoter() {
+        startEmpty(1, 2, 3);
+        int leader = cluster.awaitLeader(1, 2, 3).store().id();
+        int[] others = IntStream.of(1, 2, 3).filter(id -> id != leader).toArray();
+        awaitFirstEntry(others[0]);
+        cluster.kill(leader);
+
+        startEmpty(others[1]);
+        cluster.advance(10 * SECOND);
+
+        assertThat(node(others[0]).status().leader()).isEmpty();
+        assertThat(node(others[0]).status().lastIndex()).isEqualTo(1);
+    }
+
+    @Test
     void aMemberThatStartsLateReplacesOneThatHasStopped() {
         startEmpty(1, 2);
         cluster.write("before", 1, 2);
