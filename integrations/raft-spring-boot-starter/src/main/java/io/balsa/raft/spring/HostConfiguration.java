@@ -72,6 +72,9 @@ final class HostConfiguration {
                 .transport(transport)
                 .storage(storage);
         setups.forEach(builder::groups);
+        if (properties.node().explicitBootstrap()) {
+            builder.explicitBootstrap();
+        }
         RaftProperties.Sharding limits = properties.sharding();
         Optional.ofNullable(limits.consensusThreads()).ifPresent(builder::consensusThreads);
         Optional.ofNullable(limits.applyThreads()).ifPresent(builder::applyThreads);

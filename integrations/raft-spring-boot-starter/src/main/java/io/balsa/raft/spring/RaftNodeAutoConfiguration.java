@@ -84,6 +84,9 @@ public final class RaftNodeAutoConfiguration {
         if (node.join()) {
             builder.join();
         }
+        if (node.explicitBootstrap()) {
+            builder.explicitBootstrap();
+        }
         if (node.rebuildState()) {
             builder.rebuildState();
         }

@@ -37,7 +37,7 @@ record RaftProperties(
         @DefaultValue Map<String, String> transport) {
 
     /**
-     * The local node. A host uses only the id and the data directory.
+     * The local node. A host uses only the id, the data directory and the explicit bootstrap.
      *
      * @param id Positive id of this node or host.
      * @param data Data directory.
@@ -45,6 +45,7 @@ record RaftProperties(
      * @param learners Peer addresses of the initial learners, by id.
      * @param addressOverrides Peer addresses to use instead of the replicated ones, by id.
      * @param join Whether to wait to be added to the members' cluster instead of bootstrapping.
+     * @param explicitBootstrap Whether a new cluster or group waits for an operator to bootstrap it.
      * @param rebuildState Whether to rebuild a durable state machine at this start.
      * @param coordination Whether this node runs coordination, and provides a Coordinator.
      * @param selfManaged Self-managed membership, which any of its properties turns on.
@@ -56,13 +57,24 @@ record RaftProperties(
             @DefaultValue Map<Long, String> learners,
             @DefaultValue Map<Long, String> addressOverrides,
             boolean join,
+            boolean explicitBootstrap,
             boolean rebuildState,
             boolean coordination,
             @DefaultValue SelfManaged selfManaged) {
 
         Node completedBy(Variables variables) {
             Map<Long, String> overrides = variables.complete("balsa.node.address-overrides", addressOverrides);
-            return new Node(id, data, members, learners, overrides, join, rebuildState, coordination, selfManaged);
+            return new Node(
+                    id,
+                    data,
+                    members,
+                    learners,
+                    overrides,
+                    join,
+                    explicitBootstrap,
+                    rebuildState,
+                    coordination,
+                    selfManaged);
         }
 
         @Nullable

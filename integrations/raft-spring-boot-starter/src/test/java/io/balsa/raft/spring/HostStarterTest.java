@@ -78,6 +78,31 @@ class HostStarterTest {
     }
 
     @Test
+    @DisplayName("lets a group wait for an explicit bootstrap")
+    void groupAwaitsBootstrap() {
+        host("balsa.node.explicit-bootstrap=true")
+                .run(context -> assertAwaitsBootstrap(
+                        context,
+                        context.getBean(RaftHost.class).create(7, ALONE).get()));
+    }
+
+    @Test
+    @DisplayName("lets a node wait for an explicit bootstrap, by the same property")
+    void nodeAwaitsBootstrap() {
+        node("balsa.node.explicit-bootstrap=true")
+                .run(context -> assertAwaitsBootstrap(context, context.getBean(RaftNode.class)));
+    }
+
+    private static void assertAwaitsBootstrap(ApplicationContext context, RaftNode node) throws Exception {
+        await().until(() -> health(context).getDetails().toString().contains("AWAITS_BOOTSTRAP"));
+        assertThat(health(context).getStatus()).isEqualTo(Status.OUT_OF_SERVICE);
+
+        node.membership().bootstrap().get();
+
+        write(node);
+    }
+
+    @Test
     @DisplayName("creates nothing without properties")
     void staysOff() {
         empty.withBean(GroupSetup.class, () -> ECHOES)
