@@ -64,7 +64,7 @@ final class BootstrapHealth {
 
     private @Nullable Problem find() {
         if (core.lastIndex() == 0) {
-            return guard.holdsBack() && core.leader().isEmpty() ? whileEmpty() : null;
+            return guard.holdsBack() && core.leader().isEmpty() && !core.isUnderRepair() ? whileEmpty() : null;
         }
         List<NodeId> emptySeats = core.membership().voters().stream()
                 .filter(id -> core.storeOf(id) == 0)
