@@ -594,10 +594,7 @@ public interface RaftNode extends AutoCloseable {
             }
             voters.clear();
             learners.clear();
-            // A stored initial membership holds the store's mark in place of its own store id.
-            initial.members()
-                    .forEach((member, details) -> (initial.isVoter(member) ? voters : learners)
-                            .add(member.equals(id) ? details.withStore(0) : details));
+            initial.members().forEach((member, details) -> (initial.isVoter(member) ? voters : learners).add(details));
             joins = id != null && !initial.contains(id);
             return build(self -> seams);
         }

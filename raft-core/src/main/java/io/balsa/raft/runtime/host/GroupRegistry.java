@@ -10,6 +10,7 @@ import io.balsa.raft.RaftStatus;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.runtime.agent.AbstractAgent;
 import io.balsa.raft.runtime.agent.Inbox;
+import io.balsa.raft.runtime.state.StoreMark;
 import io.balsa.raft.storage.HostStorage;
 import java.util.Collection;
 import java.util.Map;
@@ -165,7 +166,8 @@ final class GroupRegistry extends AbstractAgent {
     }
 
     private RaftNode reopen(int id) {
-        return open(id, storage.initialMembership(id).orElseThrow(), Levels.BASELINE);
+        Membership stored = storage.initialMembership(id).orElseThrow();
+        return open(id, StoreMark.with(stored, host.parts().self(), 0), Levels.BASELINE);
     }
 
     private RaftNode open(int id, Membership initial, Levels levels) {

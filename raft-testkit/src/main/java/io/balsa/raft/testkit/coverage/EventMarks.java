@@ -160,10 +160,14 @@ final class EventMarks implements Input.Handler, Notice.Handler {
     }
 
     @Override
-    public void onInitialStores(Input.InitialStores input) {}
+    public void onInitialStores(Input.InitialStores input) {
+        coverage.see(Mark.INPUT_INITIAL_STORES);
+    }
 
     @Override
-    public void onFirstEntryChosen(Input.FirstEntryChosen input) {}
+    public void onFirstEntryChosen(Input.FirstEntryChosen input) {
+        coverage.see(Mark.INPUT_FIRST_ENTRY_CHOSEN);
+    }
 
     @Override
     public void onPreVoteSwitched(Input.PreVoteSwitched input) {
