@@ -279,11 +279,11 @@ public final class FeatureCoordinator {
     }
 
     private void advance(BootstrapRequest request, LevelSurvey survey) {
-        if (log.isEstablished()) {
+        if (log.isEstablished() && request.progress.isDoneBy(log.committed().history())) {
             complete(request, log.committed().history().toString());
             return;
         }
-        Optional<RaftException> failure = request.progress.refusal();
+        Optional<RaftException> failure = request.progress.refusal(log.isEstablished());
         if (failure.isEmpty() && survey.isExpired()) {
             failure = request.progress.afterSurvey(survey);
             request.survey = null;

@@ -24,11 +24,11 @@ import java.util.TreeSet;
 /**
  * Decides whether an initial voter with an empty log takes part in a first election, and collects the stores that its first entry
  * will name (ADR 25). It drops the messages of a bootstrap if the node has {@link Evidence} of an existing cluster, or waits for an
- * operator. As a candidate, it holds the votes back until the other voters have been heard. Runs on the consensus thread.
+ * operator. As a candidate, it holds the votes back until the other members have been heard. Runs on the consensus thread.
  */
 public final class BootstrapGuard {
 
-    /** How many election timeouts an automatic bootstrap waits for a voter that neither replies nor is reported unreachable. */
+    /** How many election timeouts an automatic bootstrap waits for a member that neither replies nor is reported unreachable. */
     private static final int PATIENCE_TIMEOUTS = 2;
 
     /** The settings and stored state of a node's bootstrap. */
@@ -40,7 +40,7 @@ public final class BootstrapGuard {
     private final Evidence evidence;
     private final boolean explicit;
     private final long patienceNanos;
-    private final Map<NodeId, Long> stores = new TreeMap<>(); // of the other voters, as last heard
+    private final Map<NodeId, Long> stores = new TreeMap<>(); // of the other members, as last heard
     private final Set<NodeId> unreachable = new TreeSet<>();
     private final Map<NodeId, RequestVoteReply> heldVotes = new TreeMap<>();
     private OptionalLong firstHeldNanos = OptionalLong.empty();
@@ -128,13 +128,13 @@ public final class BootstrapGuard {
 
     /** An operator's bootstrap keeps the stores of its survey, which no late message can have supplied. */
     private void onStore(NodeId peer, long storeId) {
-        if (core.membership().isVoter(peer) && !isInRequestedElection()) {
+        if (core.membership().contains(peer) && !isInRequestedElection()) {
             stores.put(peer, storeId);
         }
     }
 
     void onUnreachable(NodeId peer) {
-        if (isActive() && core.membership().isVoter(peer)) {
+        if (isActive() && core.membership().contains(peer)) {
             unreachable.add(peer);
         }
     }
@@ -181,27 +181,27 @@ public final class BootstrapGuard {
         return core.currentTerm() == requestedTerm && core.role() == RaftRole.CANDIDATE;
     }
 
-    /** The voters for whose reply a vote is held. */
+    /** The members for whose reply a vote is held. A learner may hold the only copy of the data, so it is asked too. */
     List<NodeId> awaited() {
         return heldVotes.isEmpty() ? List.of() : unheard();
     }
 
     private List<NodeId> unheard() {
-        return core.membership().voters().stream()
+        return core.membership().members().keySet().stream()
                 .filter(id -> !id.equals(core.self()) && !isAccountedFor(id))
                 .toList();
     }
 
     /** An operator's bootstrap needs the vote of every surveyed store, which also shows that each has dismissed its evidence. */
-    private boolean isAccountedFor(NodeId voter) {
-        if (!isInRequestedElection()) {
-            return stores.containsKey(voter) || unreachable.contains(voter);
+    private boolean isAccountedFor(NodeId member) {
+        if (!isInRequestedElection() || !core.membership().isVoter(member)) {
+            return stores.containsKey(member) || unreachable.contains(member);
         }
-        RequestVoteReply vote = heldVotes.get(voter);
-        if (vote != null && stores.getOrDefault(voter, 0L) == 0) {
-            stores.put(voter, vote.storeId()); // a release without stamps
+        RequestVoteReply vote = heldVotes.get(member);
+        if (vote != null && stores.getOrDefault(member, 0L) == 0) {
+            stores.put(member, vote.storeId()); // a release without stamps
         }
-        return vote != null && vote.storeId() == stores.getOrDefault(voter, 0L);
+        return vote != null && vote.storeId() == stores.getOrDefault(member, 0L);
     }
 
     /** The patience needs no timer: a candidate whose votes are held starts another election. */
@@ -215,7 +215,7 @@ public final class BootstrapGuard {
         return isInRequestedElection() || clock.nanoTime() - firstHeldNanos.getAsLong() < patienceNanos;
     }
 
-    /** The first entry and the held votes, once no voter is awaited any more. */
+    /** The first entry and the held votes, once no member is awaited any more. */
     public List<Input> takeInputs() {
         if (heldVotes.isEmpty()) {
             return List.of();

@@ -8,6 +8,7 @@ import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.core.Input;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.runtime.state.History;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -42,8 +43,7 @@ public final class RequestedBootstrap {
                 || !guard.isActive()
                 || guard.isInRequestedElection()
                 || existingCluster(survey).isPresent()
-                || survey.replies().values().stream()
-                        .anyMatch(stamp -> stamp.history().exists())) {
+                || !withFirstEntry(survey).isEmpty()) {
             return Optional.empty();
         }
         campaigned = true;
@@ -53,14 +53,19 @@ public final class RequestedBootstrap {
         return Optional.of(guard.request(stores, despite));
     }
 
-    /** Why this node, which has no committed history, can never serve the request. */
-    public Optional<RaftException> refusal() {
-        if (!core.membership().isVoter(core.self())) {
-            return refused(ChangeRefusal.NOT_A_VOTER, "node " + core.self().value() + " is not an initial voter");
+    /** Whether a node with this committed history has nothing left to do. */
+    public boolean isDoneBy(History own) {
+        return own.id() != despite;
+    }
+
+    /** Why this node, which is not {@linkplain #isDoneBy done}, can never serve the request. */
+    public Optional<RaftException> refusal(boolean hasHistory) {
+        if (hasHistory || core.membershipIndex() > 0) {
+            return refused(ChangeRefusal.HISTORY_EXISTS, "node " + core.self().value() + " has the cluster's data");
         }
-        return core.membershipIndex() > 0
-                ? refused(ChangeRefusal.HISTORY_EXISTS, "node " + core.self().value() + " has data")
-                : Optional.empty();
+        return core.membership().isVoter(core.self())
+                ? Optional.empty()
+                : refused(ChangeRefusal.NOT_A_VOTER, "node " + core.self().value() + " is not an initial voter");
     }
 
     /** Ends an expired survey. Returns the failure of the request, or nothing if another survey should follow. */
@@ -79,8 +84,23 @@ public final class RequestedBootstrap {
                     ChangeRefusal.MEMBER_SILENT,
                     BootstrapHealth.named(survey.silent()) + " did not reply; start all initial members");
         }
+        List<NodeId> begun = withFirstEntry(survey);
+        if (!everCampaigned && !begun.isEmpty()) {
+            return refused(
+                    ChangeRefusal.HISTORY_EXISTS,
+                    "an earlier bootstrap has not finished, and its first entry is on " + BootstrapHealth.named(begun)
+                            + "; start the members that took part in it or, if their disks are lost, empty the"
+                            + " directories that hold this entry");
+        }
         return Optional.of(new OutcomeUnknownException(
                 "the bootstrap did not finish in time; check the health of the initial members, and repeat it"));
+    }
+
+    private static List<NodeId> withFirstEntry(LevelSurvey survey) {
+        return survey.replies().entrySet().stream()
+                .filter(reply -> reply.getValue().history().exists())
+                .map(Map.Entry::getKey)
+                .toList();
     }
 
     private Optional<String> existingCluster(LevelSurvey survey) {

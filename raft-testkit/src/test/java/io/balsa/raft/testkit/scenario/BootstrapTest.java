@@ -229,6 +229,49 @@ final class BootstrapTest {
     }
 
     @Test
+    void aNodeDoesNotBootstrapDespiteItsOwnData() {
+        startEmpty(1, 2, 3);
+        cluster.write("kept", 1, 2, 3);
+
+        assertRefused(
+                node(1).membership().bootstrapDespite(node(1).historyId().orElseThrow()),
+                ChangeRefusal.HISTORY_EXISTS,
+                "node 1 has the cluster's data");
+    }
+
+    @Test
+    void anExplicitBootstrapNamesTheNodeThatHoldsAnUnfinishedOne() {
+        explicit = true;
+        startEmpty(1, 2, 3);
+        var unused = node(1).membership().bootstrap();
+        awaitFirstEntry(1);
+        cluster.kill(2);
+        cluster.kill(3);
+        cluster.advance(5 * SECOND);
+
+        startEmpty(2, 3);
+
+        assertRefused(node(2).membership().bootstrap(), ChangeRefusal.HISTORY_EXISTS, "first entry is on node 1");
+    }
+
+    @Test
+    void wipedVotersAskAnInitialLearnerBeforeTheyBootstrap() {
+        Membership initial =
+                Membership.of(ALL.stream().map(LifecycleCluster::member).toList(), List.of(LifecycleCluster.member(4)));
+        IntStream.rangeClosed(1, 4)
+                .forEach(id -> start(new Store(id, cluster.newStore(id, ALL).disk(), initial)));
+        cluster.write("kept", 1, 2, 3, 4);
+        ALL.forEach(cluster::kill);
+        cluster.advance(5 * SECOND);
+
+        ALL.forEach(id -> start(new Store(id, cluster.newStore(id, ALL).disk(), initial)));
+        cluster.advance(15 * SECOND);
+
+        assertThat(ALL).allMatch(id -> node(id).status().lastIndex() == 0);
+        assertThat(ALL).anyMatch(id -> node(id).health().has(Kind.CANNOT_VOTE));
+    }
+
+    @Test
     void explicitNodesDoNotVoteInAnAutomaticBootstrap() {
         startEmpty(1);
         explicit = true;
