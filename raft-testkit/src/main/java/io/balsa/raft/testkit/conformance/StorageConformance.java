@@ -30,6 +30,7 @@ public final class StorageConformance {
                     CompactionChecks.ALL,
                     CrashChecks.ALL,
                     SnapshotCrashChecks.ALL,
+                    InitialMembershipChecks.ALL,
                     FailureChecks.ALL,
                     DiskSpaceChecks.ALL)
             .flatMap(List::stream)

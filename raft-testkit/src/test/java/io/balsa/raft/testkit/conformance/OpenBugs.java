@@ -34,6 +34,35 @@ final class OpenBugs {
                             super.open(identity, initialMembership), it -> it.initialMembership = initialMembership);
                 }
             }),
+            inMemory("replaced-initial-membership-is-kept", (correct, bugState) -> new Wrapped(correct) {
+                @Override
+                public boolean replaceInitialMembership(Membership membership) {
+                    return super.replaceInitialMembership(Membership.ofVoters(membership.members().values().stream()
+                            .map(member -> member.withStore(0))
+                            .toList()));
+                }
+            }),
+            inMemory("only-empty-stores-replace-their-initial-membership", (correct, bugState) -> new Wrapped(correct) {
+                @Override
+                public boolean replaceInitialMembership(Membership membership) {
+                    return super.replaceInitialMembership(membership) || runsFrom(1).isEmpty();
+                }
+            }),
+            inMemory("initial-membership-is-replaced-atomically", (correct, bugState) -> new Wrapped(correct) {
+                private Optional<Membership> unsynced = Optional.empty();
+
+                @Override
+                public boolean replaceInitialMembership(Membership membership) {
+                    unsynced = Optional.of(membership);
+                    return true;
+                }
+
+                @Override
+                public void sync() {
+                    unsynced.ifPresent(super::replaceInitialMembership);
+                    super.sync();
+                }
+            }),
             inMemory("strangers-are-refused", (correct, bugState) -> new Wrapped(correct) {
                 @Override
                 public StoredState open(NodeIdentity identity, Membership initialMembership) {

@@ -8,6 +8,7 @@ import io.balsa.raft.storage.file.FileStorage;
 import io.balsa.raft.storage.file.SharedFileStorage;
 import io.balsa.raft.testkit.SimulatedDisk;
 import java.nio.ByteBuffer;
+import java.util.function.Consumer;
 
 /** The base of tests that run on a {@link FileStorage} and on one group of a {@link SharedFileStorage}. */
 abstract class BothStores {
@@ -26,12 +27,17 @@ abstract class BothStores {
     }
 
     StoredState open(Store store) {
+        return open(store, unopened -> {});
+    }
+
+    StoredState open(Store store, Consumer<Storage> beforeOpen) {
         if (store == Store.SHARED) {
             host = new TestHost(SharedFileStorage.builder(disk).segmentBytes(segmentBytes));
             storage = host.storage.group(0);
         } else {
             storage = FileStorage.builder(disk).segmentBytes(segmentBytes).build();
         }
+        beforeOpen.accept(storage);
         return storage.open(TestHost.HOST, TestHost.MEMBERS);
     }
 
