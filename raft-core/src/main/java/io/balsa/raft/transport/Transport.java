@@ -4,6 +4,7 @@ import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.NodeIdentity;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -43,6 +44,18 @@ public interface Transport extends AutoCloseable {
      * @throws IllegalArgumentException if this transport could never connect to it; the message names the address
      */
     default void checkAddress(String address) {}
+
+    /**
+     * The longest time that a running peer with the same settings may need to reach a server that has just started at
+     * this address. It includes failing dials, the pauses between them, and cached name lookups. An empty self-managed
+     * node listens for longer than this before it bootstraps, so that a node with data can object. Does no I/O and no
+     * name lookup, and never throws for an unusable address. Called by any thread, also before {@link #bind}.
+     *
+     * @return zero by default, which suits a transport that reconnects within a few election timeouts
+     */
+    default Duration reconnectTime(String address) {
+        return Duration.ZERO;
+    }
 
     /**
      * The size of the largest frame that this transport carries in a lane; it drops larger ones. Constant, and at most

@@ -18,6 +18,7 @@ import io.balsa.raft.runtime.membership.Admission;
 import io.balsa.raft.runtime.membership.BootstrapSurvey;
 import io.balsa.raft.runtime.membership.JoinMessage;
 import io.balsa.raft.runtime.membership.Joiner;
+import io.balsa.raft.runtime.membership.ListeningTime;
 import io.balsa.raft.runtime.membership.RivalWatch;
 import io.balsa.raft.runtime.state.History;
 import java.util.ArrayList;
@@ -53,6 +54,7 @@ public final class SelfManagement implements Supervisor {
     private final Member self;
     private final long incarnation;
     private final long intervalNanos;
+    private final ListeningTime listening;
     private final BootstrapSurvey survey;
     private final Joiner joiner;
     private final RivalWatch rivals;
@@ -83,7 +85,8 @@ public final class SelfManagement implements Supervisor {
         long timeoutNanos = parts.config().electionTimeout().toNanos();
         intervalNanos = timeoutNanos / GREETINGS_PER_TIMEOUT;
         nextGreetingNanos = seams.clock().nanoTime();
-        survey = new BootstrapSurvey(core, log, parts.founding(), timeoutNanos, nextGreetingNanos);
+        listening = new ListeningTime(parts.transport(), self, parts.founding(), timeoutNanos);
+        survey = new BootstrapSurvey(core, log, parts.founding(), timeoutNanos, listening);
         rivals = new RivalWatch(log, timeoutNanos);
         joiner = new Joiner(core, self.address(), timeoutNanos);
         admission = new Admission(core, log, parts);
@@ -113,6 +116,7 @@ public final class SelfManagement implements Supervisor {
 
     @Override
     public void poll(long nowNanos) {
+        listening.onRunning(nowNanos);
         joiner.update();
         List<Received> arrived = inbox.takeAll();
         queued.addAndGet(-arrived.size());

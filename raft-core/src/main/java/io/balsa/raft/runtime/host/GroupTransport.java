@@ -9,6 +9,7 @@ import io.balsa.raft.transport.Frame;
 import io.balsa.raft.transport.Lane;
 import io.balsa.raft.transport.Transport;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +34,11 @@ final class GroupTransport implements Transport {
     @Override
     public void checkAddress(String address) {
         shared.transport.checkAddress(address);
+    }
+
+    @Override
+    public Duration reconnectTime(String address) {
+        return shared.transport.reconnectTime(address);
     }
 
     @Override

@@ -40,24 +40,22 @@ public final class BootstrapSurvey {
     /** An answer counts for this many election timeouts from the greeting. */
     private static final int VALID_TIMEOUTS = 4;
 
-    /** A new process listens for this many election timeouts, because a later member may take seconds to reconnect to it. */
-    private static final int LISTENING_TIMEOUTS = 5;
-
     private final RaftCore core;
     private final GroupLog log;
     private final Membership initial;
     private final long validNanos;
-    private final long listensUntilNanos;
+    private final ListeningTime listening;
     private final Map<NodeId, JoinMessage.Answer> answers = new TreeMap<>(); // the latest of each initial member
     private @Nullable NodeId laterSurvivor; // not an initial member, and has sent a message with a committed history
     private long reportedCommitIndex; // the highest that a node of this history has sent
 
-    public BootstrapSurvey(RaftCore core, GroupLog log, Membership initial, long timeoutNanos, long nowNanos) {
+    public BootstrapSurvey(
+            RaftCore core, GroupLog log, Membership initial, long timeoutNanos, ListeningTime listening) {
         this.core = core;
         this.log = log;
         this.initial = initial;
         validNanos = VALID_TIMEOUTS * timeoutNanos;
-        listensUntilNanos = nowNanos + LISTENING_TIMEOUTS * timeoutNanos;
+        this.listening = listening;
     }
 
     /** Stands for the ids and roles of the initial members. Their addresses may differ from node to node. */
@@ -86,12 +84,7 @@ public final class BootstrapSurvey {
                 .filter(answer -> !answer.hasData() && !answer.refusal().isEmpty())
                 .map(JoinMessage.Answer::refusal)
                 .findFirst()
-                .or(() -> Optional.of("it has just started, and first listens for nodes with data")
-                        .filter(any -> isListening(nowNanos)));
-    }
-
-    private boolean isListening(long nowNanos) {
-        return nowNanos - listensUntilNanos < 0;
+                .or(() -> listening.describe(nowNanos));
     }
 
     /** Whether this node has a committed history, or entries from before history ids. */
@@ -140,7 +133,7 @@ public final class BootstrapSurvey {
      */
     private boolean hasLatestLog(long nowNanos) {
         return unheardVoters(nowNanos).isEmpty()
-                && !isListening(nowNanos)
+                && !listening.lastsAt(nowNanos)
                 && reportedCommitIndex <= core.lastIndex()
                 && answers.entrySet().stream()
                         .filter(answer -> initial.isVoter(answer.getKey()))
@@ -226,7 +219,9 @@ public final class BootstrapSurvey {
             return Optional.empty();
         }
         if (!isActive()) {
-            return lacksStoreIds() ? awaitedVoters(nowNanos).or(this::missingEntries) : Optional.empty();
+            return lacksStoreIds()
+                    ? awaitedVoters(nowNanos).or(this::missingEntries).or(() -> stillListening(nowNanos))
+                    : Optional.empty();
         }
         if (!survivors().isEmpty()) {
             return Optional.of(new Problem(
@@ -241,7 +236,11 @@ public final class BootstrapSurvey {
                         Kind.AWAITS_MEMBERS,
                         "this server is empty, and bootstraps only when all initial members"
                                 + " report that they have no data; it waits for " + named(unheard)
-                                + ". Each must be running, reachable in both directions and self-managed"))
+                                + ". Each must be running, reachable in both directions and self-managed"
+                                + listening
+                                        .describe(nowNanos)
+                                        .map(why -> ". Also, " + why)
+                                        .orElse("")))
                 .or(() -> obstacle(nowNanos)
                         .map(obstacle -> new Problem(
                                 Kind.AWAITS_MEMBERS, "this server is empty, and does not bootstrap yet: " + obstacle)));
@@ -254,6 +253,14 @@ public final class BootstrapSurvey {
                         Kind.AWAITS_MEMBERS,
                         "this server has only the first entries of the log, and leads only when all initial voters"
                                 + " report that they have no more; it waits for " + named(unheard)));
+    }
+
+    private Optional<Problem> stillListening(long nowNanos) {
+        return listening
+                .describe(nowNanos)
+                .map(why -> new Problem(
+                        Kind.AWAITS_MEMBERS,
+                        "this server has only the first entries of the log, and does not lead yet: " + why));
     }
 
     private Optional<Problem> missingEntries() {

@@ -6,6 +6,7 @@ import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.transport.Frame;
 import io.balsa.raft.transport.Lane;
 import io.balsa.raft.transport.Transport;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -23,6 +24,11 @@ public record RoutedTransport(Transport http, List<String> routes) implements Tr
         http.members(peers.stream()
                 .map(peer -> peer.withAddress(routes.get((int) peer.id().value() - 1)))
                 .toList());
+    }
+
+    @Override
+    public Duration reconnectTime(String address) {
+        return http.reconnectTime(address);
     }
 
     @Override

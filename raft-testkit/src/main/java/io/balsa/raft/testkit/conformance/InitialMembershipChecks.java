@@ -64,7 +64,8 @@ final class InitialMembershipChecks {
     }
 
     private static void onlyEmptyStoresReplace(StorageUnderTest storage) throws Exception {
-        requireRefusal(storage, "an unsynced entry", fixture -> fixture.storage().append(run(1, 1, "a")));
+        requireRefusal(
+                storage, "an unsynced entry", fixture -> fixture.storage().append(run(1, 1, "a")));
         requireRefusal(storage, "a recovered entry", fixture -> {
             fixture.append(run(1, 1, "a"));
             fixture.reopen();

@@ -305,7 +305,8 @@ public final class SimulatedNetwork {
         return arrival - now;
     }
 
-    private boolean isOpen(int link) {
+    /** Whether no cut blocks this link. */
+    public boolean isOpen(int link) {
         for (int i = 0; i < cuts.size(); i++) {
             if (cuts.get(i).has(link)) {
                 return false;

@@ -45,7 +45,8 @@ final class OpenBugs {
             inMemory("only-empty-stores-replace-their-initial-membership", (correct, bugState) -> new Wrapped(correct) {
                 @Override
                 public boolean replaceInitialMembership(Membership membership) {
-                    return super.replaceInitialMembership(membership) || runsFrom(1).isEmpty();
+                    return super.replaceInitialMembership(membership)
+                            || runsFrom(1).isEmpty();
                 }
             }),
             inMemory("initial-membership-is-replaced-atomically", (correct, bugState) -> new Wrapped(correct) {

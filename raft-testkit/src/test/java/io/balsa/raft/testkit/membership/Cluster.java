@@ -32,6 +32,7 @@ final class Cluster implements SimulatedNetwork.Watcher {
     final Template template;
     final World world;
     final SimulatedNetwork network;
+    final Routes routes;
     final List<Machine> machines = new ArrayList<>();
     final PolicyRules rules = new PolicyRules(this);
     final Map<Seen, Integer> seen = new EnumMap<>(Seen.class);
@@ -58,11 +59,12 @@ final class Cluster implements SimulatedNetwork.Watcher {
         // One more address belongs to a node that never runs.
         network = new SimulatedNetwork(
                 world, (link, kind, number) -> fate(profile, draws), profile, template.nodes() + 1, this);
+        routes = new Routes(this);
         oracle = Optional.of(new SafetyOracle(template.initialMembership(), template.config()));
         for (int id = 1; id <= template.nodes(); id++) {
             machines.add(new Machine(this, id, draws("machine " + id)));
         }
-        world.log("run", () -> template + "; " + profile);
+        world.log("run", () -> template + "; " + routes.addressing + "; " + profile);
     }
 
     private static Fate fate(NetworkProfile profile, Draws draws) {

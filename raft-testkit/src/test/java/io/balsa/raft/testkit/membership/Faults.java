@@ -45,17 +45,18 @@ final class Faults {
         optional.stream().filter(kind -> draws.chance(0.5)).forEach(kinds::add);
     }
 
-    /** Starts the nodes in random order, and injects faults for this long. */
+    /** Starts the nodes in random order, and injects faults for this long after the extra listening time. */
     void start(long nanos) {
+        long listening = cluster.routes.addressing.extraListeningNanos();
         // In some runs, an initial member starts only when the others have stopped listening for nodes with data.
-        long lateNanos = cluster.draws("late start").chance(0.1) ? 12 * TIMEOUT : 0;
+        long lateNanos = cluster.draws("late start").chance(0.1) ? listening + 12 * TIMEOUT : 0;
         for (Machine machine : cluster.machines) {
-            long latest = machine.isInitial() || draws.chance(0.6) ? draws.nextInt(8) * TIMEOUT : nanos;
+            long latest = machine.isInitial() || draws.chance(0.6) ? draws.nextInt(8) * TIMEOUT : listening + nanos;
             later(draws.between(0, latest) + (machine.number == 1 ? lateNanos : 0), machine::start);
         }
-        later(draws.between(0, 12 * TIMEOUT), this::next);
-        if (draws.chance(0.2)) {
-            later(draws.between(nanos / 2, nanos - 4 * TIMEOUT), this::wipeMajority);
+        later(listening + draws.between(0, 12 * TIMEOUT), this::next);
+        if (draws.chance(0.3)) {
+            later(listening + draws.between(nanos / 2, nanos - 4 * TIMEOUT), this::wipeMajority);
         }
         cluster.rules.afterBootstrap = leader -> aimAt(leader, Seen.FAULT_IN_BOOTSTRAP);
         cluster.rules.afterJointChange = leader -> aimAt(leader, Seen.FAULT_IN_JOINT_CHANGE);

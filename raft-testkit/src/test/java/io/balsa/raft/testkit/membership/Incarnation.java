@@ -61,7 +61,7 @@ final class Incarnation implements Probe {
                 template.initialMembership(),
                 stateMachine(),
                 storage(),
-                cluster.network.transport(),
+                new DialingTransport(cluster, this),
                 template.config(),
                 Runnable::run,
                 decisions.events,

@@ -108,6 +108,10 @@ final class Machine extends SimulatedProcess {
         return up && stepped;
     }
 
+    boolean runs(Incarnation process) {
+        return up && process.equals(process());
+    }
+
     boolean isInitial() {
         return number <= cluster.template.initial();
     }

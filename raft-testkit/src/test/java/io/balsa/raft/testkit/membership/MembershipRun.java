@@ -42,11 +42,12 @@ final class MembershipRun {
             Faults faults = new Faults(cluster, operator);
             faults.start(FAULTS_NANOS);
             clients.start();
-            cluster.advance(FAULTS_NANOS);
+            cluster.advance(cluster.routes.addressing.extraListeningNanos() + FAULTS_NANOS);
             faults.end();
-            cluster.advance(Cluster.MAX_DELAY);
+            cluster.advance(Math.max(Cluster.MAX_DELAY, DialingTransport.MAX_REDIAL));
             if (settle()) {
                 cluster.count(Seen.SETTLED_WITHOUT_RECOVERY);
+                LostInitialMembers.strike(cluster);
             } else {
                 requireRefusal();
                 recover();
@@ -65,7 +66,7 @@ final class MembershipRun {
 
     /** Returns false if the cluster has no quorum. */
     private boolean settle() {
-        long deadline = cluster.world.nowNanos() + MAX_SETTLING_NANOS;
+        long deadline = cluster.world.nowNanos() + cluster.routes.addressing.extraListeningNanos() + MAX_SETTLING_NANOS;
         for (Optional<String> missing = missing(); missing.isPresent(); missing = missing()) {
             if (cluster.leader().isEmpty() && !hasQuorum()) {
                 return false;

@@ -11,6 +11,7 @@ import io.balsa.raft.transport.Transport;
 import io.balsa.raft.transport.TransportException;
 import io.balsa.raft.transport.http.inbound.RaftHandler;
 import io.balsa.raft.transport.http.inbound.StandaloneServer;
+import io.balsa.raft.transport.http.outbound.ReconnectTime;
 import io.balsa.raft.transport.http.support.HttpTransportOptions;
 import io.balsa.raft.transport.http.tls.TlsLayer;
 import io.balsa.raft.transport.http.wire.Address;
@@ -178,6 +179,17 @@ public final class HttpTransport implements Transport {
     @Override
     public void checkAddress(String address) {
         var unused = Address.ofPeer(address, options.security().tls());
+    }
+
+    /**
+     * {@inheritDoc}
+     *
+     * <p>With default settings: 3 s for a loopback address or {@code localhost}, 10 s for any other IP address, and 40 s
+     * for a host name, of which the JVM's cache of names takes 30 s.
+     */
+    @Override
+    public Duration reconnectTime(String address) {
+        return ReconnectTime.of(address, options);
     }
 
     @Override

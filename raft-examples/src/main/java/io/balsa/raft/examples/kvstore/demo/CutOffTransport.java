@@ -7,6 +7,7 @@ import io.balsa.raft.transport.Frame;
 import io.balsa.raft.transport.Lane;
 import io.balsa.raft.transport.Transport;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -29,6 +30,11 @@ public record CutOffTransport(Transport network, BooleanSupplier isCutOff) imple
     @Override
     public void checkAddress(String address) {
         network.checkAddress(address);
+    }
+
+    @Override
+    public Duration reconnectTime(String address) {
+        return network.reconnectTime(address);
     }
 
     @Override

@@ -1,0 +1,199 @@
+package io.balsa.raft.transport.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.balsa.raft.MembershipPolicy;
+import io.balsa.raft.RaftConfig;
+import io.balsa.raft.RaftHealth;
+import io.balsa.raft.RaftNode;
+import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.storage.MemoryStorage;
+import io.balsa.raft.transport.http.wire.Address;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.Security;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs three initial members and a spare over HTTP. Five election timeouts are far shorter than the spare's reconnection. */
+@DisplayName("Initial members that all return empty do not bootstrap again")
+@Timeout(120)
+class SecondBootstrapTest {
+
+    private static final Duration PATIENCE = Duration.ofSeconds(40);
+    private static final List<Integer> INITIAL = List.of(1, 2, 3);
+    private static final int SPARE = 4;
+
+    @Test
+    @Tag("long")
+    void whileTheSpareWaitsToDialAgain() {
+        try (Cluster cluster = new Cluster(Duration.ofSeconds(2))) {
+            cluster.bootstrap("127.0.0.1");
+            cluster.stopInitialMembers();
+
+            cluster.start(INITIAL, "127.0.0.1", "127.0.0.1");
+
+            cluster.requireNoBootstrap();
+        }
+    }
+
+    /** Only Linux has a second loopback address by default. */
+    @Test
+    @Tag("soak")
+    @EnabledOnOs(OS.LINUX)
+    void whileTheSpareDialsACachedAddressThatNeverResponds(@TempDir Path directory) throws Exception {
+        Path output = directory.resolve("output");
+        Process child = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-Djdk.net.hosts.file=" + directory.resolve("hosts"),
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        MovedName.class.getName())
+                .redirectErrorStream(true)
+                .redirectOutput(output.toFile())
+                .start();
+
+        try {
+            assertThat(child.waitFor()).as(Files.readString(output)).isZero();
+        } finally {
+            child.destroyForcibly();
+        }
+    }
+
+    /** Runs in a child JVM with its own hosts file. Its nodes share one cache, so the new ones call each other by another name. */
+    static final class MovedName {
+
+        public static void main(String[] args) throws IOException {
+            Security.setProperty("networkaddress.cache.ttl", "10");
+            Path hosts = Path.of(System.getProperty("jdk.net.hosts.file"));
+            Files.writeString(hosts, "127.0.0.1 localhost old.test\n");
+            List<ServerSocket> blackHoles = new ArrayList<>();
+            try (Cluster cluster = new Cluster(Duration.ofMillis(100))) {
+                cluster.bootstrap("old.test");
+                cluster.stopInitialMembers();
+                InetAddress cached = InetAddress.getByName("old.test");
+                for (int id : INITIAL) {
+                    blackHoles.add(new ServerSocket(cluster.port(id), 1, cached));
+                }
+                Files.writeString(hosts, "127.0.0.1 localhost\n127.0.0.2 old.test new.test\n");
+
+                cluster.start(INITIAL, "127.0.0.2", "new.test");
+
+                cluster.requireNoBootstrap();
+            } finally {
+                for (ServerSocket blackHole : blackHoles) {
+                    blackHole.close();
+                }
+            }
+        }
+    }
+
+    private static final class Cluster implements AutoCloseable {
+
+        private final Duration pause;
+        private final SortedMap<Integer, Integer> ports = new TreeMap<>();
+        private final SortedMap<Integer, RaftNode> nodes = new TreeMap<>();
+
+        /** Every failed dial is followed by this pause. */
+        Cluster(Duration pause) {
+            this.pause = pause;
+        }
+
+        RaftNode node(int id) {
+            return nodes.get(id);
+        }
+
+        int port(int id) {
+            return ports.getOrDefault(id, 0);
+        }
+
+        void bootstrap(String host) {
+            start(List.of(1, 2, 3, SPARE), "127.0.0.1", host);
+            await().atMost(PATIENCE)
+                    .until(() -> node(SPARE).status().membership().contains(NodeId.of(SPARE))
+                            && node(SPARE).health().ready());
+        }
+
+        /** Starts these nodes empty, each on the port that it had before. */
+        void start(List<Integer> ids, String listenHost, String host) {
+            SortedMap<Integer, HttpTransport> transports = new TreeMap<>();
+            for (int id : ids) {
+                HttpTransport transport = HttpTransport.builder()
+                        .listen(listenHost + ":" + port(id))
+                        .reconnect(pause, pause)
+                        .random(new LongestPause())
+                        .build();
+                transport.bind();
+                ports.put(id, Address.parse(transport.address()).port());
+                transports.put(id, transport);
+            }
+            transports.forEach((id, transport) -> nodes.put(id, build(id, transport, host)));
+            ids.forEach(id -> node(id).start());
+        }
+
+        private RaftNode build(int id, HttpTransport transport, String host) {
+            RaftNode.Builder builder = RaftNode.builder()
+                    .cluster("test")
+                    .id(id)
+                    .stateMachine(command -> command.data())
+                    .storage(new MemoryStorage())
+                    .transport(transport)
+                    .config(RaftConfig.builder()
+                            .electionTimeout(Duration.ofMillis(150))
+                            .heartbeatInterval(Duration.ofMillis(15))
+                            .build())
+                    .selfManaged(host + ":" + port(id), MembershipPolicy.voters(3));
+            INITIAL.forEach(member -> builder.member(member, host + ":" + port(member)));
+            return builder.build();
+        }
+
+        void stopInitialMembers() {
+            INITIAL.parallelStream().forEach(id -> node(id).close());
+        }
+
+        void requireNoBootstrap() {
+            await().atMost(PATIENCE)
+                    .until(() -> INITIAL.stream()
+                            .map(this::node)
+                            .allMatch(node -> node.status().lastIndex() > 0
+                                    || node.health().has(RaftHealth.Kind.CANNOT_VOTE)));
+            assertThat(INITIAL)
+                    .allSatisfy(id -> assertThat(node(id).status().lastIndex())
+                            .as("the last index of node %d", id)
+                            .isZero());
+        }
+
+        @Override
+        public void close() {
+            nodes.values().forEach(RaftNode::close);
+        }
+    }
+
+    private static final class LongestPause implements RandomGenerator {
+
+        @Override
+        public long nextLong() {
+            return Long.MAX_VALUE;
+        }
+
+        @Override
+        public long nextLong(long bound) {
+            return bound - 1;
+        }
+    }
+}
