@@ -27,8 +27,9 @@ final class LostInitialMembers {
         List<Machine> initial = cluster.machines(Machine::isInitial);
         initial.forEach(Machine::wipe);
         cluster.advance(draws.between(0, 20 * TIMEOUT));
+        // All move before any starts, or the new processes would cache each other's old addresses.
+        initial.forEach(machine -> cluster.routes.move(machine.id));
         for (Machine machine : initial) {
-            cluster.routes.move(machine.id);
             machine.lost = false;
             machine.start();
         }

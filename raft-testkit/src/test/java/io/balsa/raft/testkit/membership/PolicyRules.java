@@ -122,9 +122,9 @@ final class PolicyRules {
         if (leader.core().lastIndex() > 1) {
             return;
         }
-        // Disks are wiped only after the bootstrap, and never those of all initial members.
+        // Disks are wiped only after the bootstrap, and never those of all members.
         if (leader.machine.wasWiped()) {
-            throw new Violation("N1", leader.machine + " bootstraps again, although an initial member has data");
+            throw new Violation("N1", leader.machine + " bootstraps again, although a member has data");
         }
         for (Machine unasked : cluster.machines(machine -> machine.isInitial() && !machine.hasStore())) {
             throw new Violation("N1", leader.machine + " bootstraps, although " + unasked + " cannot have answered");
