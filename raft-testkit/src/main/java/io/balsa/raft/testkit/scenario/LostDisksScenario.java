@@ -146,7 +146,7 @@ public final class LostDisksScenario {
         startIfStopped(survivor);
         startIfStopped(other);
         wipe(copier);
-        long prefix = 1 + draws.nextInt(4);
+        int prefix = 1 + draws.nextInt(4);
         watchUntil(() -> cluster.get(copier).node().status().lastIndex() >= prefix, 4 * SECOND, MILLISECOND);
         if (draws.chance(0.8)) {
             cluster.kill(survivor);
