@@ -195,7 +195,7 @@ final class BootstrapTest {
 
         List<CompletableFuture<String>> results =
                 ALL.stream().map(id -> node(id).membership().bootstrap()).toList();
-        results.forEach(cluster::awaitDone);
+        cluster.await("all replies", () -> results.stream().allMatch(CompletableFuture::isDone));
         cluster.write("first", 1, 2, 3);
         String history = node(1).historyId().orElseThrow();
 

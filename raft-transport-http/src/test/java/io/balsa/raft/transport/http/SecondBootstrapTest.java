@@ -86,7 +86,7 @@ class SecondBootstrapTest {
             try (Cluster cluster = new Cluster(Duration.ofMillis(100))) {
                 cluster.bootstrap("old.test");
                 cluster.stopInitialMembers();
-                InetAddress cached = InetAddress.getByName("old.test");
+                InetAddress cached = InetAddress.getAllByName("old.test")[0];
                 for (int id : INITIAL) {
                     blackHoles.add(new ServerSocket(cluster.port(id), 1, cached));
                 }
