@@ -12,6 +12,7 @@ import io.balsa.raft.runtime.state.GroupState;
 import io.balsa.raft.runtime.state.StoreMark;
 import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.StorageException;
+import io.balsa.raft.storage.StorageFullException;
 import io.balsa.raft.storage.StoredState;
 import java.util.Collection;
 import java.util.List;
@@ -64,8 +65,7 @@ record Bootstrap(StoredState state, boolean marked, long evidence) {
         }
         if (differs || (marked && !StoreMark.isMarked(stored))) {
             long mark = evidence != 0 ? evidence : marked ? stored.identity().storeId() : 0;
-            if (!parts.storage().replaceInitialMembership(StoreMark.with(parts.founding(), parts.self(), mark))
-                    && differs) {
+            if (!store(parts, mark, differs) && differs) {
                 throw otherMembers(
                         founding, parts, "the store has no entries, so empty its directory to use the new list");
             }
@@ -74,6 +74,18 @@ record Bootstrap(StoredState state, boolean marked, long evidence) {
             warnOfEvenNumber(parts, parts.founding().voters().size());
         }
         return new Bootstrap(withInitial(stored, parts.founding()), marked, evidence);
+    }
+
+    /** A full disk fails the start only for a corrected list. A missing mark is written at a later start. */
+    private static boolean store(NodeParts parts, long mark, boolean required) {
+        try {
+            return parts.storage().replaceInitialMembership(StoreMark.with(parts.founding(), parts.self(), mark));
+        } catch (StorageFullException full) {
+            if (required) {
+                throw full;
+            }
+            return false;
+        }
     }
 
     private static StorageException otherMembers(Membership stored, NodeParts parts, String remedy) {

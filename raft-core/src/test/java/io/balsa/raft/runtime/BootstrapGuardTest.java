@@ -121,6 +121,18 @@ final class BootstrapGuardTest {
         }
     }
 
+    @Test
+    void storesItsEvidenceOnceAFullDiskHasSpace() {
+        node.storage.lackRoomFor("replace");
+        receiveFromSurvivor(new RequestVote(5, THREE, ONE, new LogPosition(9, 4)));
+        assertThat(node.trace).contains("no room for replace initial membership");
+
+        node.storage.lackRoomFor("nothing");
+        receiveFromSurvivor(new RequestVote(6, THREE, ONE, new LogPosition(9, 4)));
+
+        assertThat(node.trace).containsOnlyOnce("replace initial membership");
+    }
+
     private void refuseAVoteAfter(Duration pause) {
         node.pause(pause);
         node.receive(new RequestVote(node.status().term() + 1, TWO, ONE, LogPosition.ZERO));

@@ -19,6 +19,7 @@ import io.balsa.raft.storage.Storage;
 import io.balsa.raft.storage.StorageFullException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -73,6 +74,7 @@ public final class LogAgent extends AbstractAgent {
     private final DiskSpaceMonitor diskSpace;
     private final Inbox<Write> writes = new Inbox<>();
     private final Inbox<Membership> initialMemberships = new Inbox<>();
+    private @Nullable Membership unstoredInitial;
     private List<Write> deferred = List.of(); // while the disk is full; bounded by the core
 
     private @Nullable List<Write> written; // by prepare, and not yet synced
@@ -135,9 +137,8 @@ public final class LogAgent extends AbstractAgent {
     private List<Write> writeQueued() {
         List<Write> batch = writes.takeAll();
         taken = batch.size();
-        if (!initialMemberships.isEmpty()) {
-            initialMemberships.takeAll().forEach(storage::replaceInitialMembership);
-            taken++;
+        if (!initialMemberships.isEmpty() || unstoredInitial != null) {
+            storeInitialMembership();
         }
         if (!deferred.isEmpty()) {
             batch.forEach(this::defer);
@@ -156,6 +157,20 @@ public final class LogAgent extends AbstractAgent {
             }
         }
         return batch;
+    }
+
+    /** On a full disk the node goes on, and a later cycle tries again. */
+    private void storeInitialMembership() {
+        for (Membership next : initialMemberships.takeAll()) {
+            unstoredInitial = next;
+            taken++;
+        }
+        try {
+            storage.replaceInitialMembership(Objects.requireNonNull(unstoredInitial));
+            unstoredInitial = null;
+        } catch (StorageFullException full) {
+            // Nothing was changed.
+        }
     }
 
     @Override
