@@ -10,7 +10,7 @@ import io.balsa.raft.RaftStatus;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.runtime.agent.AbstractAgent;
 import io.balsa.raft.runtime.agent.Inbox;
-import io.balsa.raft.runtime.state.StoreMark;
+import io.balsa.raft.runtime.agent.StoreMark;
 import io.balsa.raft.storage.HostStorage;
 import java.util.Collection;
 import java.util.Map;

@@ -12,7 +12,7 @@ import io.balsa.raft.core.Ready;
 import io.balsa.raft.message.Message;
 import io.balsa.raft.message.RequestVote;
 import io.balsa.raft.message.TimeoutNow;
-import io.balsa.raft.runtime.state.StoreMark;
+import io.balsa.raft.runtime.agent.StoreMark;
 import io.balsa.raft.session.SessionLimits;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;

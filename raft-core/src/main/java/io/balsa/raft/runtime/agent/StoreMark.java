@@ -1,4 +1,4 @@
-package io.balsa.raft.runtime.state;
+package io.balsa.raft.runtime.agent;
 
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
