@@ -7,8 +7,8 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * Decides from their disks whether a set of servers can elect a leader. A candidate must be a voter in its own latest
- * membership, and a quorum of that membership must have logs no more up-to-date than its own.
+ * Decides from their disks whether a set of servers can elect a leader. A candidate must be a voter by its own
+ * log, and a quorum of its latest membership must have logs no more up-to-date than its own.
  *
  * <p>A live majority is not always enough. Under its uncommitted membership, a candidate may need the vote of a server
  * with a more up-to-date log. That server refuses the vote, and may not campaign either, because it considers itself a
@@ -18,8 +18,10 @@ final class Electability {
 
     private Electability() {}
 
-    static boolean isPossible(Collection<NodeId> servers, Function<NodeId, ServerView> views) {
-        return servers.stream().anyMatch(id -> canWin(views.apply(id), servers, views));
+    static boolean isPossible(Collection<NodeId> servers, Function<NodeId, ServerView> views, long commitIndex) {
+        return servers.stream()
+                .map(views)
+                .anyMatch(candidate -> mayCampaign(candidate, commitIndex) && canWin(candidate, servers, views));
     }
 
     private static boolean canWin(
@@ -32,13 +34,18 @@ final class Electability {
                 .membership();
         Predicate<NodeId> votes =
                 id -> servers.contains(id) && wouldVote(views.apply(id).store(), candidate.store());
-        boolean isUnnamed = candidate.isMarked
-                && candidate.store().last() > 0
-                && candidate.store().log.storeOf(candidate.id) == 0;
-        return membership.isVoter(candidate.id)
-                && !isUnnamed
-                && !candidate.store().isUnderRepair()
-                && Quorums.isQuorum(membership, votes);
+        return !candidate.store().isUnderRepair() && Quorums.isQuorum(membership, votes);
+    }
+
+    /** A voter whose removal is uncommitted may hold the only copy of that entry, so it still campaigns (section 4.2.2). */
+    private static boolean mayCampaign(ServerView candidate, long commitIndex) {
+        StoreView store = candidate.store();
+        LoggedMemberships.Entry latest = store.log.memberships().asOf(store.last());
+        if (latest.membership().isVoter(candidate.id)) {
+            return !candidate.isMarked || store.last() == 0 || store.log.storeOf(candidate.id) != 0;
+        }
+        Membership before = store.log.memberships().asOf(latest.index() - 1).membership();
+        return latest.index() > commitIndex && before.isVoter(candidate.id) && before.storeOf(candidate.id) == store.id;
     }
 
     /** Section 3.6.1: "the log with the later term is more up-to-date". If the terms are equal, the longer log is. */

@@ -135,7 +135,7 @@ public final class SafetyOracle implements ServerEvents {
 
     /** Whether these servers can elect one of themselves, judging by their disks. */
     public boolean canElect(Collection<NodeId> candidates) {
-        return Electability.isPossible(candidates, this::view);
+        return Electability.isPossible(candidates, this::view, committedLog.size());
     }
 
     /** From now on clocks may drift by more than the settings allow for, so leases guarantee nothing (R3). */
