@@ -29,7 +29,7 @@ final class Reports {
 
     /** Why this report may not describe the group as it is now. */
     static Optional<String> caveat(JsonNode report) {
-        if (isMember(report) && knowsLeader(report)) {
+        if (leads(report) || (isMember(report) && knowsLeader(report))) {
             return Optional.empty();
         }
         return Optional.of("server " + report.path("id")

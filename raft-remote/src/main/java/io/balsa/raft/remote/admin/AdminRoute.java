@@ -73,8 +73,8 @@ record AdminRoute(Kind kind, long id) {
         }
         throw new HttpProblem(
                 404,
-                "unknown route; /admin/ has bootstrap, members, members/{id}, members/{id}/promote, demote, address"
-                        + " and priority, policy/pause and resume, transfer, features, digest, snapshot and"
+                "unknown route; /admin/ has members, members/{id}, members/{id}/promote, demote, address"
+                        + " and priority, bootstrap, policy/pause and resume, transfer, features, digest, snapshot and"
                         + " snapshot/export");
     }
 
