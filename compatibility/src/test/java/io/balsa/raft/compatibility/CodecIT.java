@@ -29,9 +29,11 @@ class CodecIT {
             }
         }
 
+        // The third release starts the cluster at library level 3, where a record key is no longer its toString() text.
+        String key = release.hasThirdRelease() ? "bob" : "Account[id=bob]";
         assertThat(directory.resolve("state.txt"))
                 .content()
                 .containsPattern("(Deposit\\[.*){6}")
-                .contains("{\"Account[id=bob]\":");
+                .contains("{\"" + key + "\":");
     }
 }
