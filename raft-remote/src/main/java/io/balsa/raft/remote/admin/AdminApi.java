@@ -96,7 +96,7 @@ public final class AdminApi implements Route.Handler {
         return new AdminCall(nodes.apply(request.group()), addresses, downloads, digests, request).run(route);
     }
 
-    private Response bootstrap(Request request) {
+    private Response bootstrap(Request request) throws IOException {
         if (!request.exchange().method().equals("POST")) {
             return Response.error(405, "allowed methods: POST").with("Allow", "POST");
         }

@@ -4,8 +4,6 @@ import io.balsa.raft.ChangeRefusedException;
 import io.balsa.raft.Levels;
 import io.balsa.raft.MembershipAdmin;
 import io.balsa.raft.NotLeaderException;
-import io.balsa.raft.Outcome;
-import io.balsa.raft.RaftException;
 import io.balsa.raft.RaftHealth;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.RaftStatus;
@@ -40,14 +38,9 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Runs one authorized admin request on its node, blocking the request's thread. */
 record AdminCall(RaftNode node, AddressBook addresses, Downloads downloads, Digests digests, Request request) {
-
-    private static final Logger log = LoggerFactory.getLogger(AdminApi.class);
-    private static final Duration LONGEST = Duration.ofMinutes(6); // more than a node lets a new member take
 
     private static final Duration READ_INDEX_TIMEOUT = Duration.ofSeconds(20);
     private static final int ALTER_ATTEMPTS = 3;
@@ -275,29 +268,11 @@ record AdminCall(RaftNode node, AddressBook addresses, Downloads downloads, Dige
         }
     }
 
-    private interface Success<T> {
-        Response respond(T result) throws IOException;
-    }
-
-    private <T> Response await(CompletableFuture<T> future, Success<T> success) throws IOException {
-        try {
-            return success.respond(future.get(LONGEST.toMillis(), TimeUnit.MILLISECONDS));
-        } catch (ExecutionException e) {
-            return failed(e.getCause());
-        } catch (TimeoutException e) {
-            return Reply.outcomeUnknown();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return Reply.outcomeUnknown();
-        } finally {
-            future.cancel(false);
-        }
+    private <T> Response await(CompletableFuture<T> future, Outcomes.Success<T> success) throws IOException {
+        return Outcomes.await(future, success, this::failed);
     }
 
     private Response failed(@Nullable Throwable cause) {
-        if (cause instanceof IllegalArgumentException invalid) {
-            return Response.error(400, String.valueOf(invalid.getMessage()));
-        }
         if (cause instanceof ChangeRefusedException refused) {
             return Refusals.reply(refused);
         }
@@ -307,13 +282,7 @@ record AdminCall(RaftNode node, AddressBook addresses, Downloads downloads, Dige
             return redirect(
                     toMember.orElseGet(() -> addresses.toLeader(node.identity().node(), notLeader, target())));
         }
-        if (cause instanceof RaftException failure && failure.outcome() == Outcome.NOT_APPLIED) {
-            return Response.error(503, String.valueOf(failure.getMessage()));
-        }
-        if (!(cause instanceof RaftException)) {
-            log.warn("Admin request failed unexpectedly", cause);
-        }
-        return Reply.outcomeUnknown();
+        return Outcomes.failed(cause);
     }
 
     /** Behind a load balancer, only a new connection gets the caller another node. */
