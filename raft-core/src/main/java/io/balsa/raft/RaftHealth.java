@@ -8,7 +8,8 @@ import java.util.Objects;
  *
  * @param live whether the node is running; if not, restart it
  * @param ready whether it can serve: it is a member, knows a leader, has caught up since it started, has applied what it
- *     knows to be committed, or nearly, is not in quarantine, and its consensus, apply and load threads make progress
+ *     knows to be committed, or nearly, is not in quarantine, has its vote back if it lost data, and its consensus,
+ *     apply and load threads make progress
  * @param problems conditions that need an operator's attention; empty if healthy
  */
 public record RaftHealth(boolean live, boolean ready, List<Problem> problems) {

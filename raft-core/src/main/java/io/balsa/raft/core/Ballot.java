@@ -2,6 +2,7 @@ package io.balsa.raft.core;
 
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -17,6 +18,14 @@ final class Ballot {
 
     boolean isWon(Membership membership) {
         return Quorum.reached(membership, voter -> votes.getOrDefault(voter, false));
+    }
+
+    /** The other voters that have not replied, if there is no quorum without them; otherwise none. */
+    List<NodeId> missing(Membership membership, NodeId self) {
+        List<NodeId> silent = membership.members().keySet().stream()
+                .filter(id -> membership.isVoter(id) && !id.equals(self) && !votes.containsKey(id))
+                .toList();
+        return Quorum.impossible(membership, silent::contains) ? silent : List.of();
     }
 
     boolean isLost(Membership membership) {

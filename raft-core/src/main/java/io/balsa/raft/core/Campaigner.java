@@ -69,6 +69,7 @@ abstract sealed class Campaigner extends Role permits PreCandidate, Candidate {
     @Override
     void onTimePassed() {
         if (core.nowNanos() - deadlineNanos >= 0) {
+            core.candidacy().onTimedOut(ballot.missing(log.membership(), core.self()));
             if (core.candidacy().mayCampaign()) {
                 core.candidacy().campaign();
             } else {

@@ -2,6 +2,7 @@ package io.balsa.raft.core;
 
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +35,7 @@ final class Candidacy {
     private boolean expedited;
     private long regularDeadlineNanos;
     private @Nullable NodeId deadLeader; // reported dead, and not heard from since
+    private List<NodeId> missingVoters = List.of();
 
     private @Nullable Membership cachedMembership; // priorityDelays was computed from it
     private int priorityDelays;
@@ -54,6 +56,16 @@ final class Candidacy {
         expedited = false;
         awaitsTurn = false;
         deadLeader = null;
+        missingVoters = List.of();
+    }
+
+    /** Records the voters whose replies an election needed and did not get in time. */
+    void onTimedOut(List<NodeId> missing) {
+        missingVoters = missing;
+    }
+
+    List<NodeId> missingVoters() {
+        return missingVoters;
     }
 
     /** Records that the transport has reported the leader's process as dead. */
@@ -253,9 +265,10 @@ final class Candidacy {
         return drawDeadline();
     }
 
-    /** Resets the count of lost elections. */
+    /** Forgets the elections that were lost or timed out. */
     void onElected() {
         defeats = 0;
+        missingVoters = List.of();
     }
 
     /**

@@ -217,6 +217,11 @@ public final class RaftCore implements Input.Handler {
         return candidacy.isUnnamed();
     }
 
+    /** The voters that were silent, or had lost their stores, when an election last failed for that reason; none with a leader. */
+    public List<NodeId> missingVoters() {
+        return candidacy.missingVoters();
+    }
+
     /** See {@link Bootstrapping#marked}. */
     public boolean isMarked() {
         return bootstrapping.marked();

@@ -566,7 +566,7 @@ public final class RunningNode implements Transport.Receiver {
     }
 
     HealthCheck healthCheck(RaftStatus now) {
-        return new HealthCheck(now, parts, watchdog, consensus.catchUp().goal());
+        return new HealthCheck(now, parts, watchdog, consensus.catchUp().goal(), members.missingVoters());
     }
 
     /** The problems of the store and the sessions, and peers that were recently refused for their history or levels. */

@@ -2,6 +2,8 @@ package io.balsa.raft.runtime.agent;
 
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.NodeIdentity;
+import java.util.Collection;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -15,6 +17,11 @@ public record NodeLog(NodeId node, String cluster) {
 
     public static NodeLog of(NodeIdentity identity) {
         return new NodeLog(identity.node(), identity.cluster());
+    }
+
+    /** Lists nodes for a log line or a health problem. */
+    public static String named(Collection<NodeId> ids) {
+        return ids.stream().limit(20).map(id -> "node " + id.value()).collect(Collectors.joining(" and "));
     }
 
     public void debug(String format, Object... arguments) {

@@ -29,6 +29,7 @@ public final class MemberPublisher {
 
     private record View(
             Membership membership,
+            long ownListedStore,
             RaftRole ownRole,
             Optional<NodeId> leader,
             boolean committed,
@@ -51,6 +52,7 @@ public final class MemberPublisher {
     private final long intervalNanos;
     private final Map<NodeId, Member> former = new LinkedHashMap<>(); // in removal order
     private volatile View view;
+    private volatile List<NodeId> missingVoters = List.of();
 
     /** @param intervalNanos the maximum age of published follower progress */
     public MemberPublisher(Clock clock, long intervalNanos, RaftCore core) {
@@ -63,8 +65,12 @@ public final class MemberPublisher {
     /** Publishes if the view has changed or is too old, and returns whether it did. */
     @SuppressWarnings("ReferenceEquality") // the same membership is the same object, and comparing it costs nothing
     boolean publish(RaftCore core) {
+        if (missingVoters != core.missingVoters()) {
+            missingVoters = core.missingVoters();
+        }
         View last = view;
         boolean same = last.membership == core.membership()
+                && last.ownListedStore == core.storeOf(self)
                 && last.ownRole == core.role()
                 && last.leader.equals(core.leader())
                 && last.committed == isCommitted(core);
@@ -87,6 +93,7 @@ public final class MemberPublisher {
         View last = view;
         view = new View(
                 last.membership,
+                last.ownListedStore,
                 last.ownRole,
                 last.leader,
                 last.committed,
@@ -94,6 +101,11 @@ public final class MemberPublisher {
                 core.followers(),
                 last.former,
                 clock.nanoTime());
+    }
+
+    /** See {@link RaftCore#missingVoters}. */
+    public List<NodeId> missingVoters() {
+        return missingVoters;
     }
 
     /** As last published, in the order of their ids. */
@@ -108,6 +120,7 @@ public final class MemberPublisher {
     private View capture(RaftCore core) {
         return new View(
                 core.membership(),
+                core.storeOf(self),
                 core.role(),
                 core.leader(),
                 isCommitted(core),
@@ -143,7 +156,8 @@ public final class MemberPublisher {
             sentences.add("this server lost log entries and cannot vote until a leader has replaced them");
         }
         stores.forEach((id, store) -> {
-            long listed = now.membership.storeOf(id);
+            // Without a leader, BootstrapHealth reports a loss that only the first entry shows.
+            long listed = id.equals(self) && now.leader.isPresent() ? now.ownListedStore : now.membership.storeOf(id);
             if (listed != 0 && (!now.membership.isVoter(id) || (store != 0 && store != listed))) {
                 sentences.add(id + " lost its disk and cannot vote until it has caught up");
             }

@@ -6,7 +6,9 @@ import io.balsa.raft.RaftHealth;
 import io.balsa.raft.RaftHealth.Kind;
 import io.balsa.raft.RaftHealth.Problem;
 import io.balsa.raft.RaftStatus;
+import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.metrics.RaftMetrics;
+import io.balsa.raft.runtime.agent.NodeLog;
 import io.balsa.raft.runtime.agent.NodeParts;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,9 +29,12 @@ public final class HealthCheck {
     private final NodeParts parts;
     private final Watchdog watchdog;
     private final long catchUpGoal;
+    private final List<NodeId> missingVoters;
     private final List<Problem> problems = new ArrayList<>();
 
-    public HealthCheck(RaftStatus status, NodeParts parts, Watchdog watchdog, long catchUpGoal) {
+    public HealthCheck(
+            RaftStatus status, NodeParts parts, Watchdog watchdog, long catchUpGoal, List<NodeId> missingVoters) {
+        this.missingVoters = missingVoters;
         this.catchUpGoal = catchUpGoal;
         this.status = status;
         this.parts = parts;
@@ -50,7 +55,7 @@ public final class HealthCheck {
         problems.addAll(known);
         boolean obsolete = known.contains(OBSOLETE);
         if (status.leader().isEmpty() && !obsolete) {
-            report(Kind.NO_LEADER, "this server knows no leader");
+            report(Kind.NO_LEADER, "this server knows no leader" + whyNoElection());
         }
         boolean isMember =
                 status.membership().members().containsKey(status.identity().node());
@@ -75,8 +80,25 @@ public final class HealthCheck {
         boolean diverged = divergences.stream()
                 .anyMatch(divergence ->
                         divergence.server().equals(status.identity().node()));
-        boolean ready = isMember && status.leader().isPresent() && current && !diverged;
+        boolean ready = isMember && status.leader().isPresent() && current && !diverged && hasItsData();
         return new RaftHealth(true, ready && watchdog.canServe() && hostStall.isEmpty(), problems);
+    }
+
+    private String whyNoElection() {
+        return missingVoters.isEmpty()
+                ? ""
+                : ", and its last election lacked the votes of " + NodeLog.named(missingVoters)
+                        + " (down, unreachable or without data)";
+    }
+
+    /**
+     * A voter that lost data is not ready until it votes again, so that a rolling replacement of disks keeps the quorum. A leader's
+     * reports are about its followers. An empty node may hear a heartbeat before the entries that show its loss.
+     */
+    private boolean hasItsData() {
+        return status.isLeader()
+                || (status.lastIndex() > 0
+                        && problems.stream().noneMatch(problem -> problem.kind() == Kind.CANNOT_VOTE));
     }
 
     /** Whether the state machine is recent enough to serve. */
