@@ -80,8 +80,11 @@ public interface MembershipAdmin {
      *
      * <p>The future yields the {@linkplain RaftNode#historyId history id}, at once if this node already has one. It fails within
      * about five election timeouts: with {@link ChangeRefusedException} for a {@linkplain
-     * io.balsa.raft.cluster.ChangeRefusal#MEMBER_SILENT silent member} or an {@linkplain
-     * io.balsa.raft.cluster.ChangeRefusal#HISTORY_EXISTS existing cluster}, or with {@link OutcomeUnknownException}.
+     * io.balsa.raft.cluster.ChangeRefusal#MEMBER_SILENT silent member}, an {@linkplain
+     * io.balsa.raft.cluster.ChangeRefusal#HISTORY_EXISTS existing cluster} or {@linkplain
+     * io.balsa.raft.cluster.ChangeRefusal#MEMBERSHIP_HAS_CHANGED different member lists}, or with {@link OutcomeUnknownException}.
+     *
+     * @throws UnsupportedOperationException only from the default implementation, which a node does not use
      */
     default CompletableFuture<String> bootstrap() {
         throw new UnsupportedOperationException(getClass().getName() + " cannot bootstrap a cluster");
@@ -93,6 +96,7 @@ public interface MembershipAdmin {
      *
      * @param lostHistoryId as the members' health reports it
      * @throws IllegalArgumentException unless the id has 16 hexadecimal digits
+     * @throws UnsupportedOperationException only from the default implementation, which a node does not use
      */
     default CompletableFuture<String> bootstrapDespite(String lostHistoryId) {
         throw new UnsupportedOperationException(getClass().getName() + " cannot bootstrap a cluster");

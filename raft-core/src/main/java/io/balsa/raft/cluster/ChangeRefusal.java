@@ -10,7 +10,7 @@ public enum ChangeRefusal {
     CHANGE_IN_PROGRESS,
     /** The leadership is being transferred. */
     TRANSFER_IN_PROGRESS,
-    /** The membership is no longer the one that was expected. */
+    /** The membership is no longer the one that was expected or, in a bootstrap, the nodes have different initial members. */
     MEMBERSHIP_HAS_CHANGED,
     /** The server to be added is a member already. */
     ALREADY_A_MEMBER,

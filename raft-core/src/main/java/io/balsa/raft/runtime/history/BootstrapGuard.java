@@ -46,6 +46,7 @@ public final class BootstrapGuard {
     private OptionalLong firstHeldNanos = OptionalLong.empty();
     private long requestedTerm; // of this node's election for an operator's bootstrap; 0 if there was none
     private boolean requested; // this node has campaigned or voted in an operator's bootstrap
+    private long sharedHistory; // the evidence that this process has sent to the other members
     private volatile long lostHistory; // that bootstrap's operator has given it up
 
     BootstrapGuard(RaftCore core, Setup setup, Clock clock, long timeoutNanos) {
@@ -68,6 +69,17 @@ public final class BootstrapGuard {
     /** The id of the existing history that this node has heard of, as long as it is empty; otherwise 0. */
     public long heardOf() {
         return isActive() ? evidence.historyId() : 0;
+    }
+
+    /** The members to send new evidence to. With the automatic bootstrap they get it in reply to their pre-votes instead. */
+    List<NodeId> takeUninformed() {
+        if (!explicit || !evidence.exists() || evidence.historyId() == sharedHistory) {
+            return List.of();
+        }
+        sharedHistory = evidence.historyId();
+        return core.membership().members().keySet().stream()
+                .filter(id -> !id.equals(core.self()))
+                .toList();
     }
 
     /** Whether this node is empty, and will not bootstrap without an operator. */

@@ -4,12 +4,11 @@ import io.balsa.raft.RaftHealth.Kind;
 import io.balsa.raft.RaftHealth.Problem;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.runtime.agent.NodeLog;
-import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +25,7 @@ final class BootstrapHealth {
 
     private final RaftCore core;
     private final BootstrapGuard guard;
+    private final NodeLog log;
     private final long storeId;
     private final long quietNanos;
     private @Nullable Membership complete; // the latest membership that was found to name every voter's store
@@ -33,8 +33,9 @@ final class BootstrapHealth {
     private boolean logged;
     private volatile @Nullable Problem problem;
 
-    BootstrapHealth(RaftCore core, BootstrapGuard guard, long storeId, long timeoutNanos) {
-        this.storeId = storeId;
+    BootstrapHealth(RaftCore core, BootstrapGuard guard, NodeIdentity self, long timeoutNanos) {
+        storeId = self.storeId();
+        log = NodeLog.of(self);
         this.core = core;
         this.guard = guard;
         quietNanos = QUIET_TIMEOUTS * timeoutNanos;
@@ -58,7 +59,7 @@ final class BootstrapHealth {
             logged = false;
         } else if (now != null && !logged && nowNanos - sinceNanos >= quietNanos) {
             logged = true;
-            NodeLog.LOG.warn("node={} term={} {}", core.self().value(), core.currentTerm(), now.sentence());
+            log.warn("term={} {}", core.currentTerm(), now.sentence());
         }
     }
 
@@ -81,7 +82,7 @@ final class BootstrapHealth {
                 ? null
                 : new Problem(
                         Kind.BOOTSTRAP_INCOMPLETE,
-                        "this server has not learned the store of " + named(emptySeats)
+                        "this server has not learned the store of " + NodeLog.named(emptySeats)
                                 + ", so it could not tell that a disk there was lost; start every voter once");
     }
 
@@ -90,7 +91,7 @@ final class BootstrapHealth {
             return new Problem(
                     Kind.CANNOT_VOTE,
                     "this server is empty, but " + guard.evidence().describe()
-                            + ", so it does not bootstrap again; start" + " the other voters, or " + QUORUM_LOSS);
+                            + ", so it does not bootstrap again; start the other voters, or " + QUORUM_LOSS);
         }
         return new Problem(
                 Kind.AWAITS_BOOTSTRAP,
@@ -102,10 +103,6 @@ final class BootstrapHealth {
         List<NodeId> others = core.membership().voters().stream()
                 .filter(id -> !id.equals(core.self()))
                 .toList();
-        return others.isEmpty() ? "" : " (" + named(others) + ")";
-    }
-
-    static String named(Collection<NodeId> ids) {
-        return ids.stream().limit(20).map(id -> "node " + id.value()).collect(Collectors.joining(" and "));
+        return others.isEmpty() ? "" : " (" + NodeLog.named(others) + ")";
     }
 }

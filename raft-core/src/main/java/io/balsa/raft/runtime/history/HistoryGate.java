@@ -102,6 +102,7 @@ public final class HistoryGate {
     private final Transport transport;
     private final SupportedLevels supported;
     private final Clock clock;
+    private final NodeLog nodeLog;
     private final long storeId;
     private final long timeoutNanos;
     private final Map<NodeId, Link> links = new ConcurrentSkipListMap<>();
@@ -125,12 +126,14 @@ public final class HistoryGate {
         this.log = log;
         storeId = setup.firstEntries().self().storeId();
         this.clock = clock;
+        nodeLog = parts.log();
         rules = new HistoryRules(core, log, storeId);
         transport = parts.transport();
         this.supported = supported;
         timeoutNanos = parts.config().electionTimeout().toNanos();
         bootstrap = new BootstrapGuard(core, setup, clock, timeoutNanos);
-        bootstrapHealth = new BootstrapHealth(core, bootstrap, storeId, timeoutNanos);
+        bootstrapHealth =
+                new BootstrapHealth(core, bootstrap, setup.firstEntries().self(), timeoutNanos);
         nextRoundNanos = clock.nanoTime();
         bootstrapHealth.update(nextRoundNanos);
         view = currentView();
@@ -142,7 +145,7 @@ public final class HistoryGate {
     }
 
     /**
-     * Ends a full cycle: tells the core of the stores that a new first entry names, stores new evidence and updates the health. A node
+     * Ends a full cycle: tells the core of the stores that a new first entry names, stores and shares new evidence, and updates the health. A node
      * with a leader is about to get entries, so it does not store evidence.
      */
     public void pollBootstrap(Consumer<Input> step, long nowNanos) {
@@ -151,6 +154,9 @@ public final class HistoryGate {
         }
         if (bootstrap.isActive() && core.leader().isEmpty()) {
             bootstrap.evidence().save();
+            for (NodeId member : bootstrap.takeUninformed()) {
+                sendStamped(LevelProbe.reply(core.self(), member, LevelProbe.NO_SURVEY));
+            }
         }
         bootstrapHealth.update(nowNanos);
     }
@@ -274,7 +280,7 @@ public final class HistoryGate {
      */
     public boolean admits(Stamp peer, Message message) {
         if (message instanceof PreVote && LevelProbe.matches(message)) {
-            sendStamped(LevelProbe.reply(core.self(), message.from(), message.term()));
+            answer(message);
             return false;
         }
         Link link = link(message.from());
@@ -314,6 +320,19 @@ public final class HistoryGate {
         return HistoryRules.isFromLeader(message)
                 ? follows(link, peer, message.from())
                 : admitsToElection(peer, message);
+    }
+
+    /** An empty initial member adds its member list to the reply to a survey, which may be that of an operator's bootstrap. */
+    private void answer(Message probe) {
+        Message reply = LevelProbe.reply(core.self(), probe.from(), probe.term());
+        if (probe.term() != LevelProbe.NO_SURVEY
+                && core.lastIndex() == 0
+                && core.membership().contains(core.self())) {
+            Stamp stamp = stamp(probe.from()).withInitialMembers(Stamp.hashOf(core.membership()));
+            send(probe.from(), MessageCodec.encode(stamp.encode().array(), reply));
+        } else {
+            sendStamped(reply);
+        }
     }
 
     /** The admitted message as the core should see it. A peer with a rival first entry shows that it is alive, but confirms no round. */
@@ -462,7 +481,7 @@ public final class HistoryGate {
 
     private void report(Link link, RaftHealth.Kind kind, String sentence) {
         if (recent(link).isEmpty()) {
-            NodeLog.LOG.warn("node={} term={} {}", core.self().value(), core.currentTerm(), sentence);
+            nodeLog.warn("term={} {}", core.currentTerm(), sentence);
         }
         link.finding = new Finding(new RaftHealth.Problem(kind, sentence), clock.nanoTime());
     }

@@ -7,6 +7,7 @@ import io.balsa.raft.cluster.ChangeRefusal;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.core.Input;
 import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.runtime.agent.NodeLog;
 import io.balsa.raft.runtime.state.History;
 import java.util.List;
 import java.util.Map;
@@ -43,7 +44,8 @@ public final class RequestedBootstrap {
                 || !guard.isActive()
                 || guard.isInRequestedElection()
                 || existingCluster(survey).isPresent()
-                || !withFirstEntry(survey).isEmpty()) {
+                || !withFirstEntry(survey).isEmpty()
+                || !withOtherMembers(survey).isEmpty()) {
             return Optional.empty();
         }
         campaigned = true;
@@ -76,19 +78,26 @@ public final class RequestedBootstrap {
         if (existing.isPresent() && !everCampaigned && (isLast || core.leader().isEmpty())) {
             return refused(ChangeRefusal.HISTORY_EXISTS, existing.get());
         }
+        List<NodeId> differing = withOtherMembers(survey);
+        if (!differing.isEmpty() && !everCampaigned && core.lastIndex() == 0) {
+            return refused(
+                    ChangeRefusal.MEMBERSHIP_HAS_CHANGED,
+                    "the initial members of " + NodeLog.named(differing) + " differ from those of node "
+                            + core.self().value() + "; restart the nodes with the same voters and learners");
+        }
         if (!isLast) {
             return Optional.empty();
         }
         if (!survey.isComplete() && !everCampaigned && core.lastIndex() == 0) {
             return refused(
                     ChangeRefusal.MEMBER_SILENT,
-                    BootstrapHealth.named(survey.silent()) + " did not reply; start all initial members");
+                    NodeLog.named(survey.silent()) + " did not reply; start all initial members");
         }
         List<NodeId> begun = withFirstEntry(survey);
         if (!everCampaigned && !begun.isEmpty()) {
             return refused(
                     ChangeRefusal.HISTORY_EXISTS,
-                    "an earlier bootstrap has not finished, and its first entry is on " + BootstrapHealth.named(begun)
+                    "an earlier bootstrap has not finished, and its first entry is on " + NodeLog.named(begun)
                             + "; start the members that took part in it or, if their disks are lost, empty the"
                             + " directories that hold this entry");
         }
@@ -99,6 +108,16 @@ public final class RequestedBootstrap {
     private static List<NodeId> withFirstEntry(LevelSurvey survey) {
         return survey.replies().entrySet().stream()
                 .filter(reply -> reply.getValue().history().exists())
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    /** Nodes with different lists could form two majorities. Earlier releases do not report their list. */
+    private List<NodeId> withOtherMembers(LevelSurvey survey) {
+        long own = Stamp.hashOf(core.membership());
+        return survey.replies().entrySet().stream()
+                .filter(reply -> reply.getValue().initialMembers() != 0
+                        && reply.getValue().initialMembers() != own)
                 .map(Map.Entry::getKey)
                 .toList();
     }

@@ -2,6 +2,8 @@ package io.balsa.raft.runtime.history;
 
 import io.balsa.raft.Levels;
 import io.balsa.raft.SupportedLevels;
+import io.balsa.raft.cluster.Membership;
+import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.core.Readiness;
 import io.balsa.raft.message.MalformedMessageException;
 import io.balsa.raft.message.MessageCodec;
@@ -24,6 +26,8 @@ import java.util.List;
  * @param voterLast with a vote, the end of the sender's log; otherwise zero, and left out
  * @param heardOf the id of a committed history that the empty sender has heard of; otherwise 0, and left out. With the vote request
  *     of an operator's bootstrap, it is the history that the operator has given up
+ * @param initialMembers in an empty member's reply to a survey, the {@linkplain #hashOf hash} of its initial members; otherwise 0,
+ *     and left out
  */
 public record Stamp(
         History history,
@@ -34,7 +38,8 @@ public record Stamp(
         long enrolledStore,
         Readiness readiness,
         LogPosition voterLast,
-        long heardOf) {
+        long heardOf,
+        long initialMembers) {
 
     /** The size of the fields from the levels to the enrolled store. */
     private static final int TAIL_BYTES = 5 * Integer.BYTES + 2 * Long.BYTES;
@@ -59,16 +64,49 @@ public record Stamp(
             long storeId,
             long enrolledStore,
             Readiness readiness) {
-        this(history, established, levels, supported, storeId, enrolledStore, readiness, LogPosition.ZERO, 0);
+        this(history, established, levels, supported, storeId, enrolledStore, readiness, LogPosition.ZERO, 0, 0);
     }
 
     Stamp forVote(LogPosition last) {
-        return new Stamp(history, established, levels, supported, storeId, enrolledStore, readiness, last, heardOf);
+        return new Stamp(
+                history,
+                established,
+                levels,
+                supported,
+                storeId,
+                enrolledStore,
+                readiness,
+                last,
+                heardOf,
+                initialMembers);
     }
 
     Stamp withHeardOf(long historyId) {
         return new Stamp(
-                history, established, levels, supported, storeId, enrolledStore, readiness, voterLast, historyId);
+                history,
+                established,
+                levels,
+                supported,
+                storeId,
+                enrolledStore,
+                readiness,
+                voterLast,
+                historyId,
+                initialMembers);
+    }
+
+    Stamp withInitialMembers(long hash) {
+        return new Stamp(
+                history, established, levels, supported, storeId, enrolledStore, readiness, voterLast, heardOf, hash);
+    }
+
+    /** Stands for the ids and roles of the initial members. Their addresses may differ from node to node. */
+    public static long hashOf(Membership initial) {
+        long hash = 0;
+        for (NodeId id : initial.members().keySet()) {
+            hash = (hash + (initial.isVoter(id) ? id.value() : -id.value())) * 0x9E3779B97F4A7C15L;
+        }
+        return hash;
     }
 
     @SuppressWarnings("ReferenceEquality") // a real stamp may have the same fields
@@ -81,10 +119,12 @@ public record Stamp(
     }
 
     public ByteBuffer encode() {
-        boolean hasPosition = heardOf != 0 || !voterLast.equals(LogPosition.ZERO);
+        boolean hasHeardOf = initialMembers != 0 || heardOf != 0;
+        boolean hasPosition = hasHeardOf || !voterLast.equals(LogPosition.ZERO);
         boolean hasReadiness = hasPosition || readiness != Readiness.READY;
         int length = history.sizeBytes() + 1 + TAIL_BYTES + (hasReadiness ? 1 : 0) + (hasPosition ? POSITION_BYTES : 0);
-        length += heardOf == 0 ? 0 : Long.BYTES; // an empty sender has no forks, so there is space
+        // An empty sender has no forks, so there is space.
+        length += (hasHeardOf ? Long.BYTES : 0) + (initialMembers == 0 ? 0 : Long.BYTES);
         ByteBuffer out =
                 ByteBuffer.allocate(2 + length).put(MessageCodec.STAMPED).put((byte) length);
         history.writeTo(out);
@@ -97,8 +137,11 @@ public record Stamp(
         if (hasPosition) {
             out.putLong(voterLast.index()).putInt((int) Math.min(voterLast.term(), Integer.MAX_VALUE));
         }
-        if (heardOf != 0) {
+        if (hasHeardOf) {
             out.putLong(heardOf);
+        }
+        if (initialMembers != 0) {
+            out.putLong(initialMembers);
         }
         return out.flip();
     }
@@ -127,7 +170,7 @@ public record Stamp(
                 return stamp;
             }
             Stamp longer = stamp.forVote(new LogPosition(in.getLong(), in.getInt()));
-            return in.remaining() < Long.BYTES ? longer : longer.withHeardOf(in.getLong());
+            return longer.withHeardOf(readOptional(in)).withInitialMembers(readOptional(in));
         } catch (BufferUnderflowException | IllegalArgumentException e) {
             throw new MalformedMessageException("invalid history stamp of " + size + " bytes", e);
         }
@@ -147,6 +190,10 @@ public record Stamp(
         }
         int levelsAt = historyAt + History.sizeAt(frame, historyAt) + 1;
         return levelsAt + TAIL_BYTES <= frame.position() + size && frame.getLong(levelsAt) == levels;
+    }
+
+    private static long readOptional(ByteBuffer in) {
+        return in.remaining() < Long.BYTES ? 0 : in.getLong();
     }
 
     /** An unknown code is ignored, like any later field. */

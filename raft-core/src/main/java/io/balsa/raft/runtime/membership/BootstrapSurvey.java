@@ -58,13 +58,8 @@ public final class BootstrapSurvey {
         this.listening = listening;
     }
 
-    /** Stands for the ids and roles of the initial members. Their addresses may differ from node to node. */
     public long initialHash() {
-        long hash = 0;
-        for (NodeId id : initial.members().keySet()) {
-            hash = (hash + (initial.isVoter(id) ? id.value() : -id.value())) * 0x9E3779B97F4A7C15L;
-        }
-        return hash;
+        return Stamp.hashOf(initial);
     }
 
     /** Why this empty node will not bootstrap with the sender: nodes with different lists could form two majorities. */

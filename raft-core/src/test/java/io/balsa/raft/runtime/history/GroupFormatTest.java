@@ -5,9 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.Levels;
 import io.balsa.raft.SupportedLevels;
+import io.balsa.raft.cluster.Member;
+import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.cluster.NodeIdentity;
+import io.balsa.raft.core.Bootstrapping;
 import io.balsa.raft.core.Readiness;
 import io.balsa.raft.message.MalformedMessageException;
+import io.balsa.raft.runtime.agent.StoreMark;
 import io.balsa.raft.runtime.divergence.Quarantine;
 import io.balsa.raft.runtime.divergence.ResultHashes;
 import io.balsa.raft.runtime.state.GroupState;
@@ -18,17 +23,23 @@ import io.balsa.raft.session.SessionRequest;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.LogPosition;
+import io.balsa.raft.storage.StoredState;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @DisplayName("The encodings of feature levels and history ids")
 final class GroupFormatTest {
 
+    private static final NodeIdentity SELF = new NodeIdentity("test", NodeId.of(1), 10);
     private static final History HISTORY =
             new History(0x1122334455667788L, true, List.of(new History.Fork(5, new LogPosition(6, 7))));
     private static final String HISTORY_HEX =
@@ -128,9 +139,54 @@ final class GroupFormatTest {
         assertThat(Stamp.of(stamp.encode())).isEqualTo(stamp);
     }
 
+    @Test
+    void anEmptyMembersReplyToASurveyEndsWithTheHashOfItsMembers() {
+        Stamp stamp = new Stamp(History.NONE, false, Levels.BASELINE, SupportedLevels.DEFAULT, 10, 11, Readiness.READY)
+                .withInitialMembers(
+                        Stamp.hashOf(Membership.of(List.of(Member.of(1, "a")), List.of(Member.of(2, "b")))));
+
+        assertThat(HexFormat.of().formatHex(stamp.encode().array()))
+                .startsWith("534c")
+                .endsWith("0b" + "00" + "0000000000000000" + "00000000" + "0000000000000000" + "a2d539afcfb3618f");
+        assertThat(Stamp.of(stamp.encode())).isEqualTo(stamp);
+    }
+
+    @Test
+    void theFirstEntryNamesTheInitialVotersStores() {
+        GroupState state = new GroupState(Levels.BASELINE, History.of(0x1122334455667788L), false, new TreeMap<>());
+        Set<NodeId> voters = Set.of(NodeId.of(1), NodeId.of(2), NodeId.of(3));
+        String hex = "0200" + "0000000100000001" + "1122334455667788" + "0000" + "00000003"
+                + "0000000000000001000000000000000a" + "0000000000000002000000000000000b"
+                + "00000000000000030000000000000000";
+
+        Bootstrapping.FirstEntry entry =
+                new FirstEntries(Optional.of(state), SELF, voters).naming(Map.of(NodeId.of(2), 11L));
+
+        assertThat(HexFormat.of().formatHex(entry.payload())).isEqualTo(hex);
+        assertThat(GroupState.decode(bytes(hex)).enrolled())
+                .isEqualTo(Map.of(NodeId.of(1), 10L, NodeId.of(2), 11L, NodeId.of(3), 0L));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0000000000000000, false, 0", "000000000000000a, true, 0", "0000000000000077, true, 0x77"})
+    void theInitialMembershipHoldsTheStoresMark(String mark, boolean marked, long evidence) {
+        Membership initial = Membership.ofVoters(List.of(Member.of(1, "a"), Member.of(2, "b")));
+        String hex = "02" + "00000002" + "0000000000000001" + "0100" + mark + "000161" + "0000000000000002" + "0100"
+                + "0000000000000000" + "000162";
+
+        StoredState stored =
+                StoredState.empty(SELF, Membership.decode(bytes(hex).array()));
+
+        assertThat(StoreMark.isMarked(stored)).isEqualTo(marked);
+        assertThat(StoreMark.evidence(stored)).isEqualTo(evidence);
+        assertThat(StoreMark.with(initial, SELF.node(), Long.parseLong(mark, 16))
+                        .encode())
+                .isEqualTo(bytes(hex).array());
+    }
+
     private static Stamp voteStamp(History history, LogPosition last) {
         return new Stamp(
-                history, true, new Levels(2, 3), new SupportedLevels(2, 1, 4), 10, 11, Readiness.READY, last, 0);
+                history, true, new Levels(2, 3), new SupportedLevels(2, 1, 4), 10, 11, Readiness.READY, last, 0, 0);
     }
 
     @Test

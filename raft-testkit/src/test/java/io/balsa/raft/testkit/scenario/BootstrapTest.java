@@ -13,6 +13,7 @@ import io.balsa.raft.SnapshotConfig;
 import io.balsa.raft.SupportedLevels;
 import io.balsa.raft.cluster.ChangeRefusal;
 import io.balsa.raft.cluster.Membership;
+import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.runtime.agent.NodeParts;
 import io.balsa.raft.storage.StorageException;
 import io.balsa.raft.storage.file.OfflineStore;
@@ -114,9 +115,7 @@ final class BootstrapTest {
         cluster.advance(10 * SECOND);
 
         assertThat(node(3).status().leader()).isEmpty();
-        assertThat(node(3).health().problems())
-                .anyMatch(problem ->
-                        problem.kind() == Kind.CANNOT_VOTE && problem.sentence().contains("node 1 and node 2"));
+        assertThat(says(3, Kind.CANNOT_VOTE, "node 1 and node 2")).isTrue();
     }
 
     @Test
@@ -129,9 +128,7 @@ final class BootstrapTest {
 
         for (int id : ALL) {
             assertThat(node(id).status().lastIndex()).isZero();
-            assertThat(node(id).health().problems())
-                    .anyMatch(problem -> problem.kind() == Kind.CANNOT_VOTE
-                            && problem.sentence().contains(history));
+            assertThat(says(id, Kind.CANNOT_VOTE, history)).isTrue();
         }
     }
 
@@ -211,6 +208,67 @@ final class BootstrapTest {
         startEmpty(1, 2);
 
         assertRefused(node(1).membership().bootstrap(), ChangeRefusal.MEMBER_SILENT, "node 3");
+    }
+
+    @Test
+    void anExplicitBootstrapNeedsTheSameListOnEveryMember() {
+        explicit = true;
+        startEmpty(1, 2);
+        start(cluster.newStore(3, List.of(1, 2, 3, 4, 5)));
+
+        assertRefused(node(1).membership().bootstrap(), ChangeRefusal.MEMBERSHIP_HAS_CHANGED, "of node 3 differ");
+
+        assertThat(ALL).allMatch(id -> node(id).status().term() == 0);
+        start(withMembers(3, ALL));
+        cluster.awaitDone(node(1).membership().bootstrap()).join();
+    }
+
+    @Test
+    void explicitNodesShareTheirEvidenceUnasked() {
+        String history = leaveEvidenceOnNodeTwo();
+        Store witness = cluster.get(2).store();
+        cluster.killAll();
+        explicit = true;
+        startEmpty(1, 3);
+
+        start(witness);
+        cluster.advance(SECOND);
+
+        assertThat(ALL).allMatch(id -> says(id, Kind.CANNOT_VOTE, history));
+    }
+
+    @Test
+    void aSurvivorNamesTheVotersThatItLacks() {
+        startEmpty(1, 2, 3);
+        cluster.write("kept", 1, 2, 3);
+        Store survivor = cluster.get(1).store();
+        Store stopped = cluster.get(3).store();
+        cluster.killAll();
+        start(survivor);
+        startEmpty(2);
+
+        cluster.await("the report", () -> says(1, Kind.NO_LEADER, "node 2 and node 3"));
+
+        start(stopped);
+        cluster.write("continued", 1, 3);
+        assertThat(node(1).health().has(Kind.NO_LEADER)).isFalse();
+    }
+
+    @Test
+    void aWipedVoterIsReadyOnlyOnceItVotesAgain() {
+        startEmpty(1, 2, 3);
+        cluster.write("kept", 1, 2, 3);
+        int wiped = cluster.awaitLeader(1, 2, 3).store().id() % 3 + 1;
+        startEmpty(wiped);
+
+        for (int waited = 0; waited < 200_000 && !node(wiped).health().ready(); waited++) {
+            cluster.advance(MILLISECOND / 10);
+        }
+
+        NodeIdentity self = node(wiped).identity();
+        assertThat(node(wiped).status().membership().isVoter(self.node())).isTrue();
+        assertThat(node(wiped).status().membership().storeOf(self.node())).isEqualTo(self.storeId());
+        assertThat(node(wiped).health().ready()).isTrue();
     }
 
     @Test
@@ -336,6 +394,12 @@ final class BootstrapTest {
                 .isInstanceOfSatisfying(
                         ChangeRefusedException.class,
                         refused -> assertThat(refused.reason()).isEqualTo(reason));
+    }
+
+    private boolean says(int id, Kind kind, String text) {
+        return node(id).health().problems().stream()
+                .anyMatch(
+                        problem -> problem.kind() == kind && problem.sentence().contains(text));
     }
 
     private void awaitFirstEntry(int id) {
