@@ -33,6 +33,7 @@ import io.balsa.raft.runtime.agent.NodeLog;
 import io.balsa.raft.runtime.agent.NodeParts;
 import io.balsa.raft.runtime.agent.Seams;
 import io.balsa.raft.runtime.agent.Sender;
+import io.balsa.raft.runtime.agent.StoreMark;
 import io.balsa.raft.runtime.apply.AppliedPosition;
 import io.balsa.raft.runtime.apply.ApplyAgent;
 import io.balsa.raft.runtime.apply.CommittedEntries;
@@ -203,6 +204,7 @@ public final class RunningNode implements Transport.Receiver {
         replicated = replicatedState(levels);
         BootstrapGuard.Setup setup = bootstrapSetup(bootstrap, levels, lowest);
         GroupLog group = new GroupLog(parts.storage(), state, database.flatMap(Database::resumable));
+        group.recallCommitted(StoreMark.evidence(stored));
         RaftCore core = core(state, bootstrap.rules(setup.firstEntries(), setup.explicit()), group);
         gate = new HistoryGate(core, group, parts, levels, setup, seams.clock());
         Sender sender = new Sender(parts.transport(), seams.probe(), gate::stampFor);

@@ -75,6 +75,14 @@ public final class GroupLog {
         }
     }
 
+    /** Applies the evidence that the store saved while it was empty. A log that ends after its first entry proves no commit. */
+    public void recallCommitted(long historyId) {
+        GroupState first = pending.get(1L);
+        if (first != null && historyId != 0 && first.history().id() == historyId) {
+            commit(1);
+        }
+    }
+
     public GroupState committed() {
         return committed;
     }

@@ -10,6 +10,7 @@ import io.balsa.raft.core.Input;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.core.Readiness;
 import io.balsa.raft.core.Ready;
+import io.balsa.raft.message.AppendEntries;
 import io.balsa.raft.message.AppendEntriesAccepted;
 import io.balsa.raft.message.HeartbeatReply;
 import io.balsa.raft.message.LevelProbe;
@@ -145,8 +146,8 @@ public final class HistoryGate {
     }
 
     /**
-     * Ends a full cycle: tells the core of the stores that a new first entry names, stores and shares new evidence, and updates the health. A node
-     * with a leader is about to get entries, so it does not store evidence.
+     * Ends a full cycle: tells the core of the stores that a new first entry names, stores and shares new evidence, and updates the
+     * health. A node with a leader stores its evidence only if entries arrive, because a snapshot makes it unnecessary.
      */
     public void pollBootstrap(Consumer<Input> step, long nowNanos) {
         if (core.membershipIndex() == 0 && !core.initialStores().equals(log.initialStores())) {
@@ -316,6 +317,9 @@ public final class HistoryGate {
                 return false;
             }
             link.finding = null;
+        }
+        if (message instanceof AppendEntries && bootstrap.isActive()) {
+            bootstrap.evidence().save(); // only an empty store can
         }
         return HistoryRules.isFromLeader(message)
                 ? follows(link, peer, message.from())

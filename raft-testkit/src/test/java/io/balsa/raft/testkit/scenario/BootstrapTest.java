@@ -133,6 +133,26 @@ final class BootstrapTest {
     }
 
     @Test
+    void aNodeThatRestartsWithOnlyTheFirstEntryStillPreventsASecondCluster() {
+        startEmpty(1, 2, 3);
+        cluster.write("lost", 1, 2, 3);
+        cluster.advance(SECOND);
+        int copier = cluster.awaitLeader(1, 2, 3).store().id() % 3 + 1;
+        int[] others = IntStream.of(1, 2, 3).filter(id -> id != copier).toArray();
+        startEmpty(copier);
+        awaitFirstEntry(copier);
+        IntStream.of(others).forEach(cluster::kill);
+        cluster.advance(SECOND);
+        assertThat(node(copier).status().lastIndex()).isOne();
+
+        start(cluster.get(copier).store());
+        startEmpty(others);
+        cluster.advance(15 * SECOND);
+
+        assertThat(IntStream.of(others)).allMatch(id -> node(id).status().lastIndex() == 0);
+    }
+
+    @Test
     void aNodeWithEvidenceFollowsNoOtherHistory() {
         leaveEvidenceOnNodeTwo();
         Store witness = cluster.get(2).store();
