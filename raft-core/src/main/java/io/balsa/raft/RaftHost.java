@@ -228,7 +228,10 @@ public interface RaftHost extends AutoCloseable {
             return this;
         }
 
-        /** Makes a new state machine each time a group is opened. This or {@link #groups} is required. */
+        /**
+         * Makes a new state machine each time a group is opened. This or {@link #groups} is required. If the factory throws, or returns
+         * a state machine whose state another group already uses, only that group fails.
+         */
         public Builder stateMachines(IntFunction<? extends StateMachine> factory) {
             Objects.requireNonNull(factory, "factory");
             return groups((group, replica) -> replica.stateMachine(factory.apply(group)));

@@ -592,6 +592,9 @@ public interface RaftNode extends AutoCloseable {
                 throw new IllegalArgumentException(
                         "selfManaged is not available on a RaftHost; place its groups with the host's tools");
             }
+            if (stateMachine != null) {
+                seams.hosting().orElseThrow().claim(stateMachine);
+            }
             voters.clear();
             learners.clear();
             initial.members().forEach((member, details) -> (initial.isVoter(member) ? voters : learners).add(details));

@@ -364,7 +364,10 @@ public final class RunningNode implements Transport.Receiver {
                 parts.config().snapshots(),
                 seams.clock(),
                 () -> copies ? publisher.newest().map(SnapshotInfo::sizeBytes).orElse(0L) : 0);
-        return new LocalSnapshots(parts.stateMachine(), replicated, trigger, snapshots, publisher, completer);
+        LocalSnapshots local =
+                new LocalSnapshots(parts.stateMachine(), replicated, trigger, snapshots, publisher, completer);
+        seams.hosting().ifPresent(host -> local.refuseStateIf(host::sharesStateMachine));
+        return local;
     }
 
     private ApplyAgent applyAgent(StoredState state, Hosting.Budgets budgets) {

@@ -2,6 +2,7 @@ package io.balsa.raft.runtime.agent;
 
 import io.balsa.raft.ClientAddresses;
 import io.balsa.raft.RaftConfig;
+import io.balsa.raft.StateMachine;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.core.Load;
 import java.time.Duration;
@@ -66,6 +67,16 @@ public interface Hosting {
     }
 
     Budgets budgets();
+
+    /**
+     * Records the replica's state machine, before the replica is built.
+     *
+     * @throws IllegalArgumentException if the state machine has state, and another group uses it
+     */
+    void claim(StateMachine machine);
+
+    /** Whether another group has used the replica's state machine too. */
+    boolean sharesStateMachine();
 
     /** One directory serves all groups of the host. */
     ClientAddresses clientAddresses();

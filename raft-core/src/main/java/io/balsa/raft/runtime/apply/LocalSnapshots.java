@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /** Takes automatic and requested snapshots, one at a time: the apply thread captures, the snapshot agent writes. */
@@ -32,6 +33,7 @@ public final class LocalSnapshots {
     private final SnapshotPublisher publisher;
     private final Completer completer;
     private final Waiters<Void> idle = new Waiters<>();
+    private BooleanSupplier isShared = () -> false;
     private volatile boolean underWay;
     private volatile boolean awaitsState; // a request was refused for a restore, which has not ended
     private boolean unsupported; // the state machine does not support snapshots
@@ -51,6 +53,11 @@ public final class LocalSnapshots {
         this.writer = writer;
         this.publisher = publisher;
         this.completer = completer;
+    }
+
+    /** Sets the test of whether other groups use the state machine too. Its snapshots then fail unless they are empty. */
+    public void refuseStateIf(BooleanSupplier shared) {
+        isShared = shared;
     }
 
     /**
@@ -163,7 +170,9 @@ public final class LocalSnapshots {
     private Optional<SnapshotWriter> capture() {
         ApplyScope.enter(ApplyScope.SNAPSHOT);
         try {
-            return StateSnapshots.capture(stateMachine, library.group().levels());
+            Optional<SnapshotWriter> view =
+                    StateSnapshots.capture(stateMachine, library.group().levels());
+            return isShared.getAsBoolean() ? view.map(StatelessSnapshot::new) : view;
         } finally {
             ApplyScope.leave();
         }

@@ -43,6 +43,7 @@ final class GroupRegistry extends AbstractAgent {
     private record Stopping(
             HostedGroup group, Optional<Future<Void>> listeners, long deadlineNanos, Optional<Request> then) {}
 
+    final StateMachineUsers machines = new StateMachineUsers();
     private final HostResources host;
     private final HostStorage storage;
     private final Map<Integer, HostedGroup> groups = new ConcurrentHashMap<>();
@@ -73,7 +74,10 @@ final class GroupRegistry extends AbstractAgent {
     private void isolate(int id, String verb, Runnable action) {
         try {
             action.run();
-        } catch (Exception | LinkageError | AssertionError | StackOverflowError e) {
+        } catch (Throwable e) {
+            if (e instanceof VirtualMachineError fatal && !(e instanceof StackOverflowError)) {
+                throw fatal; // concerns all groups
+            }
             storage.checkIntact();
             host.parts().log().error("could not {} group {}", verb, id, e);
         }
@@ -177,7 +181,8 @@ final class GroupRegistry extends AbstractAgent {
             groups.put(id, group);
             unopened.remove(id);
             return group.node;
-        } catch (Exception | LinkageError | AssertionError | StackOverflowError e) {
+        } catch (Throwable e) {
+            machines.release(id);
             if (storage.initialMembership(id).isPresent()) {
                 unopened.put(id, e);
                 groups.remove(id);
@@ -198,6 +203,7 @@ final class GroupRegistry extends AbstractAgent {
         Runnable erase = () -> {
             storage.delete(id);
             groups.remove(id);
+            machines.release(id);
             unopened.remove(id);
             finishDeletion(id);
             future.complete(null);

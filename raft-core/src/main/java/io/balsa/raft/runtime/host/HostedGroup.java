@@ -1,6 +1,7 @@
 package io.balsa.raft.runtime.host;
 
 import io.balsa.raft.ClientAddresses;
+import io.balsa.raft.StateMachine;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.core.Load;
@@ -59,6 +60,16 @@ final class HostedGroup implements Hosting {
                 shared.probe(),
                 Optional.of(this));
         node = host.parts().replicas().build(id, initial, storage, transport, seams);
+    }
+
+    @Override
+    public void claim(StateMachine machine) {
+        registry.machines.claim(id, machine);
+    }
+
+    @Override
+    public boolean sharesStateMachine() {
+        return registry.machines.isShared(id);
     }
 
     // --- threads ---

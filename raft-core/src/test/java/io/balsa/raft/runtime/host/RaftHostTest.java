@@ -18,14 +18,18 @@ import io.balsa.raft.cluster.NodeId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.ServiceConfigurationError;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class RaftHostTest {
@@ -67,15 +71,23 @@ final class RaftHostTest {
         Hosts.eventually(() -> assertThat(led).containsExactly(7, 7));
     }
 
-    @Test
-    @DisplayName("a class that one group's setup lacks stops only that group")
-    void missingClass() {
+    static Stream<Error> errorsOfOneGroup() {
+        return Stream.of(
+                new NoClassDefFoundError("some/Driver"),
+                new ServiceConfigurationError("some/Driver"),
+                new Error("some/Driver"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("errorsOfOneGroup")
+    @DisplayName("an error in one group's setup stops only that group")
+    void errorInSetup(Error error) {
         hosts.start(1).create(1, List.of(Hosts.member(1))).join();
         hosts.host(1).create(2, List.of(Hosts.member(1))).join();
         hosts.host(1).close();
         hosts.settings = builder -> builder.groups((group, replica) -> {
             if (group == 1) {
-                throw new NoClassDefFoundError("some/Driver");
+                throw error;
             }
         });
 
