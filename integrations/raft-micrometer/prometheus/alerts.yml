@@ -28,6 +28,16 @@ groups:
         for: 5m
         annotations:
           summary: The node or one of its followers has lost data and has not caught up; run balsa doctor.
+      - alert: RaftTaskFailing
+        expr: raft_problem{kind="task_failing"} == 1
+        for: 5m
+        annotations:
+          summary: Snapshots, certificate renewal or an event log keep failing; the node's health has the reason.
+      - alert: RaftStoreCorrupt
+        expr: raft_problem{kind="store_corrupt"} == 1
+        for: 5m
+        annotations:
+          summary: The node has corrupt data that no snapshot has replaced yet; check its disk.
       - alert: RaftQuarantined
         expr: raft_quarantined == 1
         annotations:

@@ -71,7 +71,9 @@ public record RaftHealth(boolean live, boolean ready, List<Problem> problems) {
          * The node's log does not name the store of some voter, which has not run since the bootstrap. Until it does, the node
          * could not tell that the voter has lost a disk.
          */
-        BOOTSTRAP_INCOMPLETE
+        BOOTSTRAP_INCOMPLETE,
+        /** A background task has failed repeatedly, such as taking snapshots, renewing certificates or writing the event log. */
+        TASK_FAILING
     }
 
     /**

@@ -1,9 +1,10 @@
 package io.balsa.raft.event;
 
 import java.time.Duration;
+import java.util.List;
 
 /** Hands events to another logger by a thread of its own. */
-final class AsyncLogger implements EventLogger {
+final class AsyncLogger implements EventLogger, RetryingLogger {
 
     private static final Duration PATIENCE = Duration.ofSeconds(5);
 
@@ -39,6 +40,11 @@ final class AsyncLogger implements EventLogger {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt(); // whoever logs is in a hurry; the event is lost
         }
+    }
+
+    @Override
+    public List<String> failures() {
+        return queue.failures();
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.balsa.raft.cluster.NodeId;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -78,6 +79,11 @@ public final class EventEmitter implements AutoCloseable {
         if (emits(EventLevel.INFO)) {
             emit(new CustomEvent(origin(), name, EventLevel.INFO, fields));
         }
+    }
+
+    /** One sentence for each logger or listener that keeps failing. The node's health reports them. */
+    public List<String> failures() {
+        return Arrays.stream(queues).flatMap(queue -> queue.failures().stream()).toList();
     }
 
     /** Subscribes a logger, which is closed when the subscription ends. */

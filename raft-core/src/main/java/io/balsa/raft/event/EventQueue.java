@@ -1,6 +1,7 @@
 package io.balsa.raft.event;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -9,6 +10,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,6 +39,9 @@ final class EventQueue {
     private final Thread thread;
     private long droppedAndTold;
     private boolean hasFailed;
+    private @Nullable Throwable batchFailure; // in the events that are being delivered
+    private boolean lastBatchFailed;
+    private volatile List<String> ownFailures = List.of();
     private volatile EventLevel level;
     private volatile boolean closing;
 
@@ -60,6 +66,12 @@ final class EventQueue {
     /** How many events have found no room. */
     long dropped() {
         return dropped.get();
+    }
+
+    /** See {@link RetryingLogger#failures}. The logger itself counts as failing once it has thrown in two batches in a row. */
+    List<String> failures() {
+        return Stream.concat(ownFailures.stream(), RetryingLogger.failuresOf(target).stream())
+                .toList();
     }
 
     /** Takes an event, or drops it. Never waits. */
@@ -129,13 +141,22 @@ final class EventQueue {
             size.decrementAndGet();
             deliver(event);
             if (++sinceFlush == EVENTS_PER_FLUSH) {
-                attempt(target::flush);
+                endBatch();
                 sinceFlush = 0;
             }
         }
         if (sinceFlush > 0) {
-            attempt(target::flush);
+            endBatch();
         }
+    }
+
+    private void endBatch() {
+        attempt(target::flush);
+        ownFailures = batchFailure != null && lastBatchFailed
+                ? List.of("an event logger keeps failing, and its events are lost: " + batchFailure)
+                : List.of();
+        lastBatchFailed = batchFailure != null;
+        batchFailure = null;
     }
 
     private void deliver(RaftEvent event) {
@@ -157,6 +178,7 @@ final class EventQueue {
         try {
             call.run();
         } catch (RuntimeException | Error e) {
+            batchFailure = e;
             if (!hasFailed) {
                 hasFailed = true; // said once, for it may fail each time
                 LOG.warn("Event logger failed, and its events are lost: {}", target, e);

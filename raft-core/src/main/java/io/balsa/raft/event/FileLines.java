@@ -34,6 +34,8 @@ final class FileLines implements LineLogger.Lines {
     private OutputStream out;
     private long size;
     private Instant lastRotation = Instant.EPOCH;
+    private boolean lastRotationFailed;
+    private volatile List<String> failures = List.of();
 
     /** Goes on where the file ends, if it is there. */
     FileLines(Path file, FileRotation rotation) throws IOException {
@@ -68,11 +70,13 @@ final class FileLines implements LineLogger.Lines {
     /** Whatever goes wrong with old files, the lines go on. */
     private void rotate() throws IOException {
         Path aside = freeName();
+        IOException failure = null;
         try {
             out.close();
             Files.move(file, aside);
         } catch (IOException e) {
             LOG.warn("Cannot rotate event log {}; still appending to it", file, e);
+            failure = e;
         }
         out = open();
         size = 0; // if it is still the old one, then that is tried again after as many lines
@@ -83,7 +87,18 @@ final class FileLines implements LineLogger.Lines {
             deleteOld();
         } catch (IOException e) {
             LOG.warn("Cannot compress or delete rotated files of event log {}", file, e);
+            failure = e;
         }
+        failures = failure != null && lastRotationFailed
+                ? List.of("the rotation of the event log " + file + " keeps failing, so it takes more and more space: "
+                        + failure)
+                : List.of();
+        lastRotationFailed = failure != null;
+    }
+
+    @Override
+    public List<String> failures() {
+        return failures;
     }
 
     /** After all that were put aside before, for their names tell their order. */

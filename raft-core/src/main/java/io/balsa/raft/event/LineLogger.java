@@ -3,16 +3,22 @@ package io.balsa.raft.event;
 import java.io.Flushable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.List;
 import java.util.Objects;
 
 /** Writes each event as a line. */
-final class LineLogger implements LeveledLogger {
+final class LineLogger implements LeveledLogger, RetryingLogger {
 
     /** Where lines go. */
     interface Lines extends Flushable, AutoCloseable {
 
         /** Writes a whole line; the end of it is not in the text. */
         void write(String line) throws IOException;
+
+        /** See {@link RetryingLogger#failures}. */
+        default List<String> failures() {
+            return List.of();
+        }
 
         @Override
         void close() throws IOException;
@@ -62,6 +68,11 @@ final class LineLogger implements LeveledLogger {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    @Override
+    public List<String> failures() {
+        return lines.failures();
     }
 
     @Override

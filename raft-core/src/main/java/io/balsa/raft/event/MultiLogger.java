@@ -5,7 +5,7 @@ import java.util.Objects;
 import java.util.function.Consumer;
 
 /** Hands events to several loggers, to each what it wants. One that throws does not keep them from the others. */
-final class MultiLogger implements LeveledLogger {
+final class MultiLogger implements LeveledLogger, RetryingLogger {
 
     private final List<EventLogger> loggers;
     private volatile EventLevel own;
@@ -51,6 +51,13 @@ final class MultiLogger implements LeveledLogger {
     @Override
     public void flush() {
         forEach(EventLogger::flush);
+    }
+
+    @Override
+    public List<String> failures() {
+        return loggers.stream()
+                .flatMap(logger -> RetryingLogger.failuresOf(logger).stream())
+                .toList();
     }
 
     @Override

@@ -83,6 +83,14 @@ public interface Transport extends AutoCloseable {
     }
 
     /**
+     * One sentence for each background task that keeps failing while the transport still works, such as the renewal of a
+     * certificate. Health reports them. Called by any thread; never blocks. The default reports none.
+     */
+    default List<String> failingTasks() {
+        return List.of();
+    }
+
+    /**
      * Starts receiving. Called after {@link #bind}; returns when peers can reach this server.
      *
      * @param self this server's identity; peers of other clusters must be rejected

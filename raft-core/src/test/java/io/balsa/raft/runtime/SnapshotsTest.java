@@ -15,6 +15,7 @@ import io.balsa.raft.ChangeRefusedException;
 import io.balsa.raft.NodeStoppedException;
 import io.balsa.raft.Outcome;
 import io.balsa.raft.RaftConfig;
+import io.balsa.raft.RaftHealth;
 import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.SnapshotAdmin;
 import io.balsa.raft.SnapshotConfig;
@@ -416,8 +417,10 @@ class SnapshotsTest {
 
         commit(1);
         assertThat(begun()).isEqualTo(1);
+        assertThat(node.node.health().has(RaftHealth.Kind.TASK_FAILING)).isFalse();
         later(Duration.ofSeconds(1));
         assertThat(begun()).isEqualTo(2);
+        assertThat(node.node.health().problems()).asString().contains("TASK_FAILING", "the disk is broken");
         later(Duration.ofMillis(1900));
         assertThat(begun()).isEqualTo(2);
         node.storage.fail("nothing");
@@ -425,6 +428,7 @@ class SnapshotsTest {
 
         assertThat(begun()).isEqualTo(3);
         assertThat(latestIndex()).isEqualTo(5);
+        assertThat(node.node.health().has(RaftHealth.Kind.TASK_FAILING)).isFalse();
         assertThat(node.node.terminated()).isNotDone();
     }
 

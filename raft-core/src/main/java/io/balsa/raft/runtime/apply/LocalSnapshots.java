@@ -34,6 +34,7 @@ public final class LocalSnapshots {
     private final Completer completer;
     private final Waiters<Void> idle = new Waiters<>();
     private BooleanSupplier isShared = () -> false;
+    private Optional<CompletableFuture<SnapshotInfo>> retry = Optional.empty(); // an automatic snapshot after a failure
     private volatile boolean underWay;
     private volatile boolean awaitsState; // a request was refused for a restore, which has not ended
     private boolean unsupported; // the state machine does not support snapshots
@@ -68,7 +69,9 @@ public final class LocalSnapshots {
      */
     void poll(AppliedPosition position, long backlog, boolean busy, Consumer<Runnable> applyThread) {
         if (isPossible(position) && trigger.isDue(position, busy || trigger.isLargeBacklog(backlog))) {
-            take(position, applyThread, Optional.empty(), new CompletableFuture<>());
+            CompletableFuture<SnapshotInfo> future = new CompletableFuture<>();
+            retry = trigger.hasFailed() ? Optional.of(future) : Optional.empty();
+            take(position, applyThread, Optional.empty(), future);
         }
     }
 
@@ -183,6 +186,9 @@ public final class LocalSnapshots {
             completer.fail(future, nodeStopped());
         } else {
             trigger.failed();
+            if (retry.equals(Optional.of(future))) {
+                publisher.onRetryFailed(failure);
+            }
             publisher.logFailure("take a snapshot (will retry)", failure);
             completer.fail(future, new ChangeRefusedException(ChangeRefusal.SNAPSHOT_FAILED, failure));
         }

@@ -80,6 +80,11 @@ public final class SnapshotTrigger {
         failures = 0;
     }
 
+    /** Whether a snapshot has failed since the last one that succeeded. */
+    boolean hasFailed() {
+        return failures > 0;
+    }
+
     void failed() {
         pauseUntilNanos = clock.nanoTime() + (FIRST_PAUSE_NANOS << Math.min(failures, MAX_DOUBLINGS));
         failures++;

@@ -77,6 +77,8 @@ public final class HealthCheck {
         watchdog.stalls().forEach(stall -> report(Kind.STALLED, stall));
         AddressReport.problems(parts, status).forEach(problem -> report(Kind.ADDRESS, problem));
         parts.transport().duplicateIds().forEach(problem -> report(Kind.DUPLICATE_ID, problem));
+        parts.transport().failingTasks().forEach(task -> report(Kind.TASK_FAILING, task));
+        parts.events().failures().forEach(logger -> report(Kind.TASK_FAILING, logger));
         boolean diverged = divergences.stream()
                 .anyMatch(divergence ->
                         divergence.server().equals(status.identity().node()));

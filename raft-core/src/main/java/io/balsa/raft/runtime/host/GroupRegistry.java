@@ -48,6 +48,7 @@ final class GroupRegistry extends AbstractAgent {
     private final HostStorage storage;
     private final Map<Integer, HostedGroup> groups = new ConcurrentHashMap<>();
     private final Map<Integer, Throwable> unopened = new ConcurrentHashMap<>();
+    private final Map<Integer, Throwable> undeleted = new ConcurrentHashMap<>();
     private final Queue<Request> requests = new LinkedBlockingQueue<>(MAX_REQUESTS);
     private final Inbox<HostedGroup> failed = new Inbox<>();
     private final Map<Integer, Stopping> stopping = new ConcurrentSkipListMap<>();
@@ -107,6 +108,11 @@ final class GroupRegistry extends AbstractAgent {
 
     Map<Integer, Throwable> unopened() {
         return unopened;
+    }
+
+    /** The deleted groups whose application data could not be deleted. */
+    Map<Integer, Throwable> undeleted() {
+        return undeleted;
     }
 
     Optional<NodeStoppedException> refusal() {
@@ -242,7 +248,13 @@ final class GroupRegistry extends AbstractAgent {
     }
 
     private void finishDeletion(int id) {
-        host.parts().deleteData().accept(id);
+        try {
+            host.parts().deleteData().accept(id);
+        } catch (Throwable e) {
+            undeleted.put(id, e);
+            throw e;
+        }
+        undeleted.remove(id);
         storage.finishDeletion(id);
     }
 

@@ -9,13 +9,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 
 /** Summarizes the health of a running host, with one problem of each kind for all its groups. */
 final class HostHealth {
 
     private HostHealth() {}
 
-    static RaftHealth of(HostResources host, GroupRegistry groups) {
+    static RaftHealth of(HostResources host, GroupRegistry groups, StorageUpkeep upkeep) {
         Map<Kind, SortedMap<Integer, String>> found = new EnumMap<>(Kind.class);
         groups.unopened()
                 .forEach((id, cause) -> found.computeIfAbsent(Kind.STOPPED, kind -> new TreeMap<>())
@@ -28,7 +29,15 @@ final class HostHealth {
                     .forEach(problem -> found.computeIfAbsent(problem.kind(), kind -> new TreeMap<>())
                             .putIfAbsent(group.id, problem.sentence()));
         }
+        BiConsumer<Integer, String> failing =
+                (id, sentence) -> found.computeIfAbsent(Kind.TASK_FAILING, kind -> new TreeMap<>())
+                        .putIfAbsent(id, sentence);
+        upkeep.failures().forEach(failing);
+        groups.undeleted()
+                .forEach((id, cause) -> failing.accept(
+                        id, "its data could not be deleted, which is retried at the next start: " + cause));
         List<Problem> problems = new ArrayList<>();
+        host.parts().transport().failingTasks().forEach(task -> problems.add(new Problem(Kind.TASK_FAILING, task)));
         if (host.workers().isDiskStalled()) {
             problems.add(new Problem(Kind.DISK_STALLED, "the host's log is stalled"));
         }

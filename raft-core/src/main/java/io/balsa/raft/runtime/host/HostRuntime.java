@@ -371,6 +371,6 @@ public final class HostRuntime implements RaftHost {
     public RaftHealth health() {
         return groups.refusal()
                 .map(stopped -> HealthCheck.stopped(String.valueOf(stopped.getMessage())))
-                .orElseGet(() -> HostHealth.of(shared, groups));
+                .orElseGet(() -> HostHealth.of(shared, groups, upkeep));
     }
 }

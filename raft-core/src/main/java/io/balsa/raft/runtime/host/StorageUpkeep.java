@@ -1,10 +1,15 @@
 package io.balsa.raft.runtime.host;
 
+import io.balsa.raft.ChangeRefusedException;
+import io.balsa.raft.cluster.ChangeRefusal;
 import io.balsa.raft.runtime.agent.Clock;
 import io.balsa.raft.storage.HostStorage;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** Collects, scrubs and checks the shared storage once for all groups, and snapshots the groups that hold it back. */
@@ -20,6 +25,9 @@ final class StorageUpkeep {
     private final List<PooledAgent> agents;
     private final Set<Integer> compacting = ConcurrentHashMap.newKeySet();
     private final Map<Integer, Long> pausedUntilNanos = new ConcurrentHashMap<>();
+    private final Map<Integer, FailedCompaction> failed = new ConcurrentHashMap<>();
+
+    private record FailedCompaction(String reason, boolean repeated) {}
 
     StorageUpkeep(HostResources host, GroupRegistry groups, PooledAgent.Owner owner) {
         this.groups = groups;
@@ -46,7 +54,11 @@ final class StorageUpkeep {
         storage.checkIntact();
         storage.corruptGroups().forEach(id -> groups.running(id).ifPresent(group -> group.node.scrub()));
         pausedUntilNanos.values().removeIf(nanos -> clock.nanoTime() - nanos >= 0);
-        for (int id : storage.groupsToCompact()) {
+        Collection<Integer> due = storage.groupsToCompact();
+        if (!failed.isEmpty()) {
+            failed.keySet().retainAll(Set.copyOf(due));
+        }
+        for (int id : due) {
             if (compacting.size() < MAX_COMPACTIONS && !pausedUntilNanos.containsKey(id) && !compacting.contains(id)) {
                 groups.running(id).ifPresent(this::compact);
             }
@@ -58,7 +70,27 @@ final class StorageUpkeep {
         compacting.add(group.id);
         var unused = group.node.compact().whenComplete((done, failure) -> {
             pausedUntilNanos.put(group.id, clock.nanoTime() + (failure == null ? 2 : RETRY_INTERVALS) * intervalNanos);
+            Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+            if (cause == null) {
+                failed.remove(group.id);
+            } else if (cause instanceof ChangeRefusedException refused
+                    && refused.reason() == ChangeRefusal.SNAPSHOT_FAILED) {
+                failed.put(
+                        group.id,
+                        new FailedCompaction(String.valueOf(refused.getMessage()), failed.containsKey(group.id)));
+            }
             compacting.remove(group.id);
         });
+    }
+
+    /** By group, why the snapshots that would free the shared log keep failing. Called by any thread. */
+    Map<Integer, String> failures() {
+        Map<Integer, String> sentences = new HashMap<>();
+        failed.forEach((id, last) -> {
+            if (last.repeated) {
+                sentences.put(id, "snapshots keep failing, so the shared log cannot be collected: " + last.reason);
+            }
+        });
+        return sentences;
     }
 }

@@ -20,6 +20,7 @@ public final class SnapshotPublisher {
     private volatile Optional<String> latestFinding = Optional.empty();
     private volatile Optional<String> readFailure = Optional.empty(); // of the newest snapshot
     private volatile Optional<ReceiveFailure> receiveFailure = Optional.empty();
+    private volatile Optional<String> takeFailure = Optional.empty();
     private volatile boolean replacementWanted;
     private volatile Runnable whenPublished = () -> {};
 
@@ -59,6 +60,7 @@ public final class SnapshotPublisher {
                 newest = Optional.of(snapshot);
                 replacementWanted = false;
                 readFailure = Optional.empty();
+                takeFailure = Optional.empty();
             }
             return snapshot;
         } finally {
@@ -103,6 +105,11 @@ public final class SnapshotPublisher {
         return replacementWanted;
     }
 
+    /** Records that the retry of an automatic snapshot has failed too. */
+    public void onRetryFailed(Exception reason) {
+        takeFailure = Optional.of("snapshots keep failing, so the log cannot be compacted: " + reason.getMessage());
+    }
+
     /** Logs the first failure to store each snapshot. */
     void onReceiveFailed(SnapshotInfo snapshot, Exception reason) {
         if (receiveFailure.filter(earlier -> earlier.index == snapshot.index()).isEmpty()) {
@@ -112,7 +119,7 @@ public final class SnapshotPublisher {
                 new ReceiveFailure(snapshot.index(), "the leader's snapshot cannot be stored: " + reason.getMessage()));
     }
 
-    /** The corruption that no snapshot has replaced yet, and why this node lacks a snapshot that it was sent and still needs. */
+    /** The corruption that no snapshot has replaced yet, and why this node cannot take snapshots or store one that it needs. */
     public List<Problem> problems(long commitIndex) {
         Optional<Problem> corrupt = latestFinding
                 .or(() -> readFailure)
@@ -121,7 +128,8 @@ public final class SnapshotPublisher {
         Optional<Problem> behind = receiveFailure
                 .filter(failure -> failure.index > commitIndex)
                 .map(failure -> new Problem(Kind.BEHIND, failure.sentence));
-        return Stream.concat(corrupt.stream(), behind.stream()).toList();
+        Optional<Problem> failing = takeFailure.map(sentence -> new Problem(Kind.TASK_FAILING, sentence));
+        return Stream.of(corrupt, behind, failing).flatMap(Optional::stream).toList();
     }
 
     /** The index to compact through to remove known corruption; 0 if there is none. */

@@ -88,7 +88,7 @@ public final class SnapshotReceiver {
             offset = sink.position();
             consensus.accept(offset == snapshot.sizeBytes() ? commit(sink) : new Input.ChunkStored(snapshot, offset));
         } catch (DamagedSnapshotException e) {
-            publisher.logFailure("verify a received snapshot (restarting the transfer)", e);
+            publisher.onReceiveFailed(snapshot, e);
             pause();
             delayReply(new Input.ChunkStored(snapshot, 0));
         } catch (StorageException e) {

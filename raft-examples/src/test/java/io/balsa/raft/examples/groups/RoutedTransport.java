@@ -47,6 +47,11 @@ public record RoutedTransport(Transport http, List<String> routes) implements Tr
     }
 
     @Override
+    public List<String> failingTasks() {
+        return http.failingTasks();
+    }
+
+    @Override
     public void start(NodeIdentity self, Receiver receiver) {
         http.start(self, receiver);
     }

@@ -214,6 +214,12 @@ public final class HttpTransport implements Transport {
     }
 
     @Override
+    public List<String> failingTasks() {
+        return Optional.ofNullable(running).flatMap(RunningTransport::certificateFailure).stream()
+                .toList();
+    }
+
+    @Override
     public void advertise(String address) {
         RunningTransport current = running;
         if (current != null) {

@@ -60,6 +60,7 @@ final class RunningTransport {
     private final PeerLinks links;
     private final DuplicateProcesses duplicates;
     private long lastTickNanos;
+    private volatile Optional<String> certificateFailure = Optional.empty();
 
     /**
      * Creates the parts without starting them. {@code server} is already bound. It is empty if the transport runs
@@ -146,8 +147,10 @@ final class RunningTransport {
                 clientThreads.execute(() -> {
                     try {
                         checkCertificates(monitor);
+                        certificateFailure = monitor.failure();
                     } catch (RuntimeException e) { // usually from the application's CertificateRule
                         LOG.error("{}: cannot check the certificates; will retry", self.node(), e);
+                        certificateFailure = Optional.of("the certificates cannot be checked: " + e);
                     } finally {
                         checking.set(false);
                     }
@@ -182,6 +185,10 @@ final class RunningTransport {
 
     Optional<String> failure() {
         return timer.failure().or(dialer::failure).or(() -> server.flatMap(StandaloneServer::failure));
+    }
+
+    Optional<String> certificateFailure() {
+        return certificateFailure;
     }
 
     List<String> duplicateIds() {

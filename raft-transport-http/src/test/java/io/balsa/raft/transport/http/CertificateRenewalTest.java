@@ -157,6 +157,11 @@ class CertificateRenewalTest {
                 .isEmpty());
         awaitDelivery(two, one, 2);
         assertThat(two.link().connections()).isEqualTo(1);
+        await().until(() -> two.transport.failingTasks().toString().contains("the private key does not match"));
+
+        install(2, oldAuthority.issue(2));
+
+        await().until(() -> two.transport.failingTasks().isEmpty());
     }
 
     @Test
@@ -164,6 +169,7 @@ class CertificateRenewalTest {
     void areLoadedAfterTheRuleThrew() throws Exception {
         ruleFails.set(true);
         await().until(() -> !log.linesWith("n2: cannot check the certificates").isEmpty());
+        await().until(() -> two.transport.failingTasks().toString().contains("the rule has failed"));
         ruleFails.set(false);
         TestAuthority.Issued renewed = oldAuthority.issue(2);
 

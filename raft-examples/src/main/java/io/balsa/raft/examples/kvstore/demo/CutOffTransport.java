@@ -53,6 +53,11 @@ public record CutOffTransport(Transport network, BooleanSupplier isCutOff) imple
     }
 
     @Override
+    public List<String> failingTasks() {
+        return network.failingTasks();
+    }
+
+    @Override
     public void advertise(String address) {
         network.advertise(address);
     }

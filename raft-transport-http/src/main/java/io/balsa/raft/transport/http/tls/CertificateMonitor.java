@@ -19,6 +19,7 @@ public final class CertificateMonitor {
     private final TlsLayer tls;
     private final LogDeduplicator logged = new LogDeduplicator();
     private String lastError = "";
+    private Optional<String> failure = Optional.empty();
 
     public CertificateMonitor(NodeId self, TlsLayer tls) {
         this.self = self;
@@ -40,6 +41,10 @@ public final class CertificateMonitor {
         } else if (error.isEmpty()) {
             logged.forget("files");
         }
+        failure = error.isEmpty() || lastError.isEmpty()
+                ? tls.certificateProblem()
+                        .map(problem -> "the certificate was not replaced, and peers will reject this node: " + problem)
+                : Optional.of("the new certificate cannot be loaded, so the current one stays in use: " + error);
         lastError = error;
         if (renewed) {
             LOG.info(
@@ -49,6 +54,11 @@ public final class CertificateMonitor {
         }
         warnOfProblems();
         return renewed;
+    }
+
+    /** What the last check found wrong. An error in the files counts only if the check before had one too. */
+    public Optional<String> failure() {
+        return failure;
     }
 
     private void warnOfProblems() {
