@@ -107,6 +107,12 @@ public enum HostCounter {
     RESTARTS_BEFORE_SIGNALS("restarts before the signals arrived", 60),
     /** A watch that was parked on a quiescent group saw a change. */
     WATCHES_WOKEN("watches woken", 2_000),
+    /** Two of a group's three hosts were wiped, so that only the third had the whole log. */
+    MAJORITIES_WIPED("majorities wiped", 300),
+    /** The second host was wiped when the first had copied a part of the log. */
+    WIPES_DURING_COPIES("wipes during a copy", 100),
+    /** The only host that kept its disk still had all committed entries in the end. */
+    LAST_COPIES_KEPT("last copies kept by a host", 200),
     /** A peer was reported gone after it had restarted. */
     LATE_DEATH_REPORTS("deaths reported after the restart", 30);
 

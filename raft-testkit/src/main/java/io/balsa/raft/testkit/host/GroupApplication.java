@@ -34,6 +34,7 @@ final class GroupApplication {
     private final Set<Trait> traits = EnumSet.noneOf(Trait.class);
     private final byte[] padding;
     private final List<CheckedListener> listeners = new ArrayList<>();
+    private SupportedLevels levels = LEVELS;
     private @Nullable FullReplay replay;
     private @Nullable SafetyOracle replayedOracle; // a restore gives the group a new oracle, which ends the replay
 
@@ -62,6 +63,21 @@ final class GroupApplication {
 
     boolean has(Trait trait) {
         return traits.contains(trait);
+    }
+
+    /** The levels that a replica supports if it starts now. */
+    SupportedLevels levels() {
+        return levels;
+    }
+
+    /** Makes the replicas behave like those of a release without feature levels. Must be called before the first replica starts. */
+    void runEarlierRelease() {
+        levels = SupportedLevels.BASELINE;
+        traits.clear(); // the replay that checks a database supports the latest levels
+    }
+
+    void upgrade() {
+        levels = LEVELS;
     }
 
     /** The bytes that end every snapshot. The caller must not modify them. */

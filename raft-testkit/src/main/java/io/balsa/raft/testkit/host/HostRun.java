@@ -4,6 +4,7 @@ import io.balsa.raft.testkit.Draws;
 import io.balsa.raft.testkit.coverage.HostCounter;
 import io.balsa.raft.testkit.oracle.Violation;
 import io.balsa.raft.testkit.plan.Plan;
+import io.balsa.raft.testkit.scenario.DiskLosses;
 import io.balsa.raft.testkit.world.FailureCauses;
 import io.balsa.raft.testkit.world.RunResult;
 import io.balsa.raft.testkit.world.Trace;
@@ -84,6 +85,10 @@ public final class HostRun {
         cluster.hosts.forEach(SimulatedHost::crash);
         endEpisode(0.2);
         cluster.groups.forEach(group -> group.retryUntilDone(group.hosts, group::read));
+        if (Draws.stream(cluster.plan.seed(), "lost disks").chance(DiskLosses.SHARE)) {
+            begin("lost disks");
+            new LostDisksEpisode(cluster).run();
+        }
     }
 
     private void runEpisode(Episode episode, double minorityCheckProbability) {

@@ -45,6 +45,9 @@ final class SimulatedGroup {
     /** The hosts that must have a replica. */
     final List<SimulatedHost> hosts;
 
+    /** Whether empty replicas wait for an operator. */
+    boolean explicitBootstrap;
+
     private final HostCluster cluster;
 
     SimulatedGroup(HostCluster cluster, int id, List<SimulatedHost> hosts) {

@@ -114,11 +114,12 @@ final class SimulatedReplica implements Probe {
                 Runnable::run,
                 new EventEmitter(id),
                 new NodeParts.Options(
-                        /* counts= */ true,
-                        Map.of(),
-                        List.of(),
-                        durable && host.database(group).contents.takeRebuildRequest(),
-                        SimulatedGroup.SESSION_LIMITS));
+                                /* counts= */ true,
+                                Map.of(),
+                                List.of(),
+                                durable && host.database(group).contents.takeRebuildRequest(),
+                                SimulatedGroup.SESSION_LIMITS)
+                        .withExplicitBootstrap(group.explicitBootstrap));
         node = new NodeRuntime(
                 parts,
                 new Seams(
@@ -128,7 +129,7 @@ final class SimulatedReplica implements Probe {
                                 seams.probe(),
                                 seams.hosting())
                         .withProbe(this),
-                GroupApplication.LEVELS);
+                group.application.levels());
         listener = new CheckedListener(this);
         registration = register(listener);
     }

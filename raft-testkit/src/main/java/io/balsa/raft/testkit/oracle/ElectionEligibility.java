@@ -142,6 +142,7 @@ final class ElectionEligibility {
         return isHealthyVoter(core)
                 && (!isDiskFull || isOnlyVoter(core))
                 && !isRemoved
+                && !(view.awaitsBootstrap && core.lastIndex() == 0)
                 && !isBoundSince(latestContactNanos);
     }
 

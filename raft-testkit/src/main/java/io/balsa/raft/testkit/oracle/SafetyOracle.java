@@ -143,6 +143,11 @@ public final class SafetyOracle implements ServerEvents {
         reads.expectUnsafeClocks();
     }
 
+    /** The initial members wait for an operator while they are empty, so they need not campaign then. */
+    public void expectExplicitBootstrap() {
+        initialMembership.members().keySet().forEach(id -> view(id).awaitsBootstrap = true);
+    }
+
     // --- server lifecycle ---
 
     /**
@@ -179,6 +184,11 @@ public final class SafetyOracle implements ServerEvents {
     /** A host is about to delete this replica. Any later store must begin with its term and vote (D1, D2). */
     public void expectTombstone(NodeId id) {
         view(id).keepsVoteWhenDeleted = true;
+    }
+
+    /** The host has lost its whole disk, including the term and vote that a deleted replica left there. */
+    public void onTombstoneLost(NodeId id) {
+        view(id).keepsVoteWhenDeleted = false;
     }
 
     /** Whether the server lost data to corruption and is not yet repaired. */
@@ -223,6 +233,12 @@ public final class SafetyOracle implements ServerEvents {
         if (view.elections.isPresent()) {
             view.elections.get().onStep(core, input);
             view.reads.orElseThrow().onStep(core, input);
+        }
+        if (input instanceof Input.FirstEntryChosen chosen
+                && chosen.campaign()
+                && view.awaitsBootstrap
+                && core.lastIndex() == 0) {
+            transfers.add(new Transfer(core.currentTerm(), id)); // the operator's election carries the transfer flag
         }
         onStep(id, input);
         view.effects.onStep(core, input);

@@ -78,6 +78,7 @@ final class ServerView {
     LogPosition promisedEnd = LogPosition.ZERO;
     boolean mayCampaign; // it is a voter, or was one before its last Ready
     long campaignedTerm; // the last term in which it campaigned as a voter
+    boolean awaitsBootstrap; // with an empty log, it campaigns only at an operator's request
     boolean isMarked; // its store was created empty, and campaigns only once its log names it
     Membership initialMembership; // the membership in effect while its log has none
 

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -40,12 +41,18 @@ final class Cluster implements SimulatedNetwork.Watcher {
     /** Empty after a forced membership, which the oracle cannot follow. */
     Optional<SafetyOracle> oracle;
 
+    /** Whether empty nodes wait for an operator. */
+    boolean explicitBootstrap;
+
+    /** Whether a node that starts now behaves like one of a release without feature levels and self-management. */
+    boolean runsEarlierRelease;
+
     private final long seed;
     private Optional<Violation> violation = Optional.empty();
 
-    Cluster(long seed, Optional<Trace> trace) {
+    Cluster(long seed, Optional<Trace> trace, Function<Draws, Template> templates) {
         this.seed = seed;
-        template = Template.draw(draws("template"));
+        template = templates.apply(draws("template"));
         world = new World(draws("ties"), trace);
         Draws draws = draws("network");
         NetworkProfile profile = new NetworkProfile(

@@ -252,7 +252,7 @@ final class Faults {
         return storeIdsKnown;
     }
 
-    private static boolean hasCommittedStoreIds(Machine machine) {
+    static boolean hasCommittedStoreIds(Machine machine) {
         if (!machine.hasData()) {
             return false;
         }

@@ -55,6 +55,7 @@ final class Incarnation implements Probe {
 
     void start(Seams seams) {
         Template template = cluster.template;
+        NodeParts.Options options = NodeParts.Options.DEFAULT.withExplicitBootstrap(cluster.explicitBootstrap);
         NodeParts parts = new NodeParts(
                 "simulated",
                 machine.id,
@@ -65,8 +66,9 @@ final class Incarnation implements Probe {
                 template.config(),
                 Runnable::run,
                 decisions.events,
-                NodeParts.Options.DEFAULT.selfManaged(address, template.policy()));
-        node = Optional.of(new NodeRuntime(parts, seams, SupportedLevels.DEFAULT));
+                cluster.runsEarlierRelease ? options : options.selfManaged(address, template.policy()));
+        SupportedLevels levels = cluster.runsEarlierRelease ? SupportedLevels.BASELINE : SupportedLevels.DEFAULT;
+        node = Optional.of(new NodeRuntime(parts, seams, levels));
         node().start();
         var unused = node().terminated().whenComplete((done, cause) -> cluster.fail(violationOf(cause)));
     }

@@ -6,19 +6,23 @@ import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.storage.file.OfflineStore;
+import io.balsa.raft.testkit.Draws;
 import io.balsa.raft.testkit.oracle.SafetyOracle;
 import io.balsa.raft.testkit.oracle.Violation;
+import io.balsa.raft.testkit.scenario.DiskLosses;
 import io.balsa.raft.testkit.world.Trace;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
  * One seed: self-managed nodes run under faults, and must then reach their target and stop changing (N10). A cluster
- * that has lost its quorum must wait, and must grow again after the documented recovery.
+ * that has lost its quorum must wait, and must grow again after the documented recovery. Some seeds then run a second cluster, which
+ * loses all disks but one.
  */
 final class MembershipRun {
 
@@ -26,38 +30,74 @@ final class MembershipRun {
     private static final long FAULTS_NANOS = 60 * TIMEOUT;
     private static final long MAX_SETTLING_NANOS = 100 * TIMEOUT;
 
+    private final long seed;
+    private final Optional<Trace> trace;
     private final Cluster cluster;
     private final Clients clients;
     private final Operator operator;
 
     MembershipRun(long seed, Optional<Trace> trace) {
-        cluster = new Cluster(seed, trace);
+        this(seed, trace, Template::draw);
+    }
+
+    private MembershipRun(long seed, Optional<Trace> trace, Function<Draws, Template> templates) {
+        this.seed = seed;
+        this.trace = trace;
+        cluster = new Cluster(seed, trace, templates);
         clients = new Clients(cluster);
         operator = new Operator(cluster);
     }
 
     /** Returns what the run has reached, or throws the first {@link Violation}. */
     Map<Seen, Integer> run() {
-        try {
-            Faults faults = new Faults(cluster, operator);
-            faults.start(FAULTS_NANOS);
-            clients.start();
-            cluster.advance(cluster.routes.addressing.extraListeningNanos() + FAULTS_NANOS);
-            faults.end();
-            cluster.advance(Math.max(Cluster.MAX_DELAY, DialingTransport.MAX_REDIAL));
-            if (settle()) {
-                cluster.count(Seen.SETTLED_WITHOUT_RECOVERY);
-                LostInitialMembers.strike(cluster);
-            } else {
-                requireRefusal();
-                recover();
+        run(this::injectFaults);
+        if (cluster.draws("second cluster").chance(DiskLosses.SHARE)) {
+            MembershipRun second = new MembershipRun(seed, trace, Template::drawSmall);
+            second.run(second::loseDisks);
+            for (Seen seen : List.of(Seen.ALL_BUT_ONE_WIPED, Seen.WIPE_DURING_COPY, Seen.LAST_COPY_RECOVERED)) {
+                cluster.seen.put(seen, second.cluster.seen.getOrDefault(seen, 0));
             }
+            cluster.world.addToHash(second.hash());
+        }
+        return cluster.seen;
+    }
+
+    private void run(Runnable steps) {
+        try {
+            steps.run();
             cluster.oracle.ifPresent(SafetyOracle::fullCheck);
         } finally {
             cluster.machines.forEach(Machine::crash);
         }
         cluster.advance(0); // throws what the ends of the processes have revealed
-        return cluster.seen;
+    }
+
+    private void injectFaults() {
+        Faults faults = new Faults(cluster, operator);
+        faults.start(FAULTS_NANOS);
+        clients.start();
+        cluster.advance(cluster.routes.addressing.extraListeningNanos() + FAULTS_NANOS);
+        faults.end();
+        cluster.advance(Math.max(Cluster.MAX_DELAY, DialingTransport.MAX_REDIAL));
+        if (settle()) {
+            cluster.count(Seen.SETTLED_WITHOUT_RECOVERY);
+            LostInitialMembers.strike(cluster);
+        } else {
+            requireRefusal();
+            recover();
+        }
+    }
+
+    /** The recovery from the only intact copy must bring back every acknowledged write. */
+    private void loseDisks() {
+        Machine survivor = new LostDisks(cluster, clients).strike();
+        cluster.network.endFaults();
+        cluster.advance(Cluster.MAX_DELAY);
+        cluster.oracle.ifPresent(SafetyOracle::fullCheck);
+        force(survivor);
+        cluster.advance(DialingTransport.MAX_REDIAL); // until then, the policy may remove a joiner that it cannot reach
+        requireRecovery();
+        cluster.count(Seen.LAST_COPY_RECOVERED);
     }
 
     long hash() {
@@ -202,6 +242,11 @@ final class MembershipRun {
                 .orElseThrow();
         clients.forgetAfter(
                 Math.min(survivor.core().commitIndex(), survivor.core().durableIndex()));
+        force(survivor);
+        requireRecovery();
+    }
+
+    private void force(Machine survivor) {
         cluster.machines.forEach(Machine::crash);
         cluster.advance(TIMEOUT);
         cluster.oracle = Optional.empty();
@@ -212,6 +257,9 @@ final class MembershipRun {
         OfflineStore.on(survivor.disk()).forceMembership(forced);
         cluster.machines(machine -> machine != survivor).forEach(Machine::wipe);
         cluster.machines.forEach(Machine::start);
+    }
+
+    private void requireRecovery() {
         cluster.advance(TIMEOUT);
         if (!settle()) {
             throw new Violation("N10", "the recovery has not restored a quorum" + describeNodes());

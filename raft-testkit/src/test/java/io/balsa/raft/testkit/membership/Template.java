@@ -65,6 +65,21 @@ record Template(
                 config);
     }
 
+    /** Three voters, and perhaps a spare. */
+    static Template drawSmall(Draws draws) {
+        Template any = draw(draws);
+        return new Template(
+                /* initial= */ 3,
+                /* nodes= */ draws.chance(0.4) ? 4 : 3,
+                /* voters= */ 3,
+                any.replaceAfterNanos,
+                any.removeAfterNanos,
+                /* ineligible= */ 0,
+                any.driftPpm,
+                /* timed= */ false,
+                any.config);
+    }
+
     static Member member(int id) {
         return Member.of(id, SimulatedNetwork.address(id, 0));
     }
