@@ -95,12 +95,10 @@ public final class HealthCheck {
 
     /**
      * A voter that lost data is not ready until it votes again, so that a rolling replacement of disks keeps the quorum. A leader's
-     * reports are about its followers. An empty node may hear a heartbeat before the entries that show its loss.
+     * reports are about its followers.
      */
     private boolean hasItsData() {
-        return status.isLeader()
-                || (status.lastIndex() > 0
-                        && problems.stream().noneMatch(problem -> problem.kind() == Kind.CANNOT_VOTE));
+        return status.isLeader() || problems.stream().noneMatch(problem -> problem.kind() == Kind.CANNOT_VOTE);
     }
 
     /** Whether the state machine is recent enough to serve. */
@@ -111,6 +109,8 @@ public final class HealthCheck {
                     Kind.BEHIND,
                     "this server is catching up: it has " + status.commitIndex() + " of at least " + catchUpGoal
                             + " committed entries");
+        } else if (status.lastIndex() == 0 && status.leader().isPresent()) {
+            report(Kind.BEHIND, "this server has heard from the leader, but has no entries yet");
         }
         if (toApply > MANY_ENTRIES) {
             report(Kind.BEHIND, toApply + " committed entries are not applied yet");
