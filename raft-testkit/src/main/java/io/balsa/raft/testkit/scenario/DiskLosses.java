@@ -118,8 +118,7 @@ public final class DiskLosses {
         boolean isWitness = refusesBootstrap(copier);
         watchUntil(() -> false, 300 * MILLISECOND, 50 * MILLISECOND);
         long copied = lastIndex(copier);
-        // After a restart, a log with only its first entry does not show that the history is committed, so it is no evidence.
-        if (draws.nextBoolean() && (copied != 1 || origin != Origin.AUTOMATIC)) {
+        if (draws.nextBoolean()) {
             servers.crash(copier);
             servers.start(copier);
         }
