@@ -95,7 +95,6 @@ final class MembershipRun {
         cluster.advance(Cluster.MAX_DELAY);
         cluster.oracle.ifPresent(SafetyOracle::fullCheck);
         force(survivor);
-        cluster.advance(DialingTransport.MAX_REDIAL); // until then, the policy may remove a joiner that it cannot reach
         requireRecovery();
         cluster.count(Seen.LAST_COPY_RECOVERED);
     }
@@ -260,7 +259,9 @@ final class MembershipRun {
     }
 
     private void requireRecovery() {
-        cluster.advance(TIMEOUT);
+        // Until every link is open again, the policy rightly removes a joiner that stays silent for longer than its
+        // limit.
+        cluster.advance(TIMEOUT + DialingTransport.MAX_REDIAL);
         if (!settle()) {
             throw new Violation("N10", "the recovery has not restored a quorum" + describeNodes());
         }
