@@ -16,6 +16,7 @@ import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.message.AppendEntries;
 import io.balsa.raft.message.Message;
 import io.balsa.raft.runtime.agent.NodeParts;
+import io.balsa.raft.runtime.agent.StoreMark;
 import io.balsa.raft.runtime.state.GroupState;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
@@ -237,13 +238,44 @@ final class SelfManagedTest {
         assertThat(cluster.node(partial).status().lastIndex()).isOne();
     }
 
-    /** Earlier releases neither mark a store nor name stores in the first entry, so the core lets the store campaign. */
-    private MemoryStorage unmarkedStoreWithFirstEntry(long id) {
-        EntryRun first = cluster.sent(AppendEntries.class).stream()
+    @Test
+    void aBootstrapThatOnlyAnEmptyNodeKnowsToBeCommittedIsContinued() {
+        start();
+        EntryRun first = firstEntry();
+        GroupState state = GroupState.decode(first.payload(1));
+        List.of(1L, 2L, 3L).forEach(cluster::stop);
+        state.enrolled().forEach((id, storeId) -> {
+            boolean isEmpty = id.value() == 3;
+            MemoryStorage store = new MemoryStorage();
+            long mark = isEmpty ? state.history().id() : storeId;
+            store.open(new NodeIdentity("test", id, storeId), StoreMark.with(SteppedNode.voters(1, 2, 3), id, mark));
+            if (!isEmpty) {
+                store.writeHardState(new HardState(first.term(), Optional.empty()));
+                store.append(first.slice(1, 1));
+                store.sync();
+            }
+            store.close();
+            cluster.stores.put(id.value(), store);
+        });
+
+        List.of(1L, 2L, 3L).forEach(cluster::start);
+        cluster.advance(REPLACE_AFTER);
+
+        assertThat(cluster.node(3).status().leader()).isPresent();
+        assertThat(cluster.node(3).historyId()).contains(state.history().toString());
+    }
+
+    private EntryRun firstEntry() {
+        return cluster.sent(AppendEntries.class).stream()
                 .flatMap(append -> append.runs().stream())
                 .filter(run -> run.firstIndex() == 1)
                 .findFirst()
                 .orElseThrow();
+    }
+
+    /** Earlier releases neither mark a store nor name stores in the first entry, so the core lets the store campaign. */
+    private MemoryStorage unmarkedStoreWithFirstEntry(long id) {
+        EntryRun first = firstEntry();
         GroupState unnamed = GroupState.decode(first.payload(1)).withEnrolled(Collections.emptySortedMap());
         MemoryStorage store = new MemoryStorage();
         store.open(new NodeIdentity("test", NodeId.of(id), 99), SteppedNode.voters(1, 2, 3));

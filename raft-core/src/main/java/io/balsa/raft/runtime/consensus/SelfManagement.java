@@ -18,6 +18,7 @@ import io.balsa.raft.runtime.membership.Admission;
 import io.balsa.raft.runtime.membership.BootstrapSurvey;
 import io.balsa.raft.runtime.membership.JoinMessage;
 import io.balsa.raft.runtime.membership.Joiner;
+import io.balsa.raft.runtime.membership.LateGreetings;
 import io.balsa.raft.runtime.membership.ListeningTime;
 import io.balsa.raft.runtime.membership.RivalWatch;
 import io.balsa.raft.runtime.state.History;
@@ -59,6 +60,7 @@ public final class SelfManagement implements Supervisor {
     private final Joiner joiner;
     private final RivalWatch rivals;
     private final Admission admission;
+    private final LateGreetings late;
     private final PolicyRunner policy;
     private final Inbox<Received> inbox = new Inbox<>();
     private final AtomicInteger queued = new AtomicInteger();
@@ -87,6 +89,7 @@ public final class SelfManagement implements Supervisor {
         nextGreetingNanos = seams.clock().nanoTime();
         listening = new ListeningTime(parts.transport(), self, parts.founding(), timeoutNanos);
         survey = new BootstrapSurvey(core, log, parts.founding(), timeoutNanos, listening);
+        late = new LateGreetings(timeoutNanos);
         rivals = new RivalWatch(log, timeoutNanos);
         joiner = new Joiner(core, self.address(), timeoutNanos);
         admission = new Admission(core, log, parts);
@@ -197,6 +200,7 @@ public final class SelfManagement implements Supervisor {
                 answer(greeting);
             }
             if ((direct || core.membership().contains(from))
+                    && !late.isLate(greeting, nowNanos)
                     && core.leader().isPresent()
                     && admission.accepts(greeting)) {
                 if (core.role() == RaftRole.LEADER) {
@@ -211,7 +215,7 @@ public final class SelfManagement implements Supervisor {
     /** A node without a leader refuses nothing, because its membership may be outdated. */
     private void answer(JoinMessage.Greeting greeting) {
         boolean hasData = survey.hasData();
-        long historyId = log.isEstablished() ? log.committed().history().id() : 0;
+        long historyId = log.isEstablished() ? log.committed().history().id() : heardOfFirstEntry(greeting);
         String refusal = greeting.joins() && hasData && core.leader().isPresent()
                 ? admission.refusal(greeting).orElse("")
                 : evidence()
@@ -231,6 +235,12 @@ public final class SelfManagement implements Supervisor {
                         refusal,
                         confirms,
                         survey.last()));
+    }
+
+    /** The greeter may hold the first entry of the history that this empty node has heard of, without knowing that it is committed. */
+    private long heardOfFirstEntry(JoinMessage.Greeting greeting) {
+        long heardOf = gate.bootstrap().heardOf();
+        return heardOf == greeting.stamp().history().id() ? heardOf : 0;
     }
 
     /** Earlier releases do not read the evidence in a stamp, but obey a refusal. */

@@ -52,7 +52,7 @@ public sealed interface JoinMessage {
     /**
      * The reply to a greeting, whose incarnation and time it repeats.
      *
-     * @param historyId of the data; 0 if there is no data, or it has no history id
+     * @param historyId a history that is known to be committed: that of the data or, from an empty node, the greeter's; otherwise 0
      * @param refusal why the sender of the greeting cannot join or, if there is no data, bootstrap; empty if nothing is known against it
      * @param confirms whether a leader answers, and has the sender of the greeting in a committed membership
      * @param last the end of the answering node's log

@@ -74,9 +74,9 @@ public record GroupState(
         int library = stored.initialMembership().members().size() == 1 ? supported.maxLibrary() : common;
         Levels levels = new Levels(library, application);
         // A leader that crashes can lose a first entry that others have, but not its term, so its next entry gets
-        // another id.
-        History history =
-                History.of((stored.identity().storeId() + 2 * stored.hardState().currentTerm()) | 1);
+        // another id. The id also differs from the store's own, which would hide it in the store's mark.
+        History history = History.of(
+                (stored.identity().storeId() + 2 * (stored.hardState().currentTerm() + 1)) | 1);
         return Optional.of(new GroupState(levels, history, true, Collections.emptySortedMap()));
     }
 
