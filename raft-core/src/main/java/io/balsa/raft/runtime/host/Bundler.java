@@ -10,8 +10,10 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.TreeMap;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ConcurrentSkipListMap;
 
 /**
  * Packs the small frames of all groups into one frame per peer, lane and pass. Thread-safe.
@@ -50,7 +52,8 @@ final class Bundler {
     private final int maxLinkBytes;
     private final long maxBacklogBytes;
     private final List<Stripe> stripes = new ArrayList<>();
-    private final AtomicInteger flushes = new AtomicInteger();
+    private final Map<NodeId, Queue<Stripe>> waiting =
+            new ConcurrentSkipListMap<>(); // the stripes with a backlog for each peer
 
     /** @param maxBacklogBytes the limit of each congested peer's queues, over all stripes */
     Bundler(Transport transport, long maxBacklogBytes, int stripeCount) {
@@ -78,20 +81,32 @@ final class Bundler {
         stripeOf(group).sendRecord(to, type, group, body);
     }
 
-    /** Starts with another stripe each time, because the first one to refill a congested link may use all of it. */
     void flush() {
-        int first = stripes.size() == 1 ? 0 : Math.floorMod(flushes.getAndIncrement(), stripes.size());
+        if (!waiting.isEmpty()) {
+            waiting.forEach(this::refillInTurn);
+        }
         boolean emitted = false;
         for (int i = 0; i < stripes.size(); i++) {
-            emitted |= stripeOf(first + i).emitAll();
+            emitted |= stripes.get(i).emitAll();
         }
         if (emitted) {
             transport.flush();
         }
     }
 
+    /** One stripe may use all of a link's free capacity, so it then waits behind the others. */
+    private void refillInTurn(NodeId peer, Queue<Stripe> turns) {
+        while (!turns.isEmpty() && !isCongested(peer)) {
+            Stripe next = turns.poll();
+            if (next != null && next.refill(peer)) {
+                turns.add(next);
+            }
+        }
+    }
+
     /** Frees the buffers of a former peer. */
     void forget(NodeId peer) {
+        waiting.remove(peer); // first, so that a backlog which a concurrent sender starts keeps its turn
         stripes.forEach(stripe -> stripe.forget(peer));
     }
 
@@ -142,11 +157,15 @@ final class Bundler {
 
         synchronized void send(NodeId to, int group, Frame frame) {
             if (frame.lane() == Lane.ENTRIES && (backlogs.containsKey(to) || isCongested(to))) {
-                backlogs.computeIfAbsent(to, id -> new FairQueue(maxBacklogBytes))
-                        .add(new Frame(group, Lane.ENTRIES, frame.parts()));
+                backlogs.computeIfAbsent(to, this::startBacklog).add(new Frame(group, Lane.ENTRIES, frame.parts()));
             } else {
                 pack(to, group, frame);
             }
+        }
+
+        private FairQueue startBacklog(NodeId to) {
+            waiting.computeIfAbsent(to, id -> new ConcurrentLinkedQueue<>()).add(this);
+            return new FairQueue(maxBacklogBytes);
         }
 
         /** Heartbeats travel as urgent: in their own lane, a bundle would replace the previous one. */
@@ -193,11 +212,14 @@ final class Bundler {
             return bundle.put(type).putInt(group).putInt(size);
         }
 
-        private void refill(NodeId to, FairQueue backlog) {
-            while (!backlog.isEmpty() && !isCongested(to)) {
+        /** Sends from the peer's backlog until the link is congested, and returns whether a backlog remains. */
+        synchronized boolean refill(NodeId to) {
+            FairQueue backlog = backlogs.get(to);
+            while (backlog != null && !backlog.isEmpty() && !isCongested(to)) {
                 Frame frame = backlog.remove();
                 pack(to, frame.group(), frame);
             }
+            return backlogs.computeIfPresent(to, (id, left) -> left.isEmpty() ? null : left) != null;
         }
 
         synchronized void forget(NodeId peer) {
@@ -208,10 +230,6 @@ final class Bundler {
 
         /** Passes all bundles to the transport, and returns whether that needs a flush. */
         synchronized boolean emitAll() {
-            if (!backlogs.isEmpty()) {
-                backlogs.forEach(this::refill);
-                backlogs.values().removeIf(FairQueue::isEmpty);
-            }
             if (!unflushed) {
                 return false;
             }

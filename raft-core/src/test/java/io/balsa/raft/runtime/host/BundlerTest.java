@@ -19,6 +19,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @DisplayName("A bundler with several stripes")
 final class BundlerTest {
@@ -58,8 +60,9 @@ final class BundlerTest {
         assertAllArrivedInOrder();
     }
 
-    @Test
-    void letsEachStripeRefillACongestedLinkInTurn() {
+    @ParameterizedTest
+    @ValueSource(ints = {0, STRIPES - 1})
+    void letsEachStripeRefillACongestedLinkInTurn(int flushesWithoutCapacity) {
         link.capacity = 0;
         for (int number = 0; number < 10 * STRIPES; number++) {
             bundler.send(PEER, number % STRIPES, frame(Lane.ENTRIES, number, bundler.maxRecordBytes() + 1));
@@ -68,6 +71,8 @@ final class BundlerTest {
         for (int i = 0; i < STRIPES; i++) {
             link.capacity = 1;
             bundler.flush();
+            link.capacity = 0;
+            IntStream.range(0, flushesWithoutCapacity).forEach(unused -> bundler.flush());
         }
 
         assertThat(link.received).isEqualTo(Map.of(0, List.of(0), 1, List.of(1), 2, List.of(2)));
