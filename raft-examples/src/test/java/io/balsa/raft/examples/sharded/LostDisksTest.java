@@ -145,6 +145,16 @@ class LostDisksTest {
     }
 
     @Test
+    void aSurvivorWithoutASnapshotSaysThatItsLogHasData() {
+        cluster.stop(1, 2, 3);
+        cluster.start(1);
+
+        String refusal = cluster.balsa(1, "backup --local --group 0 " + directory.resolve("none"));
+
+        assertThat(refusal).contains("its log has the entries 1 to", "force-membership");
+    }
+
+    @Test
     void aNewHostTakesOverTheOldAddress() {
         cluster.stop(3);
         cluster.startInPlaceOf(4, 3);

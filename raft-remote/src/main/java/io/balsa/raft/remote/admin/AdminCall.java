@@ -217,8 +217,12 @@ record AdminCall(RaftNode node, AddressBook addresses, Downloads downloads, Dige
     private Response export() throws IOException {
         return switch (request.parameter(AdminRoute.CONSISTENCY).orElse("linearizable")) {
             case "local" -> {
-                long lastIndex = node.status().lastIndex();
-                yield download(lastIndex, node.snapshots()::export);
+                RaftStatus status = node.status();
+                boolean hasOnlyLog =
+                        status.lastIndex() > 0 && node.snapshots().latest().isEmpty();
+                yield hasOnlyLog && status.leader().isEmpty()
+                        ? Refusals.onlyInLog(status.lastIndex())
+                        : download(status.lastIndex(), node.snapshots()::export);
             }
             case "linearizable", "lease" -> {
                 long index = readIndex();

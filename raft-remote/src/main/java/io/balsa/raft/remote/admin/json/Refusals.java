@@ -33,6 +33,17 @@ public final class Refusals {
         return Reply.json(409, json);
     }
 
+    /** 409 for an export from a node without a leader or a snapshot, which must not look as if it had no data. */
+    public static Response onlyInLog(long lastIndex) {
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("reason", ChangeRefusal.NOTHING_TO_SNAPSHOT.name());
+        json.put(
+                "error",
+                "this server has no snapshot to export, but its log has the entries 1 to " + lastIndex
+                        + "; if the quorum is lost, keep the data directories: force-membership recovers those entries");
+        return Reply.json(409, json);
+    }
+
     /** The explanation and any remedy. */
     public static String sentence(ChangeRefusal reason) {
         return switch (reason) {
