@@ -4,6 +4,7 @@ import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.message.AppendEntries;
 import io.balsa.raft.message.Heartbeat;
 import io.balsa.raft.message.InstallSnapshot;
+import java.util.List;
 import java.util.Optional;
 
 /** The base of both campaigning roles. It counts votes, and steps down when it hears from a leader of its term. */
@@ -61,6 +62,7 @@ abstract sealed class Campaigner extends Role permits PreCandidate, Candidate {
         if (ballot.isWon(log.membership())) {
             onWon();
         } else if (ballot.isLost(log.membership())) {
+            core.candidacy().onFailed(List.of());
             onLost();
         }
     }
@@ -69,7 +71,7 @@ abstract sealed class Campaigner extends Role permits PreCandidate, Candidate {
     @Override
     void onTimePassed() {
         if (core.nowNanos() - deadlineNanos >= 0) {
-            core.candidacy().onTimedOut(ballot.missing(log.membership(), core.self()));
+            core.candidacy().onFailed(ballot.missing(log.membership(), core.self()));
             if (core.candidacy().mayCampaign()) {
                 core.candidacy().campaign();
             } else {

@@ -59,8 +59,8 @@ final class Candidacy {
         missingVoters = List.of();
     }
 
-    /** Records the voters whose replies an election needed and did not get in time. */
-    void onTimedOut(List<NodeId> missing) {
+    /** Records the voters whose replies a failed election needed and did not get in time; none if it was refused. */
+    void onFailed(List<NodeId> missing) {
         missingVoters = missing;
     }
 
@@ -120,6 +120,7 @@ final class Candidacy {
      */
     void onRemoved() {
         removed = true;
+        missingVoters = List.of();
         core.becomeFollower(null);
     }
 

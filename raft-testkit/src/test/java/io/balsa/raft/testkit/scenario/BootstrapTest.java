@@ -13,6 +13,8 @@ import io.balsa.raft.SnapshotConfig;
 import io.balsa.raft.SupportedLevels;
 import io.balsa.raft.cluster.ChangeRefusal;
 import io.balsa.raft.cluster.Membership;
+import io.balsa.raft.cluster.MembershipChange;
+import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.runtime.agent.NodeParts;
 import io.balsa.raft.storage.StorageException;
@@ -272,6 +274,25 @@ final class BootstrapTest {
         start(stopped);
         cluster.write("continued", 1, 3);
         assertThat(node(1).health().has(Kind.NO_LEADER)).isFalse();
+    }
+
+    @Test
+    void aRemovedVoterStopsBlamingVotersThatReply() {
+        startEmpty(1, 2, 3);
+        cluster.write("kept", 1, 2, 3);
+        List<Store> stores = ALL.stream().map(id -> cluster.get(id).store()).toList();
+        cluster.kill(3);
+        cluster.write("without node 3", 1, 2);
+        RaftNode leader = cluster.awaitLeader(1, 2).node();
+        cluster.awaitDone(leader.membership().change(MembershipChange.begin().remove(NodeId.of(3))))
+                .join();
+        cluster.killAll();
+        start(stores.get(2));
+        cluster.await("the report", () -> says(3, Kind.NO_LEADER, "node 1 and node 2"));
+
+        stores.subList(0, 2).forEach(this::start);
+
+        cluster.await("the end of the report", () -> !says(3, Kind.NO_LEADER, "node 1"));
     }
 
     @Test
