@@ -203,8 +203,7 @@ public final class RunningNode implements Transport.Receiver {
         quarantine = new Quarantine(seams.clock().nanoTime()); // differs from earlier incarnations
         replicated = replicatedState(levels);
         BootstrapGuard.Setup setup = bootstrapSetup(bootstrap, levels, lowest);
-        GroupLog group = new GroupLog(parts.storage(), state, database.flatMap(Database::resumable));
-        group.recallCommitted(StoreMark.evidence(stored));
+        GroupLog group = groupLog(state, StoreMark.evidence(stored));
         RaftCore core = core(state, bootstrap.rules(setup.firstEntries(), setup.explicit()), group);
         gate = new HistoryGate(core, group, parts, levels, setup, seams.clock());
         Sender sender = new Sender(parts.transport(), seams.probe(), gate::stampFor);
@@ -236,6 +235,12 @@ public final class RunningNode implements Transport.Receiver {
         removal = new RemovalWatch(core, sender, config);
         consensus = consensusAgent(core, group, sender, leadership);
         agents = new AgentGroup(seams.clock(), List.of(consensus, log, load, snapshots, apply));
+    }
+
+    private GroupLog groupLog(StoredState state, long evidence) {
+        GroupLog group = new GroupLog(parts.storage(), state, database.flatMap(Database::resumable));
+        group.recallCommitted(evidence);
+        return group;
     }
 
     private ReadinessCheck readinessCheck(RaftCore core) {

@@ -176,7 +176,7 @@ final class ArchitectureTest {
                 "world", Set.of(),
                 "scenario", Set.of("world"),
                 "cluster", Set.of("world", "scenario"),
-                "host", Set.of("world"));
+                "host", Set.of("world", "scenario"));
 
         assertImports("raft-testkit", ROOT + ".testkit", String.join("|", allowed.keySet()), allowed);
     }

@@ -50,7 +50,7 @@ final class HistoryGateTest {
     @Test
     void refusesAForkFromALongerLogOfAnEarlierTerm() {
         node.lead();
-        History own = new History(node.node.identity().storeId() | 1, false, List.of());
+        History own = new History((node.node.identity().storeId() + 2) | 1, false, List.of());
 
         receive(own.forkAt(at(100, 9), 1, new byte[0]), new Heartbeat(10, TWO, ONE, 0, 1));
 

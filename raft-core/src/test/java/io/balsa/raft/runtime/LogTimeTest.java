@@ -365,7 +365,7 @@ final class LogTimeTest {
     /** A follower has stored the whole log. At this level its frames must carry a stamp. */
     private void acknowledge() {
         RaftStatus status = server.status();
-        History history = new History(status.identity().storeId() | 1, false, List.of());
+        History history = new History((status.identity().storeId() + 2) | 1, false, List.of());
         Stamp stamp = new Stamp(history, true, new Levels(3, 1), SupportedLevels.DEFAULT, 5, 0, Readiness.READY);
         Message reply = new AppendEntriesAccepted(status.term(), SteppedNode.TWO, SteppedNode.ONE, status.lastIndex());
         Frame frame = new Frame(

@@ -113,13 +113,7 @@ final class SimulatedReplica implements Probe {
                 cluster.plan.config(),
                 Runnable::run,
                 new EventEmitter(id),
-                new NodeParts.Options(
-                                /* counts= */ true,
-                                Map.of(),
-                                List.of(),
-                                durable && host.database(group).contents.takeRebuildRequest(),
-                                SimulatedGroup.SESSION_LIMITS)
-                        .withExplicitBootstrap(group.explicitBootstrap));
+                options(/* rebuild= */ durable && host.database(group).contents.takeRebuildRequest()));
         node = new NodeRuntime(
                 parts,
                 new Seams(
@@ -132,6 +126,11 @@ final class SimulatedReplica implements Probe {
                 group.application.levels());
         listener = new CheckedListener(this);
         registration = register(listener);
+    }
+
+    private NodeParts.Options options(boolean rebuild) {
+        return new NodeParts.Options(/* counts= */ true, Map.of(), List.of(), rebuild, SimulatedGroup.SESSION_LIMITS)
+                .withExplicitBootstrap(group.explicitBootstrap);
     }
 
     private StateMachine adapt(StateMachine outermost) {
