@@ -145,7 +145,7 @@ class LostDisksTest {
     }
 
     @Test
-    void aSurvivorWithoutASnapshotSaysThatItsLogHasData() {
+    void aSurvivorWithoutASnapshotSaysThatItsLogHasData(@TempDir Path directory) {
         cluster.stop(1, 2, 3);
         cluster.start(1);
 
