@@ -37,7 +37,7 @@ final class Incarnation implements Probe {
     final Journal journal;
     final DecisionEvents decisions;
 
-    /** How many of its heartbeat replies have reached a leader that had it in a committed membership. */
+    /** The number of its heartbeat replies that count for N6: see {@link PolicyRules#onReply}. */
     int repliesToLeaders;
 
     private final Cluster cluster;

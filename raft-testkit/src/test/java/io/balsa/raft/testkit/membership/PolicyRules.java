@@ -21,7 +21,7 @@ import java.util.function.Consumer;
  */
 final class PolicyRules {
 
-    /** A process that has replied to this many heartbeats has had ample time to learn that it is a member. */
+    /** A process that has replied to this many heartbeats after it caught up has had ample time to learn that it is a member. */
     private static final int REPLIES_OF_A_MEMBER = 24;
 
     /** Called when a leader bootstraps. */
@@ -107,12 +107,17 @@ final class PolicyRules {
         receiver.process().term().filter(term -> term.number == reply.term()).ifPresent(term -> {
             if (receiver.core().membership().contains(sender.id)) {
                 term.onReply(reply);
-                if (sender.isUp()
+                if (hasCommittedIn(sender, reply.term())
                         && receiver.core().membershipIndex() <= receiver.core().commitIndex()) {
                     sender.process().repliesToLeaders++;
                 }
             }
         });
+    }
+
+    /** A node that has not caught up in the current term cannot trust its log, so it rightly goes on asking to join. */
+    private static boolean hasCommittedIn(Machine machine, long term) {
+        return machine.isUp() && machine.core().termAt(machine.core().commitIndex()) == term;
     }
 
     void onElected(Incarnation leader) {
