@@ -24,12 +24,12 @@
   <!-- There is no url, scm and issueManagement yet, because the project has no public address yet: see CONTRIBUTING.md, "Release". -->
 
   <modules>
-    <module>raft-bom</module>
+    <module>integrations/raft-bom</module>
     <module>raft-core</module>
     <module>raft-storage-file</module>
     <module>raft-transport-http</module>
     <module>raft-testkit</module>
-    <module>raft-jackson-constraint</module>
+    <module>integrations/raft-jackson-constraint</module>
     <module>raft-remote</module>
     <module>raft-cli</module>
     <module>integrations/raft-jackson</module>
@@ -37,12 +37,12 @@
     <module>integrations/raft-coordination</module>
     <module>integrations/raft-sqlite</module>
     <module>integrations/raft-rocksdb</module>
-    <module>integrations/ledger-example</module>
+    <module>raft-examples/ledger-example</module>
     <module>integrations/raft-spring-boot-starter</module>
     <module>raft-examples</module>
-    <module>compatibility</module>
-    <module>concurrency</module>
-    <module>fuzzing</module>
+    <module>verification/compatibility</module>
+    <module>verification/concurrency</module>
+    <module>verification/fuzzing</module>
     <module>benchmarks</module>
   </modules>
 
@@ -396,7 +396,7 @@
               <includes>
                 <include>src/*/java/**/*.java</include>
                 <!-- Not a module, so the root formats it. -->
-                <include>integrations/spring-ledger/src/**/*.java</include>
+                <include>raft-examples/spring-ledger/src/**/*.java</include>
               </includes>
               <palantirJavaFormat>
                 <version>2.103.0</version>

@@ -65,11 +65,12 @@ modules() {
     sed -n 's|.*<module>\(.*\)</module>.*|\1|p' "$1/pom.xml"
 }
 
-# libraries TREE: prints the directory of each module that the BOM lists.
+# libraries TREE: prints the directory of each module that the BOM lists. Older baselines keep the BOM at the top level.
 libraries() {
-    local module
+    local module bom
+    bom=$(modules "$1" | grep -E '(^|/)raft-bom$')
     for module in $(modules "$1"); do
-        if [[ "$module" != raft-bom ]] && grep -qF "<artifactId>${module##*/}<" "$1/raft-bom/pom.xml"; then
+        if [[ "$module" != "$bom" ]] && grep -qF "<artifactId>${module##*/}<" "$1/$bom/pom.xml"; then
             echo "$module"
         fi
     done

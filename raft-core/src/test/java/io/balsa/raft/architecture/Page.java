@@ -28,7 +28,7 @@ record Page(Path file, String text, List<String> prose) {
     private static final Pattern CODE = Pattern.compile("`[^`]*`");
     private static final Pattern HEADING = Pattern.compile("^#{1,6} +(.+?)(?: +#+)? *$");
     private static final List<String> READMES =
-            List.of("benchmarks/README.md", "raft-testkit/src/test/mutants/README.md");
+            List.of("benchmarks/README.md", "verification/README.md", "raft-testkit/src/test/mutants/README.md");
 
     /** The top-level pages, the READMEs in modules and all below {@code docs}, in the order of their paths. */
     static List<Page> all() throws IOException {

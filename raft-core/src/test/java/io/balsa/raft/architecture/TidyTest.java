@@ -40,14 +40,14 @@ final class TidyTest {
 
     /** The modules that are not libraries. Programs may print and wait. */
     private static final Set<String> NOT_LIBRARY = Set.of(
-            "raft-bom",
-            "raft-jackson-constraint",
+            "integrations/raft-bom",
+            "integrations/raft-jackson-constraint",
             "raft-cli",
             "raft-examples",
-            "integrations/ledger-example",
-            "compatibility",
-            "concurrency",
-            "fuzzing",
+            "raft-examples/ledger-example",
+            "verification/compatibility",
+            "verification/concurrency",
+            "verification/fuzzing",
             "benchmarks",
             "benchmarks/peers");
 
@@ -226,7 +226,7 @@ final class TidyTest {
     @Test
     @DisplayName("of a library are in the BOM, which the packaging and compatibility checks read")
     void librariesAreInTheBom() {
-        String bom = SourceFile.pomOf("raft-bom");
+        String bom = SourceFile.pomOf("integrations/raft-bom");
 
         assertThat(LIBRARY)
                 .allMatch(

@@ -24,7 +24,7 @@ import sqliteledger.Ledger;
 @DisplayName("The Spring ledger")
 class LedgerGlueTest {
 
-    private static final Path SOURCES = Path.of("..", "spring-ledger", "src");
+    private static final Path SOURCES = Path.of("..", "..", "raft-examples", "spring-ledger", "src");
     private static final Path BUSINESS_LOGIC = SOURCES.resolve("main/java/ledger/Book.java");
     private static final Path ON_SQLITE = Path.of("src", "test", "java", "sqliteledger");
     private static final Path SQLITE_RESOURCES = Path.of("src", "test", "resources", "sqliteledger");

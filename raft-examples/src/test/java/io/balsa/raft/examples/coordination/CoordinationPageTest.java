@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 class CoordinationPageTest {
 
     /** The soak builds and runs this program as a project of its own. */
-    private static final Path REGISTRY = Path.of("..", ".ci", "applications", "Registry.java");
+    private static final Path REGISTRY = Path.of("../verification/packaging/applications/Registry.java");
 
     @Test
     @DisplayName("shows only code that is compiled")

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Operates {@code integrations/spring-ledger}, which {@code scripts/soak ledger} builds from the installed artifacts. */
+/** Operates {@code raft-examples/spring-ledger}, which {@code scripts/soak ledger} builds from the installed artifacts. */
 @Tag("soak")
 @DisplayName("An outside Spring Boot service")
 @Timeout(600)

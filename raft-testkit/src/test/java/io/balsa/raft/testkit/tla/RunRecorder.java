@@ -26,7 +26,7 @@ import java.util.Set;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
-/** Records a simulated run as the steps of {@code spec/Trace.tla}. It judges nothing. */
+/** Records a simulated run as the steps of {@code verification/spec/Trace.tla}. It judges nothing. */
 final class RunRecorder implements ServerEvents {
 
     private final Plan plan;

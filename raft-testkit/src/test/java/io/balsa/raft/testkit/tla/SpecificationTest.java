@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Model-checks {@code spec/Balsa.tla}. TLC's output, with any counterexample, stays below {@code target/models}. */
+/** Model-checks {@code verification/spec/Balsa.tla}. TLC's output, with any counterexample, stays below {@code target/models}. */
 class SpecificationTest {
 
     private static final Path MODELS = Tlc.SPEC.resolve("models");

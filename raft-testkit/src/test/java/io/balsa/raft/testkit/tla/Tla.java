@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Writes values as the TLA+ expressions that {@code spec/Balsa.tla} uses for them. */
+/** Writes values as the TLA+ expressions that {@code verification/spec/Balsa.tla} uses for them. */
 final class Tla {
 
     private static final long UNKNOWN_INDEX = 1_000_000_000;

@@ -11,7 +11,7 @@ import java.util.List;
 /** Runs TLC on a copy of the specification. It gets a process of its own, because it keeps static state and exits the JVM. */
 final class Tlc {
 
-    static final Path SPEC = Path.of("..", "spec");
+    static final Path SPEC = Path.of("..", "verification", "spec");
     static final String NO_ERROR = "Model checking completed. No error has been found.";
 
     private final Path directory;

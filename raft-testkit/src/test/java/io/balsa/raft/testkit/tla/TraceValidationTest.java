@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Checks with TLC that simulated runs of the real core are behaviours of {@code spec/Balsa.tla}. */
+/** Checks with TLC that simulated runs of the real core are behaviours of {@code verification/spec/Balsa.tla}. */
 class TraceValidationTest {
 
     private static final int RUNS_PER_PROCESS = 50;

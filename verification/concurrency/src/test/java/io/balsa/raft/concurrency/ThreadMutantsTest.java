@@ -65,7 +65,7 @@ class ThreadMutantsTest {
     private static Path sourceFile(Map<String, String> mutant) {
         String name = mutant.get("class");
         String module = name.startsWith("transport.http") ? "raft-transport-http" : "raft-core";
-        return Path.of("..", module, "src/main/java", (PACKAGE + name).replace('.', '/') + ".java");
+        return Path.of("../..", module, "src/main/java", (PACKAGE + name).replace('.', '/') + ".java");
     }
 
     private static String patchedSource(Map<String, String> mutant) throws IOException {

@@ -29,7 +29,8 @@ class FuzzSearchTest {
     private static final Duration DURATION = Durations.parse(System.getProperty("fuzz.duration", "10m"));
     private static final int MAX_FINDINGS = 50;
 
-    private static final Path CODEC = Path.of("../raft-core/src/main/java/io/balsa/raft/message/NodeMessageCodec.java");
+    private static final Path CODEC =
+            Path.of("../../raft-core/src/main/java/io/balsa/raft/message/NodeMessageCodec.java");
 
     /** Without it the codec still refuses the message, but first allocates the announced length. */
     private static final String LENGTH_CHECK = " || length > in.remaining()";

@@ -6,6 +6,7 @@
     <groupId>io.balsa</groupId>
     <artifactId>balsa-parent</artifactId>
     <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
 
   <!-- Depend on this after jackson-databind. The range then only rules versions out, and never chooses one: see docs/adr/0098. -->

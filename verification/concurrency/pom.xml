@@ -6,6 +6,7 @@
     <groupId>io.balsa</groupId>
     <artifactId>balsa-parent</artifactId>
     <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
 
   <artifactId>concurrency</artifactId>

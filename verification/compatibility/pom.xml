@@ -6,11 +6,12 @@
     <groupId>io.balsa</groupId>
     <artifactId>balsa-parent</artifactId>
     <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
 
-  <artifactId>fuzzing</artifactId>
-  <name>Balsa fuzz tests</name>
-  <description>Coverage-guided fuzzing of the parsers, and the replay of its findings</description>
+  <artifactId>compatibility</artifactId>
+  <name>Balsa compatibility tests</name>
+  <description>Tests of this build against released ones; .ci/compatibility runs them</description>
 
   <properties>
     <!-- Only tests, so there is nothing to publish. -->
@@ -18,13 +19,12 @@
     <maven.source.skip>true</maven.source.skip>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <test.processes>1</test.processes>
   </properties>
 
   <dependencies>
     <dependency>
       <groupId>io.balsa</groupId>
-      <artifactId>raft-cli</artifactId>
+      <artifactId>raft-examples</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -34,7 +34,7 @@
     </dependency>
     <dependency>
       <groupId>io.balsa</groupId>
-      <artifactId>raft-coordination</artifactId>
+      <artifactId>raft-testkit</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -44,14 +44,39 @@
     </dependency>
     <dependency>
       <groupId>io.balsa</groupId>
-      <artifactId>raft-testkit</artifactId>
+      <artifactId>raft-rocksdb</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>com.code-intelligence</groupId>
-      <artifactId>jazzer</artifactId>
-      <version>0.30.0</version>
+      <groupId>io.balsa</groupId>
+      <artifactId>raft-spring-boot-starter</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-health</artifactId>
+      <version>${spring-boot.version}</version>
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-failsafe-plugin</artifactId>
+        <configuration>
+          <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
+        </configuration>
+        <executions>
+          <execution>
+            <goals>
+              <goal>integration-test</goal>
+              <goal>verify</goal>
+            </goals>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
 </project>
