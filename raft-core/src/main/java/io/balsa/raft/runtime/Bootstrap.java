@@ -48,7 +48,9 @@ record Bootstrap(StoredState state, boolean marked, long evidence) {
         boolean isEmpty =
                 stored.promised().equals(LogPosition.ZERO) && stored.last().index() == 0;
         boolean marked = marksStores(levels) && (isEmpty || StoreMark.isMarked(stored));
-        long evidence = isEmpty ? StoreMark.evidence(stored) : 0;
+        // A store that lost all its entries to corruption may since have followed a later history than its evidence
+        // names.
+        long evidence = isEmpty || stored.last().index() > 0 ? StoreMark.evidence(stored) : 0;
         if (!stored.memberships().isEmpty() || stored.snapshot().isPresent()) {
             Membership initial = StoreMark.with(stored.initialMembership(), parts.self(), 0);
             return new Bootstrap(withInitial(stored, initial), marked, evidence);

@@ -215,7 +215,7 @@ public final class SelfManagement implements Supervisor {
     /** A node without a leader refuses nothing, because its membership may be outdated. */
     private void answer(JoinMessage.Greeting greeting) {
         boolean hasData = survey.hasData();
-        long historyId = log.isEstablished() ? log.committed().history().id() : heardOfFirstEntry(greeting);
+        long historyId = log.isEstablished() ? log.committed().history().id() : heardOf(greeting);
         String refusal = greeting.joins() && hasData && core.leader().isPresent()
                 ? admission.refusal(greeting).orElse("")
                 : evidence()
@@ -237,10 +237,13 @@ public final class SelfManagement implements Supervisor {
                         survey.last()));
     }
 
-    /** The greeter may hold the first entry of the history that this empty node has heard of, without knowing that it is committed. */
-    private long heardOfFirstEntry(JoinMessage.Greeting greeting) {
-        long heardOf = gate.bootstrap().heardOf();
-        return heardOf == greeting.stamp().history().id() ? heardOf : 0;
+    /**
+     * A node with entries names the history that it copied them from. An empty node names a history only to a greeter that holds its
+     * first entry, because that greeter may not know that the entry is committed.
+     */
+    private long heardOf(JoinMessage.Greeting greeting) {
+        long heardOf = gate.evidenceToShare();
+        return survey.hasData() || heardOf == greeting.stamp().history().id() ? heardOf : 0;
     }
 
     /** Earlier releases do not read the evidence in a stamp, but obey a refusal. */

@@ -235,7 +235,15 @@ public final class HistoryGate {
 
     /** The stamp of a probe's reply or a greeting, which also passes on this node's evidence of an existing cluster. */
     public Stamp stamp(NodeId peer) {
-        return stamp(view, peer).withHeardOf(bootstrap.heardOf());
+        return stamp(view, peer).withHeardOf(evidenceToShare());
+    }
+
+    /**
+     * The id of the history that this node heard of while it was empty, until its own log names a committed history; otherwise 0. In an
+     * upgraded cluster the first entries have no history id, so a node can hold entries and still have only this evidence.
+     */
+    public long evidenceToShare() {
+        return log.committed().history().exists() ? 0 : bootstrap.evidence().historyId();
     }
 
     private Stamp stamp(View now, NodeId peer) {
@@ -290,7 +298,7 @@ public final class HistoryGate {
         if (bootstrap.heardOf() != 0 && !bootstrap.evidence().permits(peer.history())) {
             return refuseOtherHistory(link, peer, message);
         }
-        if (bootstrap.heardOf() != 0 && BootstrapGuard.supportsEmptyLog(message) && !LevelProbe.matches(message)) {
+        if (evidenceToShare() != 0 && BootstrapGuard.supportsEmptyLog(message) && !LevelProbe.matches(message)) {
             sendNotice(link, LevelProbe.reply(core.self(), message.from(), LevelProbe.NO_SURVEY));
         }
         HistoryRules.Verdict verdict = rules.judge(peer, message);
@@ -450,7 +458,7 @@ public final class HistoryGate {
     }
 
     private void sendStamped(Message message) {
-        byte[] stamp = bootstrap.heardOf() == 0
+        byte[] stamp = evidenceToShare() == 0
                 ? encodedStamp(view, message.to())
                 : stamp(message.to()).encode().array();
         send(message.to(), MessageCodec.encode(stamp, message));

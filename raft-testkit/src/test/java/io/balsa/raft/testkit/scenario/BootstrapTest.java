@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.ChangeRefusedException;
+import io.balsa.raft.Levels;
 import io.balsa.raft.PipelineConfig;
 import io.balsa.raft.RaftHealth.Kind;
 import io.balsa.raft.RaftNode;
@@ -153,6 +154,30 @@ final class BootstrapTest {
         cluster.advance(15 * SECOND);
 
         assertThat(IntStream.of(others)).allMatch(id -> node(id).status().lastIndex() == 0);
+    }
+
+    @Test
+    void aNodeWithOnlyEntriesFromBeforeAnUpgradeStillSharesItsEvidence() {
+        ALL.forEach(id -> cluster.start(cluster.newStore(id, ALL), SupportedLevels.BASELINE));
+        cluster.write("lost", 1, 2, 3);
+        ALL.forEach(id -> start(cluster.get(id).store()));
+        cluster.retryUntilDone(node -> node.features().activate(new Levels(2, 1)), 1, 2, 3);
+        cluster.advance(SECOND);
+        String history = node(1).historyId().orElseThrow();
+        int copier = cluster.awaitLeader(1, 2, 3).store().id() % 3 + 1;
+        int[] others = IntStream.of(1, 2, 3).filter(id -> id != copier).toArray();
+        startEmpty(copier);
+        awaitFirstEntry(copier);
+        IntStream.of(others).forEach(cluster::kill);
+        cluster.advance(SECOND);
+        assertThat(node(copier).historyId()).isEmpty();
+
+        start(cluster.get(copier).store());
+        startEmpty(others);
+        cluster.advance(15 * SECOND);
+
+        assertThat(IntStream.of(others))
+                .allMatch(id -> node(id).status().lastIndex() == 0 && says(id, Kind.CANNOT_VOTE, history));
     }
 
     @Test
