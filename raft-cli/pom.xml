@@ -15,7 +15,7 @@
   <properties>
     <executable.name>balsa</executable.name>
     <executable.main>io.balsa.raft.cli.BalsaMain</executable.main>
-    <!-- A program: its Java types are not API. -->
+    <!-- A program: of its Java types, only MainCommand and ClientOptions are API. -->
     <maven.javadoc.skip>true</maven.javadoc.skip>
   </properties>
 

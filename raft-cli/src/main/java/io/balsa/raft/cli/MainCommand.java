@@ -24,7 +24,13 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.Spec;
 
-/** Base class of a program that has the operator's commands besides its own. */
+/**
+ * Base class of a picocli program that has the operator commands of {@code balsa.jar} besides its own.
+ *
+ * <p>An exception from a command is printed as one line. The exit code is 2 for an {@link IllegalArgumentException}, 3 for a
+ * request whose outcome is unknown, and otherwise 1. {@code --verbose} logs the stack trace of an unexpected exception, so
+ * create the exceptions that you expect without one.
+ */
 public abstract class MainCommand implements Runnable {
 
     private static final List<Class<?>> SHARED = List.of(
@@ -55,7 +61,10 @@ public abstract class MainCommand implements Runnable {
     @SuppressWarnings("NullAway.Init") // set by picocli
     private CommandSpec spec;
 
-    /** Adds the shared commands, converters and error handlers. */
+    /** For subclasses, which carry the {@code Command} annotation. */
+    protected MainCommand() {}
+
+    /** Adds the operator commands, converters and error handlers. */
     protected static CommandLine complete(CommandLine line) {
         SHARED.forEach(line::addSubcommand);
         return CommandLines.prepared(line);

@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 
@@ -42,7 +43,7 @@ public final class CommandLines {
     private static int execute(ParseResult line) {
         CommandLine command =
                 line.asCommandLineList().get(line.asCommandLineList().size() - 1);
-        boolean asksACluster = command.getMixins().values().stream().anyMatch(ClusterOptions.class::isInstance);
+        boolean asksACluster = hasClusterOptions(command.getCommandSpec());
         Optional<StillWorking> working = asksACluster && StillWorking.isWatched()
                 ? Optional.of(StillWorking.on(line.commandSpec().name(), command.getErr()))
                 : Optional.empty();
@@ -53,8 +54,13 @@ public final class CommandLines {
         }
     }
 
+    private static boolean hasClusterOptions(CommandSpec command) {
+        return command.userObject() instanceof ClusterOptions
+                || command.mixins().values().stream().anyMatch(CommandLines::hasClusterOptions);
+    }
+
     /** Makes picocli show the message of a wrong value as it is. */
-    public static <T> T parsed(Supplier<T> parser) {
+    private static <T> T parsed(Supplier<T> parser) {
         try {
             return parser.get();
         } catch (IllegalArgumentException e) {
@@ -78,7 +84,8 @@ public final class CommandLines {
     }
 
     private static boolean isExpected(Exception failure) {
-        return failure instanceof CommandFailure
+        return failure.getStackTrace().length == 0
+                || failure instanceof CommandFailure
                 || failure instanceof HttpCallException
                 || failure instanceof StorageException
                 || failure instanceof TransportException

@@ -2,6 +2,7 @@ package io.balsa.raft.cli.common;
 
 import io.balsa.raft.remote.ClientTls;
 import io.balsa.raft.remote.admin.AdminClient;
+import io.balsa.raft.transport.http.Tls;
 import io.balsa.raft.transport.http.credential.CredentialFile;
 import java.io.IOException;
 import java.net.URI;
@@ -92,8 +93,10 @@ final class CredentialOptions {
         if (certificate == null && key == null) {
             return authorities == null ? Optional.empty() : Optional.of(ClientTls.trusting(authorities));
         }
-        return Optional.of(PemOptions.read("--tls", certificate, key, authorities)
-                .orElseThrow()
-                .newContext());
+        if (certificate == null || key == null || authorities == null) {
+            throw new IllegalArgumentException(
+                    "--tls-certificate, --tls-key and --tls-authorities must be used together");
+        }
+        return Optional.of(Tls.pem(certificate, key, authorities).newContext());
     }
 }

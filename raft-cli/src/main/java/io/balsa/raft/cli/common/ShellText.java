@@ -7,23 +7,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Prints text that others have stored, so that it cannot control the terminal or break a line. */
-public final class ShellText {
+final class ShellText {
 
     private static final Pattern CONTROL = Pattern.compile("[\\p{Cc}\\p{Zl}\\p{Zp}]");
 
     private ShellText() {}
-
-    /** The text itself, or {@link #quoted} if it has control characters. */
-    public static String safe(String text) {
-        return CONTROL.matcher(text).find() ? quoted(text) : text;
-    }
-
-    /** One word for bash: {@code 'text'}, or {@code $'text'} with escapes if it has control characters. */
-    public static String quoted(String text) {
-        return CONTROL.matcher(text).find()
-                ? "$'" + escaped(text.replace("\\", "\\\\").replace("'", "\\'")) + "'"
-                : "'" + text.replace("'", "'\\''") + "'";
-    }
 
     /** Replaces control characters with backslash escapes. */
     static String escaped(String text) {

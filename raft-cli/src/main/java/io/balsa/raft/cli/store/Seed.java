@@ -17,7 +17,7 @@ import java.security.SecureRandom;
 import java.util.Optional;
 
 /** Initializes a new store from an exported snapshot. */
-public final class Seed {
+final class Seed {
 
     private Seed() {}
 
@@ -30,7 +30,7 @@ public final class Seed {
      * @throws CommandFailure if the file cannot be read, or comes from another cluster
      * @throws io.balsa.raft.storage.StorageException if there is a store already, or the file is damaged
      */
-    public static ExportedSnapshot plant(
+    static ExportedSnapshot plant(
             Optional<String> cluster, NodeId node, Path file, Disk disk, StoreInspection.Progress progress)
             throws CommandFailure {
         Naming same = exported -> {

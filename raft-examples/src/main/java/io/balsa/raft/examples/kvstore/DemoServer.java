@@ -1,7 +1,5 @@
 package io.balsa.raft.examples.kvstore;
 
-import io.balsa.raft.cli.common.CommandLines;
-import io.balsa.raft.examples.kvstore.cli.ServerCommand;
 import io.balsa.raft.examples.kvstore.demo.CutOffTransport;
 import io.balsa.raft.examples.kvstore.server.KvServer;
 import io.balsa.raft.examples.kvstore.state.KvStateMachine;
@@ -9,8 +7,6 @@ import io.balsa.raft.storage.file.NioDisk;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.Arrays;
-import picocli.CommandLine;
 
 /**
  * A {@code kvstore server} that its parent can partition through standard input. It is a separate main class so that
@@ -22,14 +18,14 @@ public final class DemoServer {
 
     /** Runs one server. */
     public static void main(String[] args) {
-        System.setProperty("sun.net.httpserver.nodelay", "true");
         Orders orders = new Orders(System.in);
         System.setIn(orders);
-        CommandLine line = CommandLines.prepared(new CommandLine(new ServerCommand(settings -> new KvServer.Parts(
-                new KvStateMachine(),
-                new NioDisk(settings.data()),
-                network -> new CutOffTransport(network, orders::areToCutOff)))));
-        System.exit(line.execute(Arrays.copyOfRange(args, 1, args.length))); // without "server"
+        KvStoreMain.run(
+                args,
+                settings -> new KvServer.Parts(
+                        new KvStateMachine(),
+                        new NioDisk(settings.data()),
+                        network -> new CutOffTransport(network, orders::areToCutOff)));
     }
 
     /** The server reads its input to its end, to end with it; so what is in it is seen here. */

@@ -5,8 +5,12 @@ import io.balsa.raft.examples.kvstore.cli.ClientCommands;
 import io.balsa.raft.examples.kvstore.cli.KvCommandLine;
 import io.balsa.raft.examples.kvstore.cli.ServerCommand;
 import io.balsa.raft.examples.kvstore.demo.DemoCommand;
+import io.balsa.raft.examples.kvstore.server.KvServer;
+import io.balsa.raft.examples.kvstore.server.ServerSettings;
+import java.util.function.Function;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.IFactory;
 import picocli.CommandLine.ScopeType;
 
 /** The main class of {@code kvstore.jar}. */
@@ -48,14 +52,31 @@ public final class KvStoreMain extends MainCommand {
 
     /** Runs the program and ends the process. */
     public static void main(String[] args) {
-        // Read once, when the first server of the JDK is made: without it each reply waits 40 ms for an
-        // acknowledgement.
-        System.setProperty("sun.net.httpserver.nodelay", "true");
-        System.exit(execute(commandLine(), args));
+        run(args, KvServer.Parts::usual);
     }
 
-    /** The whole command line, without side effects on the process: for {@link #main} and for tests. */
+    /** Like {@link #main}, but builds the server from other parts. The demo and the tests inject faults this way. */
+    public static void run(String[] args, Function<ServerSettings, KvServer.Parts> parts) {
+        // The JDK reads this property once, when it creates its first HTTP server. Without it, each reply waits 40 ms
+        // for a TCP acknowledgement.
+        System.setProperty("sun.net.httpserver.nodelay", "true");
+        System.exit(execute(commandLine(new ServerCommand(parts)), args));
+    }
+
+    /** Returns the command line, whose {@code execute} returns an exit code instead of ending the process. */
     public static CommandLine commandLine() {
-        return complete(new KvCommandLine(new KvStoreMain()));
+        return commandLine(new ServerCommand(KvServer.Parts::usual));
+    }
+
+    private static CommandLine commandLine(ServerCommand server) {
+        IFactory factory = new IFactory() {
+            @Override
+            public <T> T create(Class<T> type) throws Exception {
+                return type.isInstance(server)
+                        ? type.cast(server)
+                        : CommandLine.defaultFactory().create(type);
+            }
+        };
+        return complete(new KvCommandLine(new KvStoreMain(), factory));
     }
 }

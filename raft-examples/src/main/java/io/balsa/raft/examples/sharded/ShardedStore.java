@@ -6,11 +6,11 @@ import io.balsa.raft.Applied;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.ReadPolicy;
-import io.balsa.raft.cli.common.CommandLines;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.examples.Directories;
 import io.balsa.raft.remote.RaftClient;
 import io.balsa.raft.storage.file.SharedFileStorage;
+import io.balsa.raft.text.Numbers;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -27,7 +27,10 @@ import java.util.stream.IntStream;
 import java.util.zip.CRC32C;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
 
 /**
  * Runs three hosts in this process and spreads keys over their groups by hash. The number of shards is fixed, and no operation
@@ -51,16 +54,26 @@ final class ShardedStore implements Callable<Integer> {
             description = "Keep running, and take KEY=VALUE or KEY lines from standard input.")
     private boolean interactive;
 
+    @Spec
+    @SuppressWarnings("NullAway.Init") // set by picocli
+    private CommandSpec spec;
+
     private final List<ShardServer> servers = new CopyOnWriteArrayList<>();
 
     public static void main(String[] args) {
-        System.exit(CommandLines.prepared(new CommandLine(new ShardedStore())).execute(args));
+        System.exit(new CommandLine(new ShardedStore())
+                .registerConverter(int.class, Numbers::parseInt)
+                .setParameterExceptionHandler((error, unused) -> {
+                    System.err.println("sharded-store: " + error.getMessage() + "; see sharded-store --help");
+                    return CommandLine.ExitCode.USAGE;
+                })
+                .execute(args));
     }
 
     @Override
     public Integer call() throws IOException {
         if (shards < 1 || shards > MAX_SHARDS) {
-            throw new IllegalArgumentException("--shards must be 1 to " + MAX_SHARDS);
+            throw new ParameterException(spec.commandLine(), "--shards must be 1 to " + MAX_SHARDS);
         }
         Path directory = Files.createTempDirectory("sharded-store-");
         Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(directory)));

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.raft.cli.common.ExitCode;
 import io.balsa.raft.examples.kvstore.client.KvClient;
 import io.balsa.raft.examples.kvstore.demo.LocalCluster;
-import io.balsa.raft.remote.admin.json.StrictJson;
+import io.balsa.raft.examples.kvstore.protocol.StrictJson;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,14 +1,10 @@
 package io.balsa.raft.examples.kvstore;
 
-import io.balsa.raft.cli.common.CommandLines;
-import io.balsa.raft.examples.kvstore.cli.ServerCommand;
 import io.balsa.raft.examples.kvstore.server.KvServer;
 import io.balsa.raft.examples.kvstore.server.ServerSettings;
 import io.balsa.raft.examples.kvstore.state.KvStateMachine;
 import io.balsa.raft.storage.file.NioDisk;
 import java.nio.file.Path;
-import java.util.Arrays;
-import picocli.CommandLine;
 
 /** {@code kvstore server}, but its disk stalls as long as there is a file {@code DATA.stall} beside its directory. */
 public final class StallingDiskMain {
@@ -17,11 +13,8 @@ public final class StallingDiskMain {
 
     /** Runs one server. */
     public static void main(String[] args) {
-        System.setProperty("sun.net.httpserver.nodelay", "true");
-        System.setProperty(
-                "logback.configurationFile", "logback.xml"); // not that of the tests, which is beside this class
-        CommandLine line = CommandLines.prepared(new CommandLine(new ServerCommand(StallingDiskMain::parts)));
-        System.exit(line.execute(Arrays.copyOfRange(args, 1, args.length))); // without "server"
+        System.setProperty("logback.configurationFile", "logback.xml"); // instead of logback-test.xml
+        KvStoreMain.run(args, StallingDiskMain::parts);
     }
 
     private static KvServer.Parts parts(ServerSettings settings) {

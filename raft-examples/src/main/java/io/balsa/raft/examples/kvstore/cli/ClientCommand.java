@@ -1,14 +1,11 @@
 package io.balsa.raft.examples.kvstore.cli;
 
-import io.balsa.raft.cli.common.ClusterOptions;
-import io.balsa.raft.cli.common.CommandFailure;
-import io.balsa.raft.cli.common.ShellText;
-import io.balsa.raft.cli.common.Subcommand;
+import io.balsa.raft.cli.ClientOptions;
 import io.balsa.raft.examples.kvstore.client.KvClient;
 import io.balsa.raft.examples.kvstore.client.KvClient.UnknownOutcome;
 import io.balsa.raft.examples.kvstore.protocol.HttpUrls;
+import io.balsa.raft.examples.kvstore.protocol.StrictJson;
 import io.balsa.raft.remote.admin.HttpAnswer;
-import io.balsa.raft.remote.admin.json.StrictJson;
 import java.io.IOException;
 import java.nio.file.Path;
 import picocli.CommandLine.Mixin;
@@ -20,7 +17,7 @@ import tools.jackson.databind.JsonNode;
 abstract class ClientCommand extends Subcommand {
 
     @Mixin
-    final ClusterOptions options = new ClusterOptions();
+    final ClientOptions options = new ClientOptions();
 
     @Option(names = "--json", description = "Print a JSON object.")
     boolean asJson;

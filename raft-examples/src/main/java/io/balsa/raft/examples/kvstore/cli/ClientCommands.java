@@ -1,15 +1,12 @@
 package io.balsa.raft.examples.kvstore.cli;
 
-import io.balsa.raft.cli.common.CommandFailure;
-import io.balsa.raft.cli.common.ExitCode;
-import io.balsa.raft.cli.common.ShellText;
 import io.balsa.raft.examples.kvstore.client.KvClient;
 import io.balsa.raft.examples.kvstore.client.KvClient.UnknownOutcome;
 import io.balsa.raft.examples.kvstore.protocol.HttpUrls;
 import io.balsa.raft.examples.kvstore.protocol.Json;
+import io.balsa.raft.examples.kvstore.protocol.StrictJson;
 import io.balsa.raft.examples.kvstore.state.Bytes;
 import io.balsa.raft.remote.admin.HttpAnswer;
-import io.balsa.raft.remote.admin.json.StrictJson;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -25,6 +22,7 @@ import java.util.Stack;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.IParameterConsumer;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.ArgSpec;
@@ -230,7 +228,7 @@ public final class ClientCommands {
                 successOf(answer);
             }
             print(Map.of("exists", exists), exists ? "yes" : "no");
-            return exists ? ExitCode.OK : ExitCode.FAILED;
+            return exists ? ExitCode.OK : ExitCode.SOFTWARE;
         }
     }
 

@@ -22,8 +22,8 @@ public final class KvCommandLine extends CommandLine {
     private static final Set<String> DATA_OPTIONS = Set.of("--expect", "--after");
     private static final char REPLACEMENT_CHARACTER = 0xFFFD;
 
-    public KvCommandLine(Object command) {
-        super(command);
+    public KvCommandLine(Object command, IFactory factory) {
+        super(command, factory);
         setExpandAtFiles(false);
     }
 

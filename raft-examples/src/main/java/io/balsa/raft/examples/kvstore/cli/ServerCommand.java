@@ -1,12 +1,9 @@
 package io.balsa.raft.examples.kvstore.cli;
 
-import io.balsa.raft.cli.common.CommandFailure;
-import io.balsa.raft.cli.common.CommandLines;
-import io.balsa.raft.cli.common.ExitCode;
-import io.balsa.raft.cli.common.Subcommand;
 import io.balsa.raft.event.EventLevel;
 import io.balsa.raft.event.EventLogConfig;
 import io.balsa.raft.examples.kvstore.http.ClientSecurity;
+import io.balsa.raft.examples.kvstore.protocol.StrictJson;
 import io.balsa.raft.examples.kvstore.server.KvServer;
 import io.balsa.raft.examples.kvstore.server.PeerSecurity;
 import io.balsa.raft.examples.kvstore.server.Peers;
@@ -15,7 +12,6 @@ import io.balsa.raft.examples.kvstore.server.ServerSettings.Ports;
 import io.balsa.raft.examples.kvstore.server.ServerSettings.Serving;
 import io.balsa.raft.examples.kvstore.server.ServerSettings.SnapshotSettings;
 import io.balsa.raft.examples.kvstore.server.ServerSettings.Timing;
-import io.balsa.raft.remote.admin.json.StrictJson;
 import io.balsa.raft.remote.live.ServerPage;
 import io.balsa.raft.text.Endpoint;
 import io.balsa.raft.text.Sizes;
@@ -29,10 +25,12 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.TypeConversionException;
 
 /** {@code kvstore server}: runs one server until SIGTERM or Ctrl-C. */
 @Command(name = "server", description = "Runs one server of a cluster, until SIGTERM or Ctrl-C.")
@@ -170,12 +168,7 @@ public final class ServerCommand extends Subcommand {
     @Option(names = "--stop-with-stdin", hidden = true, description = "Stop when standard input ends.")
     private boolean stopWithStdin;
 
-    /** The server that users run. */
-    public ServerCommand() {
-        this(KvServer.Parts::usual);
-    }
-
-    /** For tests: a server of other parts. */
+    /** Creates the command. {@code parts} chooses the state machine, the disk and the network of the server. */
     public ServerCommand(Function<ServerSettings, KvServer.Parts> parts) {
         this.parts = parts;
     }
@@ -203,6 +196,8 @@ public final class ServerCommand extends Subcommand {
             out.flush();
             server.terminated().join();
             return ExitCode.OK;
+        } catch (IOException e) {
+            throw new CommandFailure(String.valueOf(e.getMessage()));
         } catch (CompletionException e) {
             Throwable cause = e.getCause() == null ? e : e.getCause();
             throw new CommandFailure("the server failed: " + cause.getMessage());
@@ -261,7 +256,11 @@ public final class ServerCommand extends Subcommand {
     static final class SizeConverter implements ITypeConverter<Long> {
         @Override
         public Long convert(String text) {
-            return CommandLines.parsed(() -> Sizes.parse(text));
+            try {
+                return Sizes.parse(text);
+            } catch (IllegalArgumentException e) {
+                throw new TypeConversionException(String.valueOf(e.getMessage()));
+            }
         }
     }
 }

@@ -2,10 +2,10 @@ package io.balsa.raft.examples.kvstore.client;
 
 import io.balsa.raft.examples.kvstore.protocol.HttpContract;
 import io.balsa.raft.examples.kvstore.protocol.HttpUrls;
+import io.balsa.raft.examples.kvstore.protocol.StrictJson;
 import io.balsa.raft.remote.admin.AdminClient;
 import io.balsa.raft.remote.admin.ClusterHttpClient;
 import io.balsa.raft.remote.admin.HttpAnswer;
-import io.balsa.raft.remote.admin.json.StrictJson;
 import java.net.URI;
 import java.time.Duration;
 import java.util.LinkedHashMap;

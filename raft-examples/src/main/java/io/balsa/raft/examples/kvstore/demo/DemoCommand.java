@@ -1,9 +1,8 @@
 package io.balsa.raft.examples.kvstore.demo;
 
-import io.balsa.raft.cli.common.ExitCode;
-import io.balsa.raft.cli.common.Subcommand;
 import io.balsa.raft.examples.Directories;
-import io.balsa.raft.remote.admin.json.StrictJson;
+import io.balsa.raft.examples.kvstore.cli.Subcommand;
+import io.balsa.raft.examples.kvstore.protocol.StrictJson;
 import io.balsa.raft.text.Endpoint;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -12,6 +11,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Help.Ansi;
 import picocli.CommandLine.Option;
 
@@ -62,7 +62,7 @@ public final class DemoCommand extends Subcommand {
         if (json) {
             out().println(StrictJson.line(Map.of("everyCheckHeld", held)));
         }
-        return held ? ExitCode.OK : ExitCode.FAILED;
+        return held ? ExitCode.OK : ExitCode.SOFTWARE;
     }
 
     private void serve(Endpoint address, Path directory, PrintWriter out) throws IOException {

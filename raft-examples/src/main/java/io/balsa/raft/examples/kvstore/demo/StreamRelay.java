@@ -1,6 +1,6 @@
 package io.balsa.raft.examples.kvstore.demo;
 
-import io.balsa.raft.remote.admin.json.StrictJson;
+import io.balsa.raft.examples.kvstore.protocol.StrictJson;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;

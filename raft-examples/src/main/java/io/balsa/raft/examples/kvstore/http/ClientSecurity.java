@@ -1,6 +1,5 @@
 package io.balsa.raft.examples.kvstore.http;
 
-import io.balsa.raft.cli.common.PemOptions;
 import io.balsa.raft.remote.http.AccessControl;
 import io.balsa.raft.text.Endpoint;
 import io.balsa.raft.transport.http.Tls;
@@ -47,8 +46,14 @@ public final class ClientSecurity {
     }
 
     Optional<SSLContext> tls() throws IOException {
-        Optional<Tls> tls = PemOptions.read("--http-tls", certificate, key, authorities);
-        return tls.isPresent() ? Optional.of(tls.get().newContext()) : Optional.empty();
+        if (!usesTls()) {
+            return Optional.empty();
+        }
+        if (certificate == null || key == null || authorities == null) {
+            throw new IllegalArgumentException(
+                    "--http-tls-certificate, --http-tls-key and --http-tls-authorities must be used together");
+        }
+        return Optional.of(Tls.pem(certificate, key, authorities).newContext());
     }
 
     AccessControl access(Endpoint listen, Optional<SSLContext> tls) throws IOException {

@@ -3,13 +3,13 @@ package io.balsa.raft.examples.kvstore.http;
 import io.balsa.raft.Applied;
 import io.balsa.raft.examples.kvstore.protocol.HttpContract;
 import io.balsa.raft.examples.kvstore.protocol.Json;
+import io.balsa.raft.examples.kvstore.protocol.StrictJson;
 import io.balsa.raft.examples.kvstore.state.Bytes;
 import io.balsa.raft.examples.kvstore.state.KeyScan;
 import io.balsa.raft.examples.kvstore.state.KvCodec;
 import io.balsa.raft.examples.kvstore.state.KvCommand;
 import io.balsa.raft.examples.kvstore.state.KvEntry;
 import io.balsa.raft.examples.kvstore.state.KvResult;
-import io.balsa.raft.remote.admin.json.Reply;
 import io.balsa.raft.remote.http.Response;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -29,6 +29,15 @@ final class KvAnswers {
 
     private KvAnswers() {}
 
+    static Response json(int status, Object body) {
+        return Response.of(status, HttpContract.JSON, StrictJson.write(body));
+    }
+
+    /** Status 504: the write may or may not take effect. */
+    static Response outcomeUnknown() {
+        return json(504, Map.of("outcome", "unknown"));
+    }
+
     /** The keys whose values the answer to this command may contain. */
     static List<String> returnedKeys(KvCommand command) {
         if (command instanceof KvCommand.Batch batch) {
@@ -45,11 +54,11 @@ final class KvAnswers {
         KvResult result = KvCodec.decodeResult(applied.result());
         return switch (result.status()) {
             case DONE, ABSENT ->
-                command instanceof KvCommand.Put ? position(applied) : Reply.json(200, done(command, result, applied));
+                command instanceof KvCommand.Put ? position(applied) : json(200, done(command, result, applied));
             case MISMATCH -> {
                 Map<String, @Nullable Object> actual = new LinkedHashMap<>();
                 Json.putValue(actual, "actual", result.value());
-                yield Reply.json(409, actual);
+                yield json(409, actual);
             }
             case REFUSED -> Response.error(409, reasonIn(result));
             case INVALID -> Response.error(400, reasonIn(result));

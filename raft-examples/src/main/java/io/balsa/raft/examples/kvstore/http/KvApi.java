@@ -18,8 +18,6 @@ import io.balsa.raft.remote.admin.AddressBook;
 import io.balsa.raft.remote.admin.AdminApi;
 import io.balsa.raft.remote.admin.HealthApi;
 import io.balsa.raft.remote.admin.OwnOrigin;
-import io.balsa.raft.remote.admin.json.ClusterIdentity;
-import io.balsa.raft.remote.admin.json.Reply;
 import io.balsa.raft.remote.http.Caller;
 import io.balsa.raft.remote.http.Exchange;
 import io.balsa.raft.remote.http.HttpProblem;
@@ -195,7 +193,7 @@ public final class KvApi {
 
     private Response toLeader(NotLeaderException notLeader, URI target) {
         String query = target.getRawQuery() == null ? "" : "?" + target.getRawQuery();
-        return ClusterIdentity.mark(
+        return ClusterHeader.addTo(
                 addresses.toLeader(node.identity().node(), notLeader, target.getRawPath() + query), node);
     }
 
@@ -204,7 +202,7 @@ public final class KvApi {
         if (returnsValues || route.kind() == Route.Kind.INCREMENT) {
             request.require(Set.of(Right.READ)); // the reply may reveal stored values
         }
-        ClusterIdentity.check(request.exchange(), node, 0);
+        ClusterHeader.check(request.exchange(), node);
         request.acceptBody(KvCodec.MAX_VALUE_BYTES);
         return () -> {
             if (returnsValues || request.body().length > JsonBudget.EXEMPT_BYTES) {
@@ -257,7 +255,7 @@ public final class KvApi {
         } catch (CompletionException e) {
             return writeFailed(e.getCause(), target);
         } catch (CancellationException e) {
-            return Reply.outcomeUnknown();
+            return KvAnswers.outcomeUnknown();
         }
     }
 
@@ -275,7 +273,7 @@ public final class KvApi {
         if (!(cause instanceof RaftException)) {
             log.warn("Proposal failed unexpectedly", cause);
         }
-        return Reply.outcomeUnknown();
+        return KvAnswers.outcomeUnknown();
     }
 
     private Request.Step admitRead(Route route, Request request) {
@@ -289,7 +287,7 @@ public final class KvApi {
     private <T> void read(KvReads<T> read, Request request) {
         Freshness freshness = Freshness.of(request.target());
         if (freshness.minIndex() > 0) {
-            ClusterIdentity.check(request.exchange(), node, 0); // an index means nothing in another history
+            ClusterHeader.check(request.exchange(), node); // an index means nothing in another history
         }
         CompletableFuture<T> future = node.read(
                 freshness.policy(), freshness.minIndex(), () -> read.query().apply(state));

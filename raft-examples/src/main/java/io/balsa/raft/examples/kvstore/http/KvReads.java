@@ -5,7 +5,6 @@ import io.balsa.raft.examples.kvstore.state.Glob;
 import io.balsa.raft.examples.kvstore.state.KeyScan;
 import io.balsa.raft.examples.kvstore.state.KvEntry;
 import io.balsa.raft.examples.kvstore.state.KvState;
-import io.balsa.raft.remote.admin.json.Reply;
 import io.balsa.raft.remote.http.HttpProblem;
 import io.balsa.raft.remote.http.Response;
 import java.net.URI;
@@ -51,8 +50,9 @@ record KvReads<T>(Function<KvState, T> query, Function<T, Response> answer, ToLo
         return switch (route.kind()) {
             case KEYS -> keys(match(query));
             case SCAN -> scan(match(query), query);
-            case SIZE -> new KvReads<>(KvState::summary, summary -> Reply.json(200, Map.of("size", summary.keys())));
-            case STORE -> new KvReads<>(KvState::summary, summary -> Reply.json(200, summary));
+            case SIZE ->
+                new KvReads<>(KvState::summary, summary -> KvAnswers.json(200, Map.of("size", summary.keys())));
+            case STORE -> new KvReads<>(KvState::summary, summary -> KvAnswers.json(200, summary));
             case TTL -> ttl(route.key());
             default -> query.wantsJson() ? entry(route.key()) : value(route.key());
         };
@@ -68,7 +68,7 @@ record KvReads<T>(Function<KvState, T> query, Function<T, Response> answer, ToLo
     private static KvReads<?> entry(String key) {
         return new KvReads<>(
                 state -> state.entry(key).map(entry -> new Found(entry, state.now())),
-                found -> found.map(it -> Reply.json(200, KvAnswers.entry(it.entry(), it.now())))
+                found -> found.map(it -> KvAnswers.json(200, KvAnswers.entry(it.entry(), it.now())))
                         .orElse(ABSENT),
                 found -> found.map(it -> it.entry().value().length()).orElse(0));
     }
@@ -91,7 +91,7 @@ record KvReads<T>(Function<KvState, T> query, Function<T, Response> answer, ToLo
             return Response.error(400, "more than " + MAX_KEYS + " keys match: page through them with /scan");
         }
         List<String> keys = page.entries().stream().map(Map.Entry::getKey).toList();
-        return Reply.json(200, Map.of("keys", keys));
+        return KvAnswers.json(200, Map.of("keys", keys));
     }
 
     private static long keyBytes(KeyScan.Page page) {
@@ -114,7 +114,7 @@ record KvReads<T>(Function<KvState, T> query, Function<T, Response> answer, ToLo
         }
         KeyScan scan = new KeyScan(
                 match, query.text("after", ""), new KeyScan.Limits((int) limit, MAX_PAGE_BYTES, MAX_PAGE_LOOKS));
-        return new KvReads<>(scan::of, page -> Reply.json(200, KvAnswers.page(page)), KvReads::pageBytes);
+        return new KvReads<>(scan::of, page -> KvAnswers.json(200, KvAnswers.page(page)), KvReads::pageBytes);
     }
 
     private static KvReads<?> ttl(String key) {
@@ -126,6 +126,6 @@ record KvReads<T>(Function<KvState, T> query, Function<T, Response> answer, ToLo
     private static Response ttl(OptionalLong millis) {
         Map<String, @Nullable Object> json = new LinkedHashMap<>();
         json.put("ttlMillis", millis.isPresent() ? millis.getAsLong() : null);
-        return Reply.json(200, json);
+        return KvAnswers.json(200, json);
     }
 }

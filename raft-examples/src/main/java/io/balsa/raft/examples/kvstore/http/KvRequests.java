@@ -2,10 +2,10 @@ package io.balsa.raft.examples.kvstore.http;
 
 import io.balsa.raft.examples.kvstore.protocol.HttpUrls;
 import io.balsa.raft.examples.kvstore.protocol.Json;
+import io.balsa.raft.examples.kvstore.protocol.StrictJson;
 import io.balsa.raft.examples.kvstore.state.Bytes;
 import io.balsa.raft.examples.kvstore.state.KvCodec;
 import io.balsa.raft.examples.kvstore.state.KvCommand;
-import io.balsa.raft.remote.admin.json.StrictJson;
 import io.balsa.raft.remote.http.HttpProblem;
 import java.util.ArrayList;
 import java.util.Base64;

@@ -1,8 +1,8 @@
 package io.balsa.raft.examples.kvstore.http;
 
 import io.balsa.raft.examples.kvstore.protocol.HttpUrls;
-import io.balsa.raft.remote.admin.json.QueryParameters;
 import io.balsa.raft.remote.http.HttpProblem;
+import io.balsa.raft.text.Numbers;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -76,6 +76,18 @@ record Query(Map<String, String> parameters, List<String> names) {
 
     OptionalLong number(String name) {
         String text = parameters.get(name);
-        return text == null ? OptionalLong.empty() : OptionalLong.of(QueryParameters.number(name, text));
+        if (text == null) {
+            return OptionalLong.empty();
+        }
+        long number;
+        try {
+            number = Numbers.parseLong(text);
+        } catch (IllegalArgumentException e) {
+            number = -1;
+        }
+        if (number < 0) {
+            throw new HttpProblem(400, name + " must be a number, not '" + text + "'");
+        }
+        return OptionalLong.of(number);
     }
 }

@@ -1,9 +1,9 @@
 package io.balsa.raft.examples.kvstore.server;
 
+import io.balsa.raft.ExportedSnapshot;
 import io.balsa.raft.RaftNode;
-import io.balsa.raft.cli.common.CommandFailure;
-import io.balsa.raft.cli.store.Seed;
 import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.examples.kvstore.http.KvApi;
 import io.balsa.raft.examples.kvstore.http.KvHttpServer;
 import io.balsa.raft.examples.kvstore.state.KvState;
@@ -13,11 +13,16 @@ import io.balsa.raft.remote.live.LivePage;
 import io.balsa.raft.remote.live.ServerPage;
 import io.balsa.raft.storage.file.Disk;
 import io.balsa.raft.storage.file.NioDisk;
+import io.balsa.raft.storage.file.OfflineStore;
 import io.balsa.raft.text.Endpoint;
 import io.balsa.raft.transport.Transport;
+import java.io.BufferedInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.URI;
 import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -57,28 +62,43 @@ public final class KvServer implements AutoCloseable {
     /**
      * Takes the ports, then opens the directory, then joins the cluster: a taken port leaves the directory as it was.
      *
-     * @throws CommandFailure if the port for clients is taken, or the snapshot to begin with is no good
+     * @throws IOException if the port for clients is taken, or the snapshot to begin with is no good
      * @throws io.balsa.raft.transport.TransportException if the port for servers is
      */
-    public static KvServer start(ServerSettings settings, Parts parts) throws CommandFailure {
+    public static KvServer start(ServerSettings settings, Parts parts) throws IOException {
         if (!Files.exists(settings.data().resolve("identity"))) { // an existing store may no longer use these addresses
             settings.peers().requireDialable();
         }
         KvHttpServer http = bindHttp(settings);
         try {
             if (settings.snapshots().seed().isPresent()) {
-                Seed.plant(
-                        Optional.of(settings.cluster()),
-                        NodeId.of(settings.id()),
-                        settings.snapshots().seed().get(),
-                        parts.disk(),
-                        (bytes, total) -> {});
+                seedStore(settings, settings.snapshots().seed().get(), parts.disk());
             }
             return new KvServer(settings, parts, http);
-        } catch (RuntimeException | CommandFailure e) {
+        } catch (RuntimeException | IOException e) {
             http.close();
             throw e;
         }
+    }
+
+    /** Initializes an empty data directory from an exported snapshot of the same cluster. */
+    private static void seedStore(ServerSettings settings, Path file, Disk disk) throws IOException {
+        String source;
+        try (InputStream in = new BufferedInputStream(Files.newInputStream(file))) {
+            ExportedSnapshot exported = ExportedSnapshot.read(in);
+            source = exported.cluster();
+            if (source.equals(settings.cluster())) {
+                long storeId = new SecureRandom().nextLong(1, Long.MAX_VALUE);
+                OfflineStore.on(disk)
+                        .seed(new NodeIdentity(source, NodeId.of(settings.id()), storeId), exported.info(), in);
+                return;
+            }
+        } catch (IOException e) {
+            String reason = e.getMessage() == null ? e.getClass().getSimpleName() : e.getMessage();
+            throw new IOException("the snapshot in " + file + " cannot be used: " + reason, e);
+        }
+        throw new IOException("the snapshot in " + file + " comes from cluster '" + source + "', not from '"
+                + settings.cluster() + "'");
     }
 
     private KvServer(ServerSettings settings, Parts parts, KvHttpServer http) {
@@ -115,13 +135,13 @@ public final class KvServer implements AutoCloseable {
         return leads ? replicated.or(() -> announced) : announced.or(() -> replicated);
     }
 
-    private static KvHttpServer bindHttp(ServerSettings settings) throws CommandFailure {
+    private static KvHttpServer bindHttp(ServerSettings settings) throws IOException {
         Endpoint address = settings.ports().clients();
         try {
             return KvHttpServer.bind(address, settings.ports().clientSecurity());
         } catch (IOException | IllegalArgumentException e) {
             String reason = e.getMessage() == null ? "unknown host" : e.getMessage();
-            throw new CommandFailure("cannot listen on --http " + address + ": " + reason);
+            throw new IOException("cannot listen on --http " + address + ": " + reason, e);
         }
     }
 

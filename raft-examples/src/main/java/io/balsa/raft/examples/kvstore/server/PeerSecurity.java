@@ -1,6 +1,5 @@
 package io.balsa.raft.examples.kvstore.server;
 
-import io.balsa.raft.cli.common.PemOptions;
 import io.balsa.raft.text.Endpoint;
 import io.balsa.raft.transport.http.HttpTransport;
 import io.balsa.raft.transport.http.Tls;
@@ -49,11 +48,17 @@ public final class PeerSecurity {
     }
 
     private Optional<Tls> tls() {
-        Optional<Tls> certificates = PemOptions.read("--tls", certificate, key, authorities);
-        if (certificates.isPresent() && secret != null) {
+        if (certificate == null && key == null && authorities == null) {
+            return Optional.ofNullable(secret).map(Tls::sharedSecret);
+        }
+        if (certificate == null || key == null || authorities == null) {
+            throw new IllegalArgumentException(
+                    "--tls-certificate, --tls-key and --tls-authorities must be used together");
+        }
+        if (secret != null) {
             throw new IllegalArgumentException("use either certificates or --secret-file");
         }
-        return secret == null ? certificates : Optional.of(Tls.sharedSecret(secret));
+        return Optional.of(Tls.pem(certificate, key, authorities));
     }
 
     /** Checks the options before anything is opened. */

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.balsa.raft.cli.common.CommandFailure;
 import io.balsa.raft.event.EventLogConfig;
 import io.balsa.raft.examples.kvstore.Certificates;
 import io.balsa.raft.examples.kvstore.Jar;
@@ -179,11 +178,11 @@ class ServerOptionsTest {
         }
     }
 
-    private KvServer start(String peers, String... options) throws CommandFailure {
+    private KvServer start(String peers, String... options) throws IOException {
         return start(peers, /* explicitBootstrap= */ false, options);
     }
 
-    private KvServer start(String peers, boolean explicitBootstrap, String... options) throws CommandFailure {
+    private KvServer start(String peers, boolean explicitBootstrap, String... options) throws IOException {
         Endpoint anyPort = Endpoint.parse("127.0.0.1:0");
         ServerSettings settings = new ServerSettings(
                 1,

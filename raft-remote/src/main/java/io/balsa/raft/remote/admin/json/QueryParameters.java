@@ -3,7 +3,7 @@ package io.balsa.raft.remote.admin.json;
 import io.balsa.raft.remote.http.HttpProblem;
 import io.balsa.raft.text.Numbers;
 
-/** Parses the values of query parameters, for the admin API and for kvstore. */
+/** Parses the values of the admin API's query parameters. */
 public final class QueryParameters {
 
     private QueryParameters() {}

@@ -48,7 +48,7 @@ public final class StrictJson {
      *
      * @throws IllegalArgumentException if it is not one whole JSON object
      */
-    public static <T> T parse(byte[] json, Function<JsonParser, T> reader) {
+    private static <T> T parse(byte[] json, Function<JsonParser, T> reader) {
         try (JsonParser parser = MAPPER.createParser(json)) {
             if (parser.nextToken() == JsonToken.START_OBJECT) {
                 T value = reader.apply(parser);
@@ -68,13 +68,12 @@ public final class StrictJson {
     }
 
     /** Reads the object at the parser's position. Stops at the first unknown or nested field, which bounds memory use. */
-    public static JsonNode object(JsonParser parser, Set<String> names) {
-        if (parser.currentToken() != JsonToken.START_OBJECT) {
-            throw new IllegalArgumentException("expected a JSON object");
-        }
+    private static JsonNode object(JsonParser parser, Set<String> names) {
         ObjectNode object = JsonNodeFactory.instance.objectNode();
         for (String name = parser.nextName(); name != null; name = parser.nextName()) {
-            requireKnown(name, names);
+            if (!names.contains(name)) {
+                throw new IllegalArgumentException("unknown field '" + name + "'");
+            }
             switch (parser.nextToken()) {
                 case VALUE_STRING -> object.put(name, parser.getString());
                 case VALUE_NUMBER_INT -> object.put(name, parser.getBigIntegerValue());
@@ -90,19 +89,6 @@ public final class StrictJson {
     /** Reads an empty body as an empty object. */
     public static JsonNode optionalObject(byte[] json, Set<String> names) {
         return json.length == 0 ? JsonNodeFactory.instance.objectNode() : object(json, names);
-    }
-
-    /** This object, if it has no other fields than these. */
-    public static JsonNode only(JsonNode object, Set<String> names) {
-        object.propertyNames().forEach(name -> requireKnown(name, names));
-        return object;
-    }
-
-    /** Refuses a field that is not among these names. */
-    public static void requireKnown(String name, Set<String> names) {
-        if (!names.contains(name)) {
-            throw new IllegalArgumentException("unknown field '" + name + "'");
-        }
     }
 
     /** A 64-bit integer field; empty if it is absent or null. */
