@@ -4,7 +4,7 @@ import static io.balsa.raft.cluster.RaftRole.CANDIDATE;
 import static io.balsa.raft.cluster.RaftRole.FOLLOWER;
 import static io.balsa.raft.cluster.RaftRole.LEADER;
 import static io.balsa.raft.testkit.coverage.WatchedCluster.TIMEOUT;
-import static io.balsa.raft.testkit.coverage.WatchedCluster.entries;
+import static io.balsa.raft.testkit.oracle.ScriptedCluster.entries;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.cluster.NodeId;
@@ -37,11 +37,11 @@ class CoverageWatchTest {
     @Test
     @DisplayName("elections that were won, and candidacies that ended without a win")
     void elections() {
-        cluster.ready(1, CANDIDATE, 1).roleChanged().runWithoutSync();
-        cluster.ready(1, CANDIDATE, 2).roleChanged().runWithoutSync();
-        cluster.ready(1, LEADER, 2).roleChanged().runWithoutSync();
-        cluster.ready(2, CANDIDATE, 3).roleChanged().runWithoutSync();
-        cluster.ready(2, FOLLOWER, 3).roleChanged().runWithoutSync();
+        cluster.ready(1, CANDIDATE, 1).announcesRole().runWithoutSync();
+        cluster.ready(1, CANDIDATE, 2).announcesRole().runWithoutSync();
+        cluster.ready(1, LEADER, 2).announcesRole().runWithoutSync();
+        cluster.ready(2, CANDIDATE, 3).announcesRole().runWithoutSync();
+        cluster.ready(2, FOLLOWER, 3).announcesRole().runWithoutSync();
 
         assertThat(count(Counter.ELECTIONS_WON)).isEqualTo(1);
         assertThat(count(Counter.ELECTIONS_LOST)).isEqualTo(2);
@@ -51,12 +51,18 @@ class CoverageWatchTest {
     @DisplayName("a split vote if a voter had voted for another candidate and the term had no winner")
     void splitVotes() {
         for (long term : new long[] {1, 2}) {
-            cluster.ready(1, CANDIDATE, term).vote(1).roleChanged().runAndSync();
-            cluster.ready(2, CANDIDATE, term).vote(2).roleChanged().runAndSync();
+            cluster.ready(1, CANDIDATE, term)
+                    .votes(term, NodeId.of(1))
+                    .announcesRole()
+                    .runAndSync();
+            cluster.ready(2, CANDIDATE, term)
+                    .votes(term, NodeId.of(2))
+                    .announcesRole()
+                    .runAndSync();
             cluster.watch.onSent(new RequestVoteReply(term, N1, N2, /* granted= */ false));
             cluster.watch.onSent(new RequestVoteReply(term, N2, N1, /* granted= */ false));
         }
-        cluster.ready(1, LEADER, 2).roleChanged().runWithoutSync();
+        cluster.ready(1, LEADER, 2).announcesRole().runWithoutSync();
         // Server 3 refuses without having voted.
         cluster.watch.onSent(new RequestVoteReply(2, N3, N2, /* granted= */ false));
         cluster.watch.finish();
@@ -67,10 +73,10 @@ class CoverageWatchTest {
     @Test
     @DisplayName("a leader that steps down in its own term as a CheckQuorum step-down")
     void checkQuorum() {
-        cluster.ready(1, LEADER, 1).roleChanged().runWithoutSync();
-        cluster.ready(1, FOLLOWER, 1).roleChanged().runWithoutSync();
-        cluster.ready(2, LEADER, 2).roleChanged().runWithoutSync();
-        cluster.ready(2, FOLLOWER, 3).roleChanged().runWithoutSync();
+        cluster.ready(1, LEADER, 1).announcesRole().runWithoutSync();
+        cluster.ready(1, FOLLOWER, 1).announcesRole().runWithoutSync();
+        cluster.ready(2, LEADER, 2).announcesRole().runWithoutSync();
+        cluster.ready(2, FOLLOWER, 3).announcesRole().runWithoutSync();
 
         assertThat(count(Counter.CHECK_QUORUM_STEP_DOWNS)).isEqualTo(1);
     }
@@ -79,25 +85,25 @@ class CoverageWatchTest {
     @DisplayName("a leader change with proposals in flight, whether the old leader crashed, stepped down or continues")
     void changesInFlight() {
         cluster.ready(1, LEADER, 1)
-                .roleChanged()
-                .notice(new Notice.Appended(/* batch= */ 1, /* firstIndex= */ 1, /* term= */ 1, /* count= */ 2))
+                .announcesRole()
+                .notifies(new Notice.Appended(/* batch= */ 1, /* firstIndex= */ 1, /* term= */ 1, /* count= */ 2))
                 .runWithoutSync();
         cluster.ready(2, LEADER, 2)
-                .roleChanged()
-                .notice(new Notice.Appended(/* batch= */ 1, /* firstIndex= */ 3, /* term= */ 2, /* count= */ 1))
+                .announcesRole()
+                .notifies(new Notice.Appended(/* batch= */ 1, /* firstIndex= */ 3, /* term= */ 2, /* count= */ 1))
                 .runWithoutSync(); // server 1 keeps leading
         cluster.watch.onCrash(N2);
         cluster.ready(3, LEADER, 3)
-                .roleChanged()
-                .notice(new Notice.Appended(/* batch= */ 1, /* firstIndex= */ 4, /* term= */ 3, /* count= */ 1))
+                .announcesRole()
+                .notifies(new Notice.Appended(/* batch= */ 1, /* firstIndex= */ 4, /* term= */ 3, /* count= */ 1))
                 .runWithoutSync(); // server 2 has crashed
-        cluster.ready(3, LEADER, 3).commit(4).runWithoutSync();
+        cluster.ready(3, LEADER, 3).commits(4).runWithoutSync();
         cluster.ready(4, LEADER, 4)
-                .roleChanged()
-                .notice(new Notice.Appended(/* batch= */ 1, /* firstIndex= */ 5, /* term= */ 4, /* count= */ 1))
+                .announcesRole()
+                .notifies(new Notice.Appended(/* batch= */ 1, /* firstIndex= */ 5, /* term= */ 4, /* count= */ 1))
                 .runWithoutSync(); // nothing was in flight
-        cluster.ready(4, FOLLOWER, 5).roleChanged().runWithoutSync();
-        cluster.ready(5, LEADER, 6).roleChanged().runWithoutSync(); // server 4 has stepped down
+        cluster.ready(4, FOLLOWER, 5).announcesRole().runWithoutSync();
+        cluster.ready(5, LEADER, 6).announcesRole().runWithoutSync(); // server 4 has stepped down
 
         assertThat(count(Counter.LEADER_CHANGES_IN_FLIGHT)).isEqualTo(3);
     }
@@ -105,10 +111,10 @@ class CoverageWatchTest {
     @Test
     @DisplayName("truncations, and long truncations separately, but not appends")
     void truncations() {
-        cluster.ready(1, FOLLOWER, 1).append(entries(1, 12, 1)).runWithoutSync();
-        cluster.ready(1, FOLLOWER, 1).append(entries(13, 14, 1)).runWithoutSync();
-        cluster.ready(1, FOLLOWER, 2).append(entries(14, 14, 2)).runWithoutSync();
-        cluster.ready(1, FOLLOWER, 3).append(entries(3, 3, 3)).runWithoutSync();
+        cluster.ready(1, FOLLOWER, 1).appends(entries(1, 12, 1)).runWithoutSync();
+        cluster.ready(1, FOLLOWER, 1).appends(entries(13, 14, 1)).runWithoutSync();
+        cluster.ready(1, FOLLOWER, 2).appends(entries(14, 14, 2)).runWithoutSync();
+        cluster.ready(1, FOLLOWER, 3).appends(entries(3, 3, 3)).runWithoutSync();
 
         assertThat(count(Counter.TRUNCATIONS)).isEqualTo(2);
         assertThat(count(Counter.LONG_TRUNCATIONS)).isEqualTo(1);
@@ -118,12 +124,12 @@ class CoverageWatchTest {
     @DisplayName("entries of earlier terms that are committed indirectly")
     void committedIndirectly() {
         cluster.ready(1, LEADER, 3)
-                .append(entries(1, 2, 1))
-                .append(entries(3, 3, 2))
-                .append(entries(4, 4, 3))
+                .appends(entries(1, 2, 1))
+                .appends(entries(3, 3, 2))
+                .appends(entries(4, 4, 3))
                 .runWithoutSync();
-        cluster.ready(1, LEADER, 3).commit(4).runWithoutSync();
-        cluster.ready(2, FOLLOWER, 3).commit(4).runWithoutSync();
+        cluster.ready(1, LEADER, 3).commits(4).runWithoutSync();
+        cluster.ready(2, FOLLOWER, 3).commits(4).runWithoutSync();
 
         assertThat(count(Counter.COMMITTED_INDIRECTLY)).isEqualTo(3);
     }
@@ -133,12 +139,12 @@ class CoverageWatchTest {
     void figure8() {
         for (long id : new long[] {1, 2, 3}) {
             cluster.ready(id, FOLLOWER, 4)
-                    .append(entries(1, 1, 1))
-                    .append(entries(2, 2, 2))
+                    .appends(entries(1, 1, 1))
+                    .appends(entries(2, 2, 2))
                     .runAndSync();
         }
-        cluster.ready(2, FOLLOWER, 5).append(entries(2, 2, 3)).runAndSync();
-        cluster.ready(3, FOLLOWER, 5).append(entries(2, 2, 3)).runAndSync();
+        cluster.ready(2, FOLLOWER, 5).appends(entries(2, 2, 3)).runAndSync();
+        cluster.ready(3, FOLLOWER, 5).appends(entries(2, 2, 3)).runAndSync();
 
         assertThat(count(Counter.FIGURE_8)).isEqualTo(1);
     }
@@ -146,12 +152,12 @@ class CoverageWatchTest {
     @Test
     @DisplayName("no figure 8 unless the entry was durable on a majority of the servers at the same time")
     void notFigure8() {
-        cluster.ready(1, FOLLOWER, 4).append(entries(1, 1, 2)).runAndSync();
-        cluster.ready(2, FOLLOWER, 4).append(entries(1, 1, 2)).runAndSync();
-        cluster.ready(4, FOLLOWER, 4).append(entries(1, 1, 2)).runWithoutSync();
-        cluster.ready(2, FOLLOWER, 5).append(entries(1, 1, 3)).runAndSync();
-        cluster.ready(3, FOLLOWER, 4).append(entries(1, 1, 2)).runAndSync();
-        cluster.ready(3, FOLLOWER, 5).append(entries(1, 1, 3)).runAndSync();
+        cluster.ready(1, FOLLOWER, 4).appends(entries(1, 1, 2)).runAndSync();
+        cluster.ready(2, FOLLOWER, 4).appends(entries(1, 1, 2)).runAndSync();
+        cluster.ready(4, FOLLOWER, 4).appends(entries(1, 1, 2)).runWithoutSync();
+        cluster.ready(2, FOLLOWER, 5).appends(entries(1, 1, 3)).runAndSync();
+        cluster.ready(3, FOLLOWER, 4).appends(entries(1, 1, 2)).runAndSync();
+        cluster.ready(3, FOLLOWER, 5).appends(entries(1, 1, 3)).runAndSync();
 
         assertThat(count(Counter.FIGURE_8)).isZero();
     }
@@ -199,7 +205,7 @@ class CoverageWatchTest {
     @Test
     @DisplayName("leader pauses longer than the followers' election timeout")
     void pauses() {
-        cluster.ready(1, LEADER, 1).roleChanged().runWithoutSync();
+        cluster.ready(1, LEADER, 1).announcesRole().runWithoutSync();
         cluster.watch.onPaused(N1, TIMEOUT);
         cluster.watch.onPaused(N2, TIMEOUT + 1);
         cluster.watch.onPaused(N1, TIMEOUT + 1);
@@ -212,7 +218,7 @@ class CoverageWatchTest {
     void restarts() {
         EntryRun synced = entries(1, 1, 1);
         EntryRun lost = entries(2, 3, 1);
-        cluster.ready(1, FOLLOWER, 1).append(synced).runWithoutSync();
+        cluster.ready(1, FOLLOWER, 1).appends(synced).runWithoutSync();
         cluster.watch.onWritten(N1, synced);
         cluster.watch.onDurable(N1, 1);
         cluster.starts(1, HardState.INITIAL, synced);
@@ -230,16 +236,25 @@ class CoverageWatchTest {
     @DisplayName("crashes between the write of a term and that of the same batch's entries")
     void betweenWrites() {
         HardState state = new HardState(1, Optional.of(N2));
-        cluster.ready(1, FOLLOWER, 1).vote(2).append(entries(1, 1, 1)).runWithoutSync();
+        cluster.ready(1, FOLLOWER, 1)
+                .votes(1, NodeId.of(2))
+                .appends(entries(1, 1, 1))
+                .runWithoutSync();
         cluster.watch.onCrash(N1); // before both writes
-        cluster.ready(1, FOLLOWER, 1).vote(2).append(entries(1, 1, 1)).runWithoutSync();
+        cluster.ready(1, FOLLOWER, 1)
+                .votes(1, NodeId.of(2))
+                .appends(entries(1, 1, 1))
+                .runWithoutSync();
         cluster.watch.onWritten(N1, state);
         cluster.watch.onWritten(N1, entries(1, 1, 1));
         cluster.watch.onCrash(N1); // after both writes
         cluster.starts(1, state, entries(1, 1, 1));
         assertThat(count(Counter.CRASHES_BETWEEN_WRITES)).isZero();
 
-        cluster.ready(1, FOLLOWER, 2).vote(2).append(entries(2, 2, 2)).runWithoutSync();
+        cluster.ready(1, FOLLOWER, 2)
+                .votes(2, NodeId.of(2))
+                .appends(entries(2, 2, 2))
+                .runWithoutSync();
         cluster.watch.onWritten(N1, state);
         cluster.watch.onCrash(N1);
         assertThat(count(Counter.CRASHES_BETWEEN_WRITES)).isEqualTo(1);

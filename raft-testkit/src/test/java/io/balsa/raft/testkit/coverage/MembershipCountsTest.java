@@ -3,7 +3,7 @@ package io.balsa.raft.testkit.coverage;
 import static io.balsa.raft.cluster.RaftRole.FOLLOWER;
 import static io.balsa.raft.cluster.RaftRole.LEADER;
 import static io.balsa.raft.cluster.RaftRole.LEARNER;
-import static io.balsa.raft.testkit.coverage.WatchedCluster.entries;
+import static io.balsa.raft.testkit.oracle.ScriptedCluster.entries;
 import static io.balsa.raft.testkit.oracle.ScriptedCluster.members;
 import static io.balsa.raft.testkit.oracle.ScriptedCluster.membershipEntry;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -36,13 +36,16 @@ class MembershipCountsTest {
     }
 
     private void commits(long leader, long term, EntryRun run) {
-        cluster.ready(leader, LEADER, term).append(run).commit(run.lastIndex()).runWithoutSync();
+        cluster.ready(leader, LEADER, term)
+                .appends(run)
+                .commits(run.lastIndex())
+                .runWithoutSync();
     }
 
     @Test
     @DisplayName("single-voter changes, promotions and demotions, but not the recording of a store id")
     void singleVoterChanges() {
-        cluster.ready(1, LEADER, 1).roleChanged().runWithoutSync();
+        cluster.ready(1, LEADER, 1).announcesRole().runWithoutSync();
         Membership withLearner = members(ALL_FIVE, NO_SERVERS, new long[] {6});
         commits(1, 1, membershipEntry(1, 1, withLearner));
         commits(1, 1, membershipEntry(2, 1, members(new long[] {1, 2, 3, 4, 5, 6}, NO_SERVERS, NO_SERVERS)));
@@ -65,7 +68,7 @@ class MembershipCountsTest {
     @Test
     @DisplayName("joint phases, and those that outlived their leader")
     void joint() {
-        cluster.ready(1, LEADER, 1).roleChanged().runWithoutSync();
+        cluster.ready(1, LEADER, 1).announcesRole().runWithoutSync();
         commits(1, 1, membershipEntry(1, 1, members(new long[] {1, 2, 3}, ALL_FIVE, new long[] {4, 5})));
         commits(1, 1, membershipEntry(2, 1, members(new long[] {1, 2, 3}, NO_SERVERS, new long[] {4, 5})));
         assertThat(count(Counter.JOINT_SURVIVED)).isZero();
@@ -73,10 +76,10 @@ class MembershipCountsTest {
         EntryRun joint = membershipEntry(3, 1, members(ALL_FIVE, new long[] {1, 2, 3}, NO_SERVERS));
         commits(1, 1, joint);
         cluster.ready(2, LEADER, 2)
-                .roleChanged()
-                .append(entries(1, 2, 1))
-                .append(joint)
-                .commit(3)
+                .announcesRole()
+                .appends(entries(1, 2, 1))
+                .appends(joint)
+                .commits(3)
                 .runWithoutSync();
         commits(2, 2, membershipEntry(4, 2, members(ALL_FIVE, NO_SERVERS, NO_SERVERS)));
 
@@ -91,19 +94,19 @@ class MembershipCountsTest {
     @Test
     @DisplayName("leaders that removed themselves, and removed servers that keep campaigning")
     void removed() {
-        cluster.ready(1, LEADER, 1).roleChanged().runWithoutSync();
+        cluster.ready(1, LEADER, 1).announcesRole().runWithoutSync();
         EntryRun removal = membershipEntry(1, 1, members(new long[] {2, 3, 4, 5}, NO_SERVERS, NO_SERVERS));
-        cluster.ready(1, LEADER, 1).append(removal).runWithoutSync();
+        cluster.ready(1, LEADER, 1).appends(removal).runWithoutSync();
         PreVote preVote = new PreVote(1, NodeId.of(1), NodeId.of(2), new LogPosition(1, 1));
-        cluster.ready(1, LEADER, 1).send(preVote).runWithoutSync(); // not committed yet
+        cluster.ready(1, LEADER, 1).sends(preVote).runWithoutSync(); // not committed yet
         assertThat(count(Counter.REMOVED_SHOUTED)).isZero();
 
-        cluster.ready(1, LEARNER, 1).commit(1).roleChanged().runWithoutSync();
+        cluster.ready(1, LEARNER, 1).commits(1).announcesRole().runWithoutSync();
         assertThat(count(Counter.LEADERS_REMOVED)).isEqualTo(1);
         assertThat(count(Counter.CHECK_QUORUM_STEP_DOWNS)).isZero();
 
-        cluster.ready(1, FOLLOWER, 1).commit(1).send(preVote).send(preVote).runWithoutSync();
-        cluster.ready(6, FOLLOWER, 1).send(preVote).runWithoutSync(); // never was a member
+        cluster.ready(1, FOLLOWER, 1).commits(1).sends(preVote).sends(preVote).runWithoutSync();
+        cluster.ready(6, FOLLOWER, 1).sends(preVote).runWithoutSync(); // never was a member
         assertThat(count(Counter.REMOVED_SHOUTED)).isEqualTo(1);
     }
 
@@ -111,14 +114,14 @@ class MembershipCountsTest {
     @DisplayName("truncations that dropped a membership")
     void truncated() {
         cluster.ready(1, FOLLOWER, 1)
-                .append(entries(1, 1, 1))
-                .append(membershipEntry(2, 1, members(ALL_FIVE, NO_SERVERS, new long[] {6})))
-                .append(entries(3, 4, 1))
+                .appends(entries(1, 1, 1))
+                .appends(membershipEntry(2, 1, members(ALL_FIVE, NO_SERVERS, new long[] {6})))
+                .appends(entries(3, 4, 1))
                 .runWithoutSync();
-        cluster.ready(1, FOLLOWER, 2).append(entries(4, 4, 2)).runWithoutSync();
+        cluster.ready(1, FOLLOWER, 2).appends(entries(4, 4, 2)).runWithoutSync();
         assertThat(count(Counter.TRUNCATIONS_OF_MEMBERSHIP)).isZero();
 
-        cluster.ready(1, FOLLOWER, 3).append(entries(2, 2, 3)).runWithoutSync();
+        cluster.ready(1, FOLLOWER, 3).appends(entries(2, 2, 3)).runWithoutSync();
         assertThat(count(Counter.TRUNCATIONS_OF_MEMBERSHIP)).isEqualTo(1);
         assertThat(count(Counter.TRUNCATIONS)).isEqualTo(2);
     }
@@ -127,9 +130,9 @@ class MembershipCountsTest {
     @DisplayName("transfers that succeeded or timed out, but no other refusals")
     void transfers() {
         cluster.ready(1, FOLLOWER, 1)
-                .notice(new Notice.TransferDone(1, NodeId.of(2)))
-                .notice(new Notice.ChangeRefused(2, ChangeRefusal.TRANSFER_TIMED_OUT))
-                .notice(new Notice.ChangeRefused(3, ChangeRefusal.NOT_LEADER))
+                .notifies(new Notice.TransferDone(1, NodeId.of(2)))
+                .notifies(new Notice.ChangeRefused(2, ChangeRefusal.TRANSFER_TIMED_OUT))
+                .notifies(new Notice.ChangeRefused(3, ChangeRefusal.NOT_LEADER))
                 .runWithoutSync();
 
         assertThat(count(Counter.TRANSFERS)).isEqualTo(1);

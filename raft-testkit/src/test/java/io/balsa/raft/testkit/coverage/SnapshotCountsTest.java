@@ -2,7 +2,7 @@ package io.balsa.raft.testkit.coverage;
 
 import static io.balsa.raft.cluster.RaftRole.FOLLOWER;
 import static io.balsa.raft.cluster.RaftRole.LEADER;
-import static io.balsa.raft.testkit.coverage.WatchedCluster.entries;
+import static io.balsa.raft.testkit.oracle.ScriptedCluster.entries;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.RaftConfig;
@@ -38,7 +38,7 @@ class SnapshotCountsTest {
         return new SnapshotInfo(
                 new LogPosition(index, term),
                 /* membershipIndex= */ 0,
-                cluster.membership,
+                cluster.initialMembership,
                 /* sizeBytes= */ 20,
                 /* checksum= */ 1);
     }
@@ -50,9 +50,9 @@ class SnapshotCountsTest {
     /** Server 1 leads term 1 and has committed up to this index. */
     private void leaderCommits(long index) {
         cluster.ready(1, LEADER, 1)
-                .roleChanged()
-                .append(entries(1, index, 1))
-                .commit(index)
+                .announcesRole()
+                .appends(entries(1, index, 1))
+                .commits(index)
                 .runWithoutSync();
     }
 
@@ -63,8 +63,8 @@ class SnapshotCountsTest {
         RaftCore core = cluster.core(3, 1, 0);
         cluster.watch.onStep(N1, core, new Input.SnapshotTaken(snapshot(5, 1), 0, 0));
         cluster.watch.onStep(N3, core, new Input.SnapshotReceived(snapshot(5, 1)));
-        cluster.ready(3, FOLLOWER, 1).install(snapshot(5, 1)).commit(5).runAndSync();
-        cluster.ready(3, FOLLOWER, 1).append(entries(6, 9, 1)).commit(9).runAndSync();
+        cluster.ready(3, FOLLOWER, 1).installs(snapshot(5, 1)).commits(5).runAndSync();
+        cluster.ready(3, FOLLOWER, 1).appends(entries(6, 9, 1)).commits(9).runAndSync();
 
         assertThat(count(Counter.SNAPSHOTS_TAKEN)).isEqualTo(1);
         assertThat(count(Counter.SNAPSHOTS_INSTALLED)).isEqualTo(1);
@@ -167,7 +167,7 @@ class SnapshotCountsTest {
         SnapshotInfo snapshot = snapshot(trailingEntries + 9, 1);
         cluster.watch.onSnapshotPublished(N1, snapshot);
         cluster.watch.onStep(N1, cluster.core(1, 1, 0), new Input.SnapshotTaken(snapshot, trailingEntries, 0));
-        cluster.ready(1, LEADER, 1).compactTo(9).commit(trailingEntries + 9).runWithoutSync();
+        cluster.ready(1, LEADER, 1).compactsTo(9).commits(trailingEntries + 9).runWithoutSync();
         assertThat(cluster.watch.isLogTruncationPending(N1)).isTrue();
         cluster.watch.onLogPrefixDropped(N1);
         cluster.watch.onCrash(N1);

@@ -7,7 +7,6 @@ import io.balsa.raft.RaftConfig;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
-import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.cluster.RaftRole;
 import io.balsa.raft.core.Input;
 import io.balsa.raft.core.Notice;
@@ -21,12 +20,7 @@ import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.SnapshotInfo;
 import io.balsa.raft.storage.StoredState;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
-import java.util.NavigableMap;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -39,7 +33,7 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
  * Scripted servers whose actions, correct or not, are reported to an oracle. All servers are running from the start,
  * with empty disks.
  */
-public final class ScriptedCluster {
+public final class ScriptedCluster extends ScriptedServers {
 
     static final NodeId N1 = NodeId.of(1);
     static final NodeId N2 = NodeId.of(2);
@@ -47,38 +41,27 @@ public final class ScriptedCluster {
     static final NodeId N4 = NodeId.of(4);
     static final NodeId N5 = NodeId.of(5);
 
-    /** A server's state, as last reported to the oracle. */
-    private static final class Server {
-        private long lastReadyNumber;
-        private long term;
-        private RaftRole role = RaftRole.FOLLOWER;
-        private long commitIndex;
-        private long lastIndex;
-        private long durableIndex;
-        private long baseIndex;
-        private final NavigableMap<Long, Membership> memberships = new TreeMap<>();
-
-        private Server(long index, Membership membership) {
-            memberships.put(index, membership);
-        }
-
-        private void append(EntryRun run) {
-            lastIndex = run.lastIndex();
-            memberships.tailMap(run.firstIndex(), true).clear();
-            if (run.kind() == EntryKind.MEMBERSHIP) {
-                memberships.put(run.firstIndex(), Membership.decode(run.copyOfPayload(run.firstIndex())));
-            }
-        }
-    }
-
     final SafetyOracle oracle;
-    final Membership initialMembership;
-    private final SortedMap<NodeId, Server> servers = new TreeMap<>();
 
     private ScriptedCluster(Membership initialMembership, SafetyOracle oracle) {
-        this.initialMembership = initialMembership;
+        super(initialMembership);
         this.oracle = oracle;
         initialMembership.members().keySet().forEach(id -> starts(id, HardState.INITIAL));
+    }
+
+    @Override
+    protected void onStart(NodeId id, StoredState stored, List<EntryRun> log) {
+        oracle.onStart(id, stored, log);
+    }
+
+    @Override
+    protected void onReady(NodeId id, Ready ready) {
+        oracle.onReady(id, server(id).coreState, ready);
+    }
+
+    @Override
+    protected void onDurable(NodeId id, long readyNumber) {
+        oracle.onDurable(id, readyNumber);
     }
 
     static ScriptedCluster ofVoters(int voters) {
@@ -104,7 +87,7 @@ public final class ScriptedCluster {
     }
 
     /** A membership of these voters and no learners. */
-    static Membership voters(long... ids) {
+    public static Membership voters(long... ids) {
         return members(ids, new long[0], new long[0]);
     }
 
@@ -146,7 +129,7 @@ public final class ScriptedCluster {
     }
 
     /** Commands {@code c1}, {@code c2}, … of one term. */
-    static EntryRun entries(long from, long to, long term) {
+    public static EntryRun entries(long from, long to, long term) {
         List<byte[]> commands = LongStream.rangeClosed(from, to)
                 .mapToObj(index -> ("c" + index).getBytes(StandardCharsets.UTF_8))
                 .toList();
@@ -189,175 +172,9 @@ public final class ScriptedCluster {
                 status);
     }
 
-    private Server server(NodeId id) {
-        return Objects.requireNonNull(servers.get(id), "no such server");
-    }
-
-    Step step(NodeId id) {
-        return new Step(id);
-    }
-
-    /**
-     * Builds a server's next Ready. The Ready repeats the server's current status, except for what the test changes.
-     */
-    final class Step {
-
-        private final NodeId id;
-        private final Server server;
-        private final List<Message> messages = new ArrayList<>();
-        private final List<EntryRun> entries = new ArrayList<>();
-        private final List<Notice> notices = new ArrayList<>();
-        private Optional<HardState> hardState = Optional.empty();
-        private SnapshotWork snapshots = SnapshotWork.NONE;
-        private Optional<Membership> membershipOverride = Optional.empty();
-
-        private Step(NodeId id) {
-            this.id = id;
-            this.server = server(id);
-        }
-
-        Step term(long term) {
-            server.term = term;
-            return this;
-        }
-
-        Step votes(long term, NodeId candidate) {
-            hardState = Optional.of(state(term, candidate));
-            return term(term);
-        }
-
-        Step role(RaftRole role) {
-            server.role = role;
-            return this;
-        }
-
-        Step leads() {
-            notices.add(new Notice.RoleChanged(RaftRole.LEADER, server.term, Optional.of(id)));
-            return role(RaftRole.LEADER);
-        }
-
-        Step appends(EntryRun... runs) {
-            entries.addAll(Arrays.asList(runs));
-            entries.forEach(server::append);
-            server.durableIndex = Math.min(server.durableIndex, runs[0].firstIndex() - 1);
-            return this;
-        }
-
-        Step endsAt(long lastIndex) {
-            server.lastIndex = lastIndex;
-            return this;
-        }
-
-        Step commits(long index) {
-            server.commitIndex = index;
-            return this;
-        }
-
-        Step believesDurable(long index) {
-            server.durableIndex = index;
-            return this;
-        }
-
-        /** Installs a snapshot before any entries are appended. */
-        Step installs(SnapshotInfo snapshot) {
-            snapshots = new SnapshotWork(Optional.empty(), Optional.of(snapshot), 0);
-            server.memberships.clear();
-            server.memberships.put(snapshot.membershipIndex(), snapshot.membership());
-            server.lastIndex = snapshot.index();
-            server.durableIndex = snapshot.index();
-            server.baseIndex = snapshot.index();
-            return commits(snapshot.index());
-        }
-
-        Step compactsTo(long index) {
-            snapshots = new SnapshotWork(Optional.empty(), Optional.empty(), index);
-            return logBeginsAfter(index);
-        }
-
-        Step logBeginsAfter(long base) {
-            server.baseIndex = base;
-            return this;
-        }
-
-        Step usesMembership(Membership membership) {
-            membershipOverride = Optional.of(membership);
-            return this;
-        }
-
-        Step sends(Message message) {
-            messages.add(message);
-            return this;
-        }
-
-        Step notifies(Notice notice) {
-            notices.add(notice);
-            return this;
-        }
-
-        /** Shows the Ready to the oracle without syncing it. */
-        void runWithoutSync() {
-
-            Ready ready = new Ready(
-                    ++server.lastReadyNumber,
-                    messages,
-                    new Ready.Metadata(hardState, /* endsRepair= */ false),
-                    entries,
-                    List.of(),
-                    List.of(),
-                    snapshots,
-                    List.of(),
-                    notices,
-                    new Ready.Status(server.role, server.term, Optional.empty(), server.commitIndex, server.lastIndex));
-            Map.Entry<Long, Membership> latest = server.memberships.lastEntry();
-            oracle.onReady(
-                    id,
-                    new CoreState(
-                            membershipOverride.orElse(latest.getValue()),
-                            latest.getKey(),
-                            server.baseIndex,
-                            server.durableIndex),
-                    ready);
-        }
-
-        /** Shows the Ready to the oracle and syncs it. */
-        void runAndSync() {
-            runWithoutSync();
-            oracle.onDurable(id, server.lastReadyNumber);
-            server.durableIndex = server.lastIndex;
-        }
-    }
-
     /** Starts a server with this hard state and log, and without a snapshot. */
     void starts(NodeId id, HardState state, EntryRun... log) {
         starts(id, 0, state, Optional.empty(), 0, log);
-    }
-
-    /** Starts a server whose log consists of these entries and begins after the index {@code base}. */
-    private void starts(
-            NodeId id, long storeId, HardState state, Optional<SnapshotInfo> snapshot, long base, EntryRun... log) {
-        LogPosition basePosition =
-                base == 0 ? LogPosition.ZERO : snapshot.orElseThrow().last();
-        LogPosition last = log.length == 0 ? basePosition : log[log.length - 1].lastPosition();
-        StoredState stored = new StoredState(
-                new NodeIdentity("stage", id, storeId),
-                initialMembership,
-                state,
-                basePosition,
-                last,
-                List.of(),
-                List.of(),
-                snapshot);
-        oracle.onStart(id, stored, List.of(log));
-        Server server = snapshot.map(info -> new Server(info.membershipIndex(), info.membership()))
-                .orElseGet(() -> new Server(0, initialMembership));
-        server.lastReadyNumber = servers.containsKey(id) ? server(id).lastReadyNumber : 0;
-        server.term = state.currentTerm();
-        server.baseIndex = base;
-        server.commitIndex = snapshot.map(SnapshotInfo::index).orElse(0L);
-        server.lastIndex = last.index();
-        List.of(log).forEach(server::append);
-        server.durableIndex = server.lastIndex;
-        servers.put(id, server);
     }
 
     /** Restarts a server with this stored state. */
