@@ -10,8 +10,6 @@ import static org.awaitility.Awaitility.await;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.SnapshotConfig;
-import io.balsa.raft.storage.MemoryStorage;
-import io.balsa.raft.transport.LocalNetwork;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
@@ -23,8 +21,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class ClosingDuringRestoreTest {
 
-    private final LocalNetwork network = new LocalNetwork(1);
-    private final MemoryStorage storage = new MemoryStorage();
+    private final LocalCluster cluster = new LocalCluster(1);
     private final CompletableFuture<Void> gate = new CompletableFuture<>();
     private final GatedDatabase database = new GatedDatabase(1, "restore", gate);
     private RaftNode node;
@@ -43,7 +40,7 @@ final class ClosingDuringRestoreTest {
     @AfterEach
     void close() {
         gate.complete(null);
-        network.close();
+        cluster.close();
     }
 
     @Test
@@ -59,7 +56,8 @@ final class ClosingDuringRestoreTest {
 
     @Test
     void theStorageIsClosedWhenTheRestoreReturns() {
-        Runnable reopen = () -> storage.open(node.identity(), node.status().membership());
+        Runnable reopen =
+                () -> cluster.storage(1).open(node.identity(), node.status().membership());
         assertThatThrownBy(reopen::run).hasMessageContaining("in use");
 
         gate.complete(null);
@@ -68,13 +66,7 @@ final class ClosingDuringRestoreTest {
     }
 
     private RaftNode start(GatedDatabase stateMachine) {
-        RaftNode started = RaftNode.builder()
-                .cluster("test")
-                .id(1)
-                .member(1, "node1")
-                .stateMachine(stateMachine)
-                .storage(storage)
-                .transport(network.transport())
+        RaftNode started = cluster.builder(1, stateMachine)
                 .config(RaftConfig.builder()
                         .closeTimeout(Duration.ofMillis(200))
                         .snapshots(SnapshotConfig.builder().compress(false).build())

@@ -12,8 +12,6 @@ import io.balsa.raft.RaftNode;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.message.AppendEntries;
 import io.balsa.raft.message.TimeoutNow;
-import io.balsa.raft.storage.MemoryStorage;
-import io.balsa.raft.transport.LocalNetwork;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -82,16 +80,10 @@ final class LeadershipTest {
 
     @Test
     void aFailedNodeReportsTheLoss() {
-        try (LocalNetwork network = new LocalNetwork(1);
-                RaftNode node = RaftNode.builder()
-                        .cluster("test")
-                        .id(1)
-                        .member(1, "local:1")
-                        .stateMachine(command -> {
+        try (LocalCluster alone = new LocalCluster(1);
+                RaftNode node = alone.builder(1, command -> {
                             throw new IllegalStateException("broken");
                         })
-                        .storage(new MemoryStorage())
-                        .transport(network.transport())
                         .build()) {
             node.onLeadership(listener, Runnable::run);
             node.onLeadership(gained -> {

@@ -27,12 +27,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Real nodes with real threads in one process, over a local network, remembering in memory. */
+/**
+ * Real nodes and threads, with the storage and the network in memory. The tests of other modules use the testkit's
+ * {@code RaftCluster}, which this module cannot depend on.
+ */
 public final class LocalCluster implements AutoCloseable {
 
     public static final Duration PATIENCE = Duration.ofSeconds(30);
 
-    /** Keeps every command it was given, and answers with how many those are. */
+    /** Keeps every command. The result of a command or query is the number of commands so far. */
     static final class Journal implements StateMachine, QueryHandler {
 
         private final List<String> commands = new ArrayList<>();
@@ -76,14 +79,14 @@ public final class LocalCluster implements AutoCloseable {
             .heartbeatInterval(Duration.ofMillis(50))
             .build();
 
-    LocalCluster(int size) {
+    public LocalCluster(int size) {
         this.size = size;
         for (int id = 1; id <= size; id++) {
             storages.put(id, new MemoryStorage());
         }
     }
 
-    /** Told of what happens at every node. */
+    /** Sends the events of all nodes to this logger. */
     LocalCluster events(EventLogger logger) {
         events = Optional.of(logger);
         return this;
@@ -108,7 +111,8 @@ public final class LocalCluster implements AutoCloseable {
         return node;
     }
 
-    RaftNode.Builder builder(int id, StateMachine stateMachine) {
+    /** Prepares a node on this cluster's network and storage. The caller starts and closes the node. */
+    public RaftNode.Builder builder(int id, StateMachine stateMachine) {
         RaftNode.Builder builder = RaftNode.builder()
                 .cluster("test")
                 .id(id)
@@ -153,7 +157,7 @@ public final class LocalCluster implements AutoCloseable {
         return leader().orElseThrow();
     }
 
-    /** Waits for a leader that has led others to where it is: on a busy machine the first one may be deposed before. */
+    /** Waits for a leader that a quorum confirms. On a busy machine, the first leader may be deposed before it serves. */
     int awaitServingLeader() {
         AtomicInteger serving = new AtomicInteger();
         await().atMost(PATIENCE)

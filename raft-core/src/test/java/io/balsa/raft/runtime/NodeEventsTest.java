@@ -22,8 +22,6 @@ import io.balsa.raft.event.NodeEvent;
 import io.balsa.raft.event.RaftEvent;
 import io.balsa.raft.event.RoleEvent;
 import io.balsa.raft.event.SnapshotEvent;
-import io.balsa.raft.storage.MemoryStorage;
-import io.balsa.raft.transport.LocalNetwork;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -181,17 +179,10 @@ class NodeEventsTest {
     }
 
     private void failANode() throws Exception {
-        try (LocalNetwork network = new LocalNetwork(1);
-                RaftNode node = RaftNode.builder()
-                        .cluster("alone")
-                        .id(9)
-                        .member(9, "local:9")
-                        .stateMachine(command -> {
+        try (LocalCluster alone = new LocalCluster(1).events(recorder);
+                RaftNode node = alone.builder(1, command -> {
                             throw new IllegalStateException("this state machine fails");
                         })
-                        .storage(new MemoryStorage())
-                        .transport(network.transport())
-                        .events(recorder)
                         .build()) {
             node.start();
             get(node.awaitLeader());

@@ -18,7 +18,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 
-/** Writes down what is asked of it, and fails when it is told to. */
+/** Records each call to another storage in a trace, and injects failures. A subclass can override single calls. */
 public class TracedStorage implements Storage {
 
     private final Storage storage;
@@ -37,17 +37,17 @@ public class TracedStorage implements Storage {
         this.storage = storage;
     }
 
-    /** What begins so in the trace fails from now on. */
+    /** From now on, fails every operation whose trace line starts with this prefix. */
     public void fail(String operation) {
         failing = operation;
     }
 
-    /** For what begins so in the trace there is no room, as long as this is not empty. */
+    /** Reports a full disk for every operation whose trace line starts with this prefix. An empty prefix ends that. */
     public void lackRoomFor(String operation) {
         lacking = operation;
     }
 
-    /** Whether it says that there is no room. */
+    /** Sets whether {@link #hasRoom} reports a full disk. */
     public void full(boolean isFull) {
         full = isFull;
     }

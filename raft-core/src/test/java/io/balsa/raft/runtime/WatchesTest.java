@@ -18,11 +18,10 @@ import io.balsa.raft.QueryHandler;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.SnapshotConfig;
+import io.balsa.raft.StateMachine;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.runtime.request.Watch;
 import io.balsa.raft.runtime.request.Watchable;
-import io.balsa.raft.storage.MemoryStorage;
-import io.balsa.raft.transport.LocalNetwork;
 import io.balsa.raft.typed.Codec;
 import io.balsa.raft.typed.Protocol;
 import java.io.IOException;
@@ -101,17 +100,10 @@ class WatchesTest {
     void queryThrowsIo() throws Exception {
         cluster = new LocalCluster(1);
         UncheckedIOException thrown = new UncheckedIOException(new IOException("a stored document is malformed"));
-        try (LocalNetwork network = new LocalNetwork(1);
-                RaftNode node = RaftNode.builder()
-                        .cluster("documents")
-                        .id(1)
-                        .member(1, "one")
-                        .stateMachine(TEXT.stateMachine("", Codec.utf8(), (state, command) -> "", (state, query) -> {
-                            throw thrown;
-                        }))
-                        .storage(new MemoryStorage())
-                        .transport(network.transport())
-                        .build()) {
+        StateMachine failing = TEXT.stateMachine("", Codec.utf8(), (state, command) -> "", (state, query) -> {
+            throw thrown;
+        });
+        try (RaftNode node = cluster.builder(1, failing).build()) {
             node.start();
 
             assertThat(get(subscribe(node, "q", value -> {}))).isSameAs(thrown);

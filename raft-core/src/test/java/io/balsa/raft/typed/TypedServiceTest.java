@@ -9,8 +9,7 @@ import io.balsa.raft.RaftNode;
 import io.balsa.raft.RaftSession;
 import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.SnapshotWriter;
-import io.balsa.raft.storage.MemoryStorage;
-import io.balsa.raft.transport.LocalNetwork;
+import io.balsa.raft.runtime.LocalCluster;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
@@ -54,26 +53,20 @@ final class TypedServiceTest {
         }
     }
 
-    private final LocalNetwork network = new LocalNetwork(1);
-    private final RaftNode node = RaftNode.builder()
-            .cluster("test")
-            .id(1)
-            .member(1, "local:1")
-            .stateMachine(new Counter())
+    private final LocalCluster cluster = new LocalCluster(1);
+    private final RaftNode node = cluster.builder(1, new Counter())
             .validator(command -> {
                 if (command.getLong() == 13) {
                     throw new IllegalArgumentException("unlucky");
                 }
             })
-            .storage(new MemoryStorage())
-            .transport(network.transport())
             .build();
     private final TypedClient<Long, Long, String, Long> client = PROTOCOL.client(node);
 
     @AfterEach
     void close() {
         node.close();
-        network.close();
+        cluster.close();
     }
 
     private void start() throws Exception {

@@ -5,10 +5,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.balsa.raft.Command;
 import io.balsa.raft.CommandValidator;
 import io.balsa.raft.QueryHandler;
+import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.storage.file.FileStorage;
+import io.balsa.raft.testkit.junit.RaftCluster;
 import io.balsa.raft.transport.http.HttpTransport;
 import io.balsa.raft.typed.Codec;
 import io.balsa.raft.typed.Protocol;
@@ -21,6 +23,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** Adds up the first eight bytes of each command. A query is "total", or the size of the answer it wants. */
 final class Account implements StateMachine, QueryHandler, CommandValidator {
@@ -30,6 +33,15 @@ final class Account implements StateMachine, QueryHandler, CommandValidator {
             new Protocol<>(Codec.int64(), Codec.int64(), Codec.utf8(), Codec.int64());
 
     private long total;
+
+    /** A cluster in memory. It has the default timeouts, so that its leader stays in place on a busy machine. */
+    static RaftCluster<Account> cluster(int size, Supplier<Account> accounts) {
+        RaftConfig defaults = RaftConfig.defaults();
+        return RaftCluster.<Account>of(size, accounts)
+                .customize(node -> node.cluster(CLUSTER))
+                .config(config -> config.electionTimeout(defaults.electionTimeout())
+                        .heartbeatInterval(defaults.heartbeatInterval()));
+    }
 
     static RaftNode.Builder node(int id, Path directory, int port) {
         return RaftNode.builder()

@@ -4,11 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.ReadPolicy;
-import io.balsa.raft.storage.MemoryStorage;
-import io.balsa.raft.transport.LocalNetwork;
+import io.balsa.raft.testkit.junit.RaftCluster;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -16,7 +14,6 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.ConcurrentLinkedDeque;
@@ -30,6 +27,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Clients that reach two nodes only through a TCP load balancer. */
 @Timeout(30)
@@ -38,6 +36,10 @@ class LoadBalancerTest {
 
     private static final int FOLLOWER = 0;
     private static final int LEADER = 1;
+
+    @RegisterExtension
+    final RaftCluster<Account> cluster =
+            Account.cluster(2, Account::new).config(config -> config.transferOnClose(false));
 
     private final Deque<AutoCloseable> resources = new ConcurrentLinkedDeque<>();
     private final ExecutorService threads = Executors.newCachedThreadPool();
@@ -62,7 +64,7 @@ class LoadBalancerTest {
 
     @Test
     void aClientReconnectsUntilItGetsTheLeader() throws Exception {
-        startCluster(RaftConfig.builder(), this::unreachable);
+        startEndpoints(this::unreachable);
         balance(connection -> connection < 4 ? FOLLOWER : LEADER);
 
         assertThat(client(20).typed(Account.PROTOCOL).propose(5L).get()).isEqualTo(5);
@@ -70,7 +72,7 @@ class LoadBalancerTest {
 
     @Test
     void soItDoesWhenAllNodesAdvertiseTheBalancer() throws Exception {
-        startCluster(RaftConfig.builder(), node -> address);
+        startEndpoints(node -> address);
         balance(connection -> connection < 4 ? FOLLOWER : LEADER);
 
         assertThat(client(20).typed(Account.PROTOCOL).propose(5L).get()).isEqualTo(5);
@@ -78,7 +80,7 @@ class LoadBalancerTest {
 
     @Test
     void aClientThatNeverGetsTheLeaderNamesTheSetting() {
-        startCluster(RaftConfig.builder(), this::unreachable);
+        startEndpoints(this::unreachable);
         balance(connection -> FOLLOWER);
 
         assertThatThrownBy(client(2).typed(Account.PROTOCOL).propose(5L)::get).hasMessageContaining("forwardProposals");
@@ -86,7 +88,8 @@ class LoadBalancerTest {
 
     @Test
     void withThatSettingAFollowerServesEverything() throws Exception {
-        startCluster(RaftConfig.builder().forwardProposals(true), this::unreachable);
+        forwardProposals();
+        startEndpoints(this::unreachable);
         balance(connection -> FOLLOWER);
         var account = client(20).typed(Account.PROTOCOL);
 
@@ -97,7 +100,8 @@ class LoadBalancerTest {
 
     @Test
     void aNodeWithoutALeaderGivesUpItsConnections() {
-        startCluster(RaftConfig.builder().forwardProposals(true), node -> address);
+        forwardProposals();
+        startEndpoints(node -> address);
         AtomicInteger connections = new AtomicInteger();
         balance(connection -> {
             connections.incrementAndGet();
@@ -123,24 +127,14 @@ class LoadBalancerTest {
         }
     }
 
-    private void startCluster(RaftConfig.Builder config, IntFunction<String> advertised) {
-        LocalNetwork network = own(new LocalNetwork(1));
-        for (int id = 1; id <= 2; id++) {
-            RaftNode node = own(RaftNode.builder()
-                    .cluster(Account.CLUSTER)
-                    .id(id)
-                    .member(1, "one")
-                    .member(2, "two")
-                    .config(config.transferOnClose(false).build())
-                    .stateMachine(new Account())
-                    .storage(new MemoryStorage())
-                    .transport(network.transport())
-                    .build());
-            node.start();
-            nodes.add(node);
-        }
-        await().until(() -> nodes.stream().anyMatch(node -> node.status().isLeader()));
-        nodes.sort(Comparator.comparing(node -> node.status().isLeader()));
+    private void forwardProposals() {
+        cluster.config(config -> config.forwardProposals(true));
+        List.of(1, 2).forEach(cluster::restart);
+    }
+
+    private void startEndpoints(IntFunction<String> advertised) {
+        nodes.add(cluster.node(cluster.followers().get(0)));
+        nodes.add(cluster.node(cluster.leader()));
         for (RaftNode node : nodes) {
             RaftEndpoint endpoint = own(RaftEndpoint.builder(node)
                     .advertise(advertised.apply(ports.size()))

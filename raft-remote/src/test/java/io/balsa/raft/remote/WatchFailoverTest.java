@@ -4,10 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftNode;
-import io.balsa.raft.storage.MemoryStorage;
-import io.balsa.raft.transport.LocalNetwork;
+import io.balsa.raft.testkit.junit.RaftCluster;
 import io.balsa.raft.typed.Codec;
 import java.io.IOException;
 import java.io.InputStream;
@@ -16,10 +14,8 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -31,6 +27,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Watches of three nodes. The leader is first, and clients reach it through a relay that can fall silent. */
 @Timeout(60)
@@ -40,32 +37,20 @@ class WatchFailoverTest {
     private static final byte[] TOTAL = "total".getBytes(UTF_8);
     private static final Duration LONG = Duration.ofMinutes(1);
 
+    @RegisterExtension
+    final RaftCluster<Account> cluster =
+            Account.cluster(3, Account::new).config(config -> config.transferOnClose(false));
+
     private final Deque<AutoCloseable> resources = new ConcurrentLinkedDeque<>();
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final List<RaftNode> nodes = new ArrayList<>();
     private final List<RaftEndpoint> endpoints = new ArrayList<>();
-    private final LocalNetwork network = own(new LocalNetwork(1));
     private volatile boolean isSilent;
 
     @BeforeEach
     void start() throws IOException {
-        for (int id = 1; id <= 3; id++) {
-            RaftNode node = own(RaftNode.builder()
-                    .cluster(Account.CLUSTER)
-                    .id(id)
-                    .member(1, "one")
-                    .member(2, "two")
-                    .member(3, "three")
-                    .config(RaftConfig.builder().transferOnClose(false).build())
-                    .stateMachine(new Account())
-                    .storage(new MemoryStorage())
-                    .transport(network.transport())
-                    .build());
-            node.start();
-            nodes.add(node);
-        }
-        await().until(() -> nodes.stream().anyMatch(node -> node.status().isLeader()));
-        nodes.sort(Comparator.comparing(node -> !node.status().isLeader()));
+        nodes.add(cluster.node(cluster.leader()));
+        cluster.followers().forEach(id -> nodes.add(cluster.node(id)));
         ServerSocket relay = own(new ServerSocket(0, 50, InetAddress.getLoopbackAddress()));
         endpoints.add(own(RaftEndpoint.builder(nodes.get(0))
                 .advertise("127.0.0.1:" + relay.getLocalPort())
@@ -122,9 +107,7 @@ class WatchFailoverTest {
         var watch = client(0).group(0).awaitChange(TOTAL, total(0), Duration.ofHours(1));
         await().until(() -> holdsWatch(0));
 
-        network.partition(
-                Set.of(nodes.get(0).identity().node()),
-                Set.of(nodes.get(1).identity().node(), nodes.get(2).identity().node()));
+        cluster.partition(nodes.get(0).identity().node().value());
         await().until(() -> !nodes.get(0).status().isLeader());
         client(1).typed(Account.PROTOCOL).propose(5L).join();
 

@@ -8,7 +8,6 @@ import static org.awaitility.Awaitility.await;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.balsa.raft.NodeStoppedException;
-import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.remote.http.JdkExchange;
@@ -18,8 +17,7 @@ import io.balsa.raft.remote.protocol.Batch;
 import io.balsa.raft.remote.protocol.Item;
 import io.balsa.raft.remote.protocol.WatchBatch;
 import io.balsa.raft.runtime.request.Watch;
-import io.balsa.raft.storage.MemoryStorage;
-import io.balsa.raft.transport.LocalNetwork;
+import io.balsa.raft.testkit.junit.RaftCluster;
 import io.balsa.raft.typed.Codec;
 import java.io.IOException;
 import java.net.HttpURLConnection;
@@ -39,9 +37,9 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -58,24 +56,8 @@ class WatchTest {
     private volatile int watchStatus = 200;
     private RaftNode node;
 
-    @BeforeEach
-    void start() {
-        start(RaftConfig.builder().build());
-    }
-
-    private void start(RaftConfig config) {
-        node = own(RaftNode.builder()
-                .config(config)
-                .cluster(Account.CLUSTER)
-                .id(1)
-                .member(1, "one")
-                .stateMachine(account)
-                .storage(new MemoryStorage())
-                .transport(own(new LocalNetwork(1)).transport())
-                .build());
-        node.start();
-        node.awaitLeader().join();
-    }
+    @RegisterExtension
+    final RaftCluster<Account> cluster = Account.cluster(1, () -> account).beforeStart(started -> node = started);
 
     @AfterEach
     void stop() throws Exception {
@@ -195,8 +177,8 @@ class WatchTest {
 
     @Test
     void aWatchPollsWhileTheNodeHasNoSlotForIt() throws Exception {
-        node.close();
-        start(RaftConfig.builder().maxPendingReads(16).build());
+        cluster.config(config -> config.maxPendingReads(16)).restart(1);
+        cluster.leader();
         for (int i = 0; i < 8; i++) {
             var unused = node.awaitChange(zeros(1), new byte[1], LONG);
         }
