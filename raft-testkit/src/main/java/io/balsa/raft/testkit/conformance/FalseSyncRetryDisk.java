@@ -2,6 +2,7 @@ package io.balsa.raft.testkit.conformance;
 
 import io.balsa.raft.storage.file.Disk;
 import io.balsa.raft.storage.file.DiskFile;
+import io.balsa.raft.testkit.world.SyncFilterDisk;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.Set;
@@ -19,7 +20,7 @@ final class FalseSyncRetryDisk extends SyncFilterDisk {
     }
 
     @Override
-    void sync(String name, Sync sync) throws IOException {
+    protected void sync(String name, Sync sync) throws IOException {
         if (failed.contains(name)) {
             return;
         }

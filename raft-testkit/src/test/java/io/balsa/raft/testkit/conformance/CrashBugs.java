@@ -14,12 +14,14 @@ import io.balsa.raft.storage.StorageException;
 import io.balsa.raft.storage.StoredState;
 import io.balsa.raft.storage.file.Disk;
 import io.balsa.raft.storage.file.DiskFile;
+import io.balsa.raft.testkit.world.SyncFilterDisk;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /** Storage bugs that only a crash or a failing disk reveals. Each names the check that must catch it. */
@@ -254,13 +256,21 @@ final class CrashBugs {
 
     /** Opens without making anything durable. */
     private static Wrapped openingWithoutSyncs(Disk disk) {
-        LazyDisk lazy = new LazyDisk(disk);
+        AtomicBoolean skipsSyncs = new AtomicBoolean();
+        Disk lazy = new SyncFilterDisk(disk) {
+            @Override
+            protected void sync(String name, Sync sync) throws IOException {
+                if (!skipsSyncs.get()) {
+                    sync.run();
+                }
+            }
+        };
         return new Wrapped(fileStorage(lazy)) {
             @Override
             public StoredState open(NodeIdentity identity, Membership initialMembership) {
-                lazy.skipsSyncs = hasStore(disk);
+                skipsSyncs.set(hasStore(disk));
                 StoredState state = super.open(identity, initialMembership);
-                lazy.skipsSyncs = false;
+                skipsSyncs.set(false);
                 return state;
             }
         };

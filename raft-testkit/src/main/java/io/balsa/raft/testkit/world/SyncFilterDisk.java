@@ -1,4 +1,4 @@
-package io.balsa.raft.testkit.conformance;
+package io.balsa.raft.testkit.world;
 
 import io.balsa.raft.storage.file.Disk;
 import io.balsa.raft.storage.file.DiskFile;
@@ -8,23 +8,27 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 
-/** Passes calls to another disk, and lets a subclass decide what each sync does. */
-abstract class SyncFilterDisk implements Disk {
+/**
+ * Passes calls to another disk, and lets a subclass skip, delay or fail each sync. It makes no hard links, and emulates
+ * subdirectories with name prefixes.
+ */
+public abstract class SyncFilterDisk implements Disk {
 
     private static final String DIRECTORY = ".";
 
     private final Disk disk;
 
-    SyncFilterDisk(Disk disk) {
+    protected SyncFilterDisk(Disk disk) {
         this.disk = disk;
     }
 
-    interface Sync {
+    /** The underlying sync. */
+    public interface Sync {
         void run() throws IOException;
     }
 
     /** Runs or skips the sync of the named file, or of the directory. */
-    abstract void sync(String name, Sync sync) throws IOException;
+    protected abstract void sync(String name, Sync sync) throws IOException;
 
     @Override
     public void createDirectory() throws IOException {
