@@ -25,7 +25,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Adds up the first eight bytes of each command. A query is "total", or the size of the answer it wants. */
+/**
+ * Adds up the first eight bytes of each command. A query is "total", or the number of bytes that its result should
+ * have.
+ */
 final class Account implements StateMachine, QueryHandler, CommandValidator {
 
     static final String CLUSTER = "bank";

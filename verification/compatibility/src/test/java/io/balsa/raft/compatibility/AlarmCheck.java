@@ -7,7 +7,7 @@ import io.balsa.raft.compatibility.driver.Alarms;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The log time and the pending {@link Alarms} of each group, which must outlast what happens to the cluster next. */
+/** The log time and the pending {@link Alarms} of each group. Both must survive the next restart or upgrade. */
 record AlarmCheck(Map<Integer, Long> times, Map<Integer, Long> alarms) {
 
     /** For an application without log time. */
@@ -15,7 +15,7 @@ record AlarmCheck(Map<Integer, Long> times, Map<Integer, Long> alarms) {
 
     private static final int INTERVALS_AHEAD = 3;
 
-    /** Sets alarms in every group, of which the last is due in a second or more. */
+    /** Sets alarms in every group. The last alarm is due in a second or more. */
     static AlarmCheck set(MixedCluster cluster) {
         AlarmCheck check = new AlarmCheck(new TreeMap<>(), new TreeMap<>());
         for (int group : cluster.groups()) {

@@ -55,7 +55,7 @@ class CoordinationDataIT {
         holder.run("put", "unleased", value);
         holder.run("abandon", "expires");
         Map<Integer, Long> snapshots = cluster.snapshot();
-        holder.run("set", value); // only in the log
+        holder.run("set", value); // this write is in no snapshot
 
         cluster.kill(1);
         cluster.start(1, server);

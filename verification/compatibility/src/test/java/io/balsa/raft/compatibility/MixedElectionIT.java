@@ -56,7 +56,7 @@ class MixedElectionIT {
         cluster.kill(1);
         cluster.wipe(1);
         cluster.start(1, other);
-        cluster.lead(1); // it has its vote back
+        cluster.lead(1); // the wiped node is a voter again
         cluster.lead(3);
 
         cluster.kill(3);

@@ -74,7 +74,10 @@ class MixedSelfManagedIT {
         cluster.lead(3);
     }
 
-    /** Nodes 1 and 2 first wait for node 3 under the opposite versions, and leave their directories to each other's. */
+    /**
+     * Nodes 1 and 2 start with their versions swapped, and wait for node 3. Each then restarts with its own version, so
+     * the bootstrap uses directories that the other version wrote.
+     */
     private void bootstrap(Build minority, Build majority) throws IOException {
         cluster.start(Map.of(1, majority, 2, minority));
         for (int id : List.of(1, 2)) {

@@ -43,7 +43,10 @@ class StoredDataIT {
         cluster.close();
     }
 
-    /** The second release's host has each kind of database, and is the only one after which a level is activated. */
+    /**
+     * CI runs every kind of server of the latest release, and the second release's host. That host has each kind of
+     * database, and only its upgrade is followed by the activation of a level.
+     */
     static List<Arguments> inCi() throws IOException {
         List<Arguments> cases = new ArrayList<>(List.of(arguments(Build.secondRelease(), Server.Kind.HOST)));
         for (Server.Kind kind : Server.Kind.values()) {
@@ -113,7 +116,7 @@ class StoredDataIT {
         for (Build next : List.of(CURRENT, release)) {
             AlarmCheck alarms = AlarmCheck.set(cluster);
             Map<Integer, Long> snapshots = cluster.snapshot();
-            cluster.groups().forEach(group -> cluster.propose(group, Alarms.TIME)); // a tail with time in it
+            cluster.groups().forEach(group -> cluster.propose(group, Alarms.TIME)); // puts log time after the snapshot
             cluster.kill(1);
             start(next, snapshots);
             alarms.assertRing(cluster);

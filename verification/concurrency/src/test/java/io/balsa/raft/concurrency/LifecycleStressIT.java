@@ -19,7 +19,9 @@ class LifecycleStressIT {
     private static final long FROM = Long.getLong("threads.from", 1);
     private static final int ROUNDS = Integer.getInteger("threads.rounds", 4);
 
-    /** So that a test in which everything is refused cannot pass. */
+    /**
+     * The operations and resources that must occur at least once. Otherwise a run that refuses everything would pass.
+     */
     private static final Set<String> REQUIRED = Set.of(
             "create",
             "restart",

@@ -24,7 +24,7 @@ public record Race(List<Runnable> threads, Runnable check) {
 
     private static final int INTERLEAVINGS = Integer.getInteger("threads.interleavings", 30);
 
-    /** No race is about the insides of these classes, so switching threads there would waste interleavings. */
+    /** No test looks for a race inside these classes, so switching threads there would waste interleavings. */
     private static final Set<String> UNCONTENDED = Set.of(
             "java.lang.ThreadLocal",
             "java.util.Collections.SynchronizedSet",

@@ -43,7 +43,10 @@ final class Resources {
     private static final Path DESCRIPTORS = Path.of("/proc/self/fd");
     private static final Pattern JDK_POOLS =
             Pattern.compile("ForkJoinPool\\.commonPool.*|CompletableFutureDelayScheduler");
-    /** A start after a close, a capture at an index that has passed, and an export of a snapshot that is gone. */
+    /**
+     * The expected errors of requests that lose a race: a start after a close, a capture at an index that has passed,
+     * and an export of a snapshot that was replaced.
+     */
     private static final Pattern TOO_LATE = Pattern.compile("is started once|which is past|snapshot .*has replaced it");
     /** A close that times out interrupts its threads, which closes shared channels. The storage stays locked until they return. */
     private static final Pattern AFTER_TIMEOUT =
@@ -127,7 +130,10 @@ final class Resources {
         expect("host termination", host.terminated());
     }
 
-    /** Counts a part until its first close, and so the storages and snapshots that it hands out. Its start may fail. */
+    /**
+     * Counts a part as open until its first close, and likewise the storages and snapshots that the part returns. The
+     * returned proxy may fail the part's start at random.
+     */
     <T> T track(Class<T> type, T part) {
         add(part, type.getSimpleName());
         return proxy(type, part);

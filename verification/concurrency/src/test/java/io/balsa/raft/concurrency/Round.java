@@ -67,7 +67,10 @@ final class Round {
                 + Arrays.toString(ManagementFactory.getThreadMXBean().dumpAllThreads(false, false));
     }
 
-    /** Only this user starts the host and the node of its index, but any user may close them, also during their start. */
+    /**
+     * Only this user starts the host and the node that have the user's index. Any user may close them, even while they
+     * start.
+     */
     private final class User implements Runnable {
         private final int index;
         private final SplittableRandom random;
@@ -184,7 +187,10 @@ final class Round {
             expect("propose", node.propose(BYTES));
         }
 
-        /** Each request's callback makes the next, so that some arrive while the node fails its pending ones. */
+        /**
+         * Each request's callback sends the next request, so that some requests arrive while the node is failing its
+         * pending ones.
+         */
         private void chain(RaftNode node, SplittableRandom choices, int length) {
             if (length > 0) {
                 var unused = anyRequest(node, choices)

@@ -72,7 +72,7 @@ final class Servers implements AutoCloseable {
         return HttpTransport.builder().listen("127.0.0.1:0").plainHttp().build();
     }
 
-    /** If so, each host can be built only once, because another process may take its port. */
+    /** Whether the hosts use HTTP. Each host can then be built only once, because another process may take its port. */
     boolean usesSockets() {
         return !sockets.isEmpty();
     }

@@ -37,10 +37,10 @@ final class BlockTargets {
     private static final int RECOMPUTES_CHECKSUMS = 4;
     private static final int EDIT_BYTES = 6;
 
-    /** Too few to forge a checksum. */
+    /** The limit is too low for the edits to forge a checksum. */
     private static final int MAX_EDITS = 3;
 
-    /** No divisor of a block's size, so that reads and writes span blocks. */
+    /** The chunk size does not divide the block size, so that reads and writes span blocks. */
     private static final int CHUNK_BYTES = 50_000;
 
     private static final int TAIL_BYTES = 100;

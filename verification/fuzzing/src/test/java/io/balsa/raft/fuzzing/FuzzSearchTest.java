@@ -32,7 +32,10 @@ class FuzzSearchTest {
     private static final Path CODEC =
             Path.of("../../raft-core/src/main/java/io/balsa/raft/message/NodeMessageCodec.java");
 
-    /** Without it the codec still refuses the message, but first allocates the announced length. */
+    /**
+     * The check that the mutant lacks. The codec then still refuses the message, but first allocates the announced
+     * length.
+     */
     private static final String LENGTH_CHECK = " || length > in.remaining()";
 
     static Stream<Family> families() {

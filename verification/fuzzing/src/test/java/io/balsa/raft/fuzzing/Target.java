@@ -26,10 +26,13 @@ public final class Target<T> {
 
     private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
-    /** Garbage counts too. */
+    /** The bytes that a parser may allocate for each byte of input, including garbage. */
     private static final int ALLOCATION_PER_BYTE = 1 << 10;
 
-    /** Jazzer's hooks allocate at each comparison of strings, and that cannot be told from the parser's allocation. */
+    /**
+     * Jazzer's hooks allocate at each comparison of strings. The measurement cannot separate that from the parser's own
+     * allocation.
+     */
     private static final int ALLOCATION_PER_TEXT_BYTE = (SearchProcess.isCurrent() ? 32 : 1) * ALLOCATION_PER_BYTE;
 
     /** A function that may throw. */
@@ -137,7 +140,10 @@ public final class Target<T> {
                 require(Arrays.equals(input, encoder.apply(value)), "the encoding differs from the input"));
     }
 
-    /** For a format in which a value has several encodings: requires that the encoder's survives a round trip. */
+    /**
+     * For a format in which a value has several encodings: requires that the encoder's own output survives a round
+     * trip.
+     */
     public Target<T> roundTrip(Conversion<T, byte[]> encoder) {
         return checking((input, value) -> {
             byte[] encoded = encoder.apply(value);
@@ -145,7 +151,7 @@ public final class Target<T> {
         });
     }
 
-    /** Much faster than AssertJ. */
+    /** Throws unless the condition holds. This is much faster than AssertJ. */
     public static void require(boolean condition, String problem) {
         if (!condition) {
             throw new AssertionError(problem);

@@ -56,7 +56,10 @@ final class CheckedGroup {
         index = results.stream().mapToLong(Applied::index).max().orElseThrow();
     }
 
-    /** Repeats the commands of all earlier calls, which must not be applied again, and leaves one more. */
+    /**
+     * Repeats the unacknowledged commands of all earlier calls, which must not be applied again. Then leaves one more
+     * unacknowledged command for the next call.
+     */
     void checkSessions() {
         List<CompletableFuture<Applied>> repeated =
                 kept.stream().map(this::repeat).toList();

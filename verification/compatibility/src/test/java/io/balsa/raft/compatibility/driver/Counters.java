@@ -39,7 +39,7 @@ import org.rocksdb.RocksDBException;
  */
 final class Counters {
 
-    /** What a version of the application adds to the counters. The first adds nothing. */
+    /** What a version of the application adds to the counters. The first version adds nothing. */
     interface Version {
 
         Version FIRST = new Version() {};
@@ -115,7 +115,10 @@ final class Counters {
         return Long.toString(value).getBytes(UTF_8);
     }
 
-    /** Reads through a scan that stays within its prefix, whose result every release must agree on. */
+    /**
+     * Reads counters with a scan that stays within its prefix. Every release must return the same result for such a
+     * scan.
+     */
     private final class InRocks implements RocksCommands {
 
         @Override

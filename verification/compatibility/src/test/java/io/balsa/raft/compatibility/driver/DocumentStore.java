@@ -14,7 +14,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 
-/** A service of the second release whose initial state, commands and replies come back as other classes, alike on every node. */
+/**
+ * A service of the second release. Its initial state, commands and replies decode to other classes than were encoded,
+ * but every node decodes them alike.
+ */
 public final class DocumentStore extends TypedStateMachine<DocumentStore.Put, Long, String, Object> {
 
     record Put(String key, Object document) {}

@@ -25,7 +25,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/** A node whose database keys are JSON, with the numbers and map keys in which the codec's versions differ. */
+/**
+ * A node whose database keys are JSON. The keys contain the numbers and map keys that the codec's versions encode
+ * differently.
+ */
 public final class PriceServer implements SqliteCommands {
 
     record Seat(int row, int number) {}

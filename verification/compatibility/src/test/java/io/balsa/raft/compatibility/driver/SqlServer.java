@@ -33,10 +33,10 @@ public final class SqlServer implements SqliteCommands {
 
     /** The scripts of {@code configure}, {@code initialize} and {@code levelChanged}. */
     public enum Setup {
-        /** Every release accepts it. */
+        /** Every release accepts this setup. */
         PLAIN("", "CREATE TABLE t (id INTEGER PRIMARY KEY AUTOINCREMENT, n)", ""),
 
-        /** It cannot make replicas differ, but a new cluster of the third release refuses it. */
+        /** This setup cannot make replicas differ, but a new cluster of the third release refuses it. */
         HARMLESS("""
                 PRAGMA page_size = 8192; PRAGMA synchronous = OFF; PRAGMA journal_mode = TRUNCATE; PRAGMA optimize;
                 PRAGMA foreign_keys = ON; CREATE TEMP TABLE scratch (n);
@@ -50,7 +50,7 @@ public final class SqlServer implements SqliteCommands {
                 PRAGMA writable_schema = OFF;
                 """),
 
-        /** Its commands read the clock, and its rebuild deletes orders. */
+        /** This setup's commands read the clock, and its table rebuild deletes orders. */
         HAZARDOUS("PRAGMA foreign_keys = ON; PRAGMA auto_vacuum = FULL; PRAGMA encoding = 'UTF-16'", """
                 CREATE TABLE users (name PRIMARY KEY, since DEFAULT CURRENT_TIMESTAMP);
                 CREATE TABLE orders (user REFERENCES users ON DELETE CASCADE);

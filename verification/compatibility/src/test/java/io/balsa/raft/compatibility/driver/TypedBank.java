@@ -16,7 +16,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** A typed service whose state holds the bytes of all its results, in the places where the codec's versions differ. */
+/**
+ * A typed service whose state records the encoded bytes of all its results. The results contain the values that the
+ * codec's versions encode differently.
+ */
 public final class TypedBank extends TypedStateMachine<TypedBank.Deposit, TypedBank.Receipt, String, String> {
 
     record Account(String id) {}

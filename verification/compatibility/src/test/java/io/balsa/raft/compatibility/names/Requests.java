@@ -75,7 +75,10 @@ final class Requests {
         }
     }
 
-    /** Adds the names of later answers. After one timeout the comparison fails anyway, so nothing more is awaited. */
+    /**
+     * Repeats the request until the responses have had all released names. After one timeout the comparison fails
+     * anyway, so later requests are not repeated.
+     */
     private void awaitReleased(String report, Set<String> names) {
         Set<String> expected = released.of(report);
         if (!nameMissing && !names.containsAll(expected)) {
