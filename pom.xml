@@ -26,6 +26,7 @@
   <modules>
     <module>integrations/raft-bom</module>
     <module>raft-core</module>
+    <module>verification/fixtures</module>
     <module>raft-storage-file</module>
     <module>raft-transport-http</module>
     <module>raft-testkit</module>
@@ -152,6 +153,11 @@
       <dependency>
         <groupId>io.balsa</groupId>
         <artifactId>raft-examples</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.balsa</groupId>
+        <artifactId>fixtures</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -47,6 +47,7 @@ final class TidyTest {
             "raft-examples/ledger-example",
             "verification/compatibility",
             "verification/concurrency",
+            "verification/fixtures",
             "verification/fuzzing",
             "benchmarks",
             "benchmarks/peers");

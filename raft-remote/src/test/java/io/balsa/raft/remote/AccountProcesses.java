@@ -1,15 +1,11 @@
 package io.balsa.raft.remote;
 
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
-
 import io.balsa.raft.RaftNode;
+import io.balsa.raft.fixtures.ChildProcess;
+import io.balsa.raft.fixtures.Launcher;
 import java.io.IOException;
 import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -22,7 +18,7 @@ final class AccountProcesses implements AutoCloseable {
 
     private final Path directory;
     private final List<Integer> ports = Account.freePorts(2 * NODES);
-    private final Map<Integer, Process> running = new TreeMap<>();
+    private final Map<Integer, ChildProcess> running = new TreeMap<>();
 
     AccountProcesses(Path directory) throws IOException {
         this.directory = directory;
@@ -48,39 +44,26 @@ final class AccountProcesses implements AutoCloseable {
 
     void start(int... ids) throws IOException {
         for (int id : ids) {
-            List<String> command = new ArrayList<>(List.of(
-                    Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                    "-Xmx128m",
-                    "-Dbalsa.log=INFO",
-                    "-XX:+ExitOnOutOfMemoryError",
-                    "-XX:TieredStopAtLevel=1",
-                    "-cp",
-                    System.getProperty("java.class.path"),
-                    AccountProcesses.class.getName(),
-                    "" + id,
-                    directory.resolve("node" + id).toString(),
-                    "" + ports.get(id - 1),
-                    "" + endpoint(id).getPort()));
+            Launcher node = Launcher.jdkTool(
+                            "java", "-Xmx128m", "-XX:+ExitOnOutOfMemoryError", "-XX:TieredStopAtLevel=1")
+                    .with("-Dbalsa.log=INFO")
+                    .mainClass(
+                            AccountProcesses.class,
+                            "" + id,
+                            directory.resolve("node" + id).toString())
+                    .with("" + ports.get(id - 1), "" + endpoint(id).getPort());
             for (int member = 1; member <= Math.max(3, id - 1); member++) {
-                command.addAll(List.of("" + member, peerAddress(member)));
+                node.with("" + member, peerAddress(member));
             }
-            running.put(
-                    id,
-                    new ProcessBuilder(command)
-                            .redirectErrorStream(true)
-                            .redirectOutput(directory.resolve(id + ".log").toFile())
-                            .start());
+            running.put(id, node.start(directory, "node" + id));
         }
         for (int id : ids) {
-            await().atMost(Duration.ofSeconds(60))
-                    .until(() ->
-                            output(id).contains("serving") || !running.get(id).isAlive());
-            assertThat(output(id)).contains("serving");
+            running.get(id).awaitLines(1, "serving");
         }
     }
 
-    String output(int id) throws IOException {
-        return Files.readString(directory.resolve(id + ".log"));
+    String output(int id) {
+        return running.get(id).output() + running.get(id).log();
     }
 
     String peerAddress(int id) {
@@ -96,7 +79,7 @@ final class AccountProcesses implements AutoCloseable {
     }
 
     void kill(int id) {
-        running.remove(id).destroyForcibly().onExit().join();
+        running.remove(id).kill();
     }
 
     @Override

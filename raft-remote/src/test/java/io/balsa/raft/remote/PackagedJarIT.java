@@ -3,12 +3,13 @@ package io.balsa.raft.remote;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.fixtures.ChildProcess;
+import io.balsa.raft.fixtures.Launcher;
 import io.balsa.raft.transport.http.tls.TestCertificate;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
 import java.util.stream.Stream;
@@ -101,26 +102,15 @@ class PackagedJarIT {
                         .getName()
                         .matches("(raft-(core|transport-http|remote)|jackson|slf4j-api)-.*\\.jar"))
                 .collect(joining(File.pathSeparator));
-        Path output = directory.resolve("output");
+        Path program = Files.writeString(directory.resolve("Program.java"), PROGRAM);
 
-        Process program = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1",
-                        "--module-path=" + modules,
-                        "--add-modules=io.balsa.raft.remote",
-                        Files.writeString(directory.resolve("Program.java"), PROGRAM)
-                                .toString(),
+        ChildProcess.Result result = Launcher.java("--module-path=" + modules, "--add-modules=io.balsa.raft.remote")
+                .with(
+                        program.toString(),
                         certificate.certificate().toString(),
                         certificate.key().toString())
-                .redirectErrorStream(true)
-                .redirectOutput(output.toFile())
-                .start();
-        try {
-            assertThat(program.waitFor(2, TimeUnit.MINUTES)).isTrue();
-        } finally {
-            program.destroyForcibly();
-        }
+                .run(directory);
 
-        assertThat(output).content().contains("module io.balsa.raft.remote returned 42");
+        assertThat(result.both()).contains("module io.balsa.raft.remote returned 42");
     }
 }

@@ -2,8 +2,11 @@ package io.balsa.raft.ledger;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.fixtures.ChildProcess;
+import io.balsa.raft.fixtures.Launcher;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -47,23 +50,13 @@ final class ImportTest {
     }
 
     private void runInSmallHeap(ImportedLedger ledger, String task, int exitCode) throws Exception {
-        Path log = directory.resolve("scenario.log");
-        Process process = LedgerCluster.jvm(
-                        directory,
-                        "-XX:+ExitOnOutOfMemoryError",
-                        "-Dorg.slf4j.simpleLogger.showDateTime=true",
-                        "-Dorg.slf4j.simpleLogger.defaultLogLevel=info",
-                        ImportScenario.class.getName(),
-                        ledger.name(),
-                        directory.toString(),
-                        task)
-                .redirectErrorStream(true)
-                .redirectOutput(log.toFile())
-                .start();
-        try {
-            assertThat(process.waitFor()).as("%s", Files.readString(log)).isEqualTo(exitCode);
-        } finally {
-            process.destroyForcibly().onExit().join();
+        Launcher launcher = Launcher.jdkTool(
+                        "java", "-Xmx256m", "-XX:+ExitOnOutOfMemoryError", "-Djava.io.tmpdir=" + directory)
+                .with("-Dorg.slf4j.simpleLogger.showDateTime=true", "-Dorg.slf4j.simpleLogger.defaultLogLevel=info")
+                .mainClass(ImportScenario.class, ledger.name(), directory.toString(), task);
+        try (ChildProcess process = launcher.start(directory)) {
+            ChildProcess.Result result = process.result(Duration.ofMinutes(30));
+            assertThat(result.exitCode()).as(result::both).isEqualTo(exitCode);
         }
     }
 }

@@ -1,8 +1,9 @@
 package io.balsa.raft.ledger;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.fixtures.ChildProcess;
+import io.balsa.raft.fixtures.Launcher;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -13,7 +14,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Scanner;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -26,8 +26,6 @@ final class LedgerCluster implements AutoCloseable {
 
     static final List<Integer> ALL = List.of(1, 2, 3);
     static final Duration PATIENCE = Duration.ofSeconds(Long.getLong("crash.patienceSeconds", 60));
-
-    private static final int KILLED_BY_SIGNAL_9 = 137;
 
     private final LedgerServer.Database database;
     private final Path directory;
@@ -51,46 +49,34 @@ final class LedgerCluster implements AutoCloseable {
         }
     }
 
-    /** The command of a child JVM with a small heap and the test's class path. */
-    static ProcessBuilder jvm(Path temporaryDirectory, String... arguments) {
-        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        ProcessBuilder builder = new ProcessBuilder(java, "-Xmx256m", "-Djava.io.tmpdir=" + temporaryDirectory);
-        builder.command().addAll(List.of("-cp", System.getProperty("java.class.path")));
-        builder.command().addAll(List.of(arguments));
-        return builder;
-    }
-
     void start(List<Integer> ids, LedgerServer.Pause pause) throws IOException {
         for (int id : ids) {
             Path home = Files.createDirectories(directory.resolve("node-" + id));
-            ProcessBuilder builder =
-                    jvm(home, "-ea", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-XX:-UsePerfData");
-            builder.command()
-                    .addAll(List.of("-Dorg.slf4j.simpleLogger.defaultLogLevel=warn", LedgerServer.class.getName()));
-            builder.command().addAll(List.of(database.name(), pause.name(), Integer.toString(id)));
-            builder.command().addAll(ports);
-            builder.directory(home.toFile()).redirectError(ProcessBuilder.Redirect.appendTo(log(id).toFile()));
-            builder.environment().put("ROCKSDB_SHAREDLIB_DIR", home.toString()); // one copy, however many kills
-            children.put(id, new Child(builder.start()));
+            Launcher launcher = Launcher.java("-ea", "-Xmx256m", "-XX:-UsePerfData", "-Djava.io.tmpdir=" + home)
+                    .with("-Dorg.slf4j.simpleLogger.defaultLogLevel=warn")
+                    .mainClass(LedgerServer.class, database.name(), pause.name(), Integer.toString(id))
+                    .with(ports)
+                    .workingDirectory(home)
+                    .environment(Map.of("ROCKSDB_SHAREDLIB_DIR", home.toString())); // one copy, however many kills
+            children.put(id, new Child(launcher, directory, "node-" + id));
         }
     }
 
-    /** Signals all before waiting for any, and checks that the signal is what ended each. */
-    void kill(List<Integer> ids) throws InterruptedException {
-        ids.forEach(id -> children.get(id).process.toHandle().destroyForcibly());
+    /** Signals all nodes before waiting for any, and checks that the signal is what ended each. */
+    void kill(List<Integer> ids) {
+        ids.forEach(id -> children.get(id).process.handle().destroyForcibly());
         for (int id : ids) {
-            assertThat(children.get(id).process.waitFor())
+            assertThat(children.get(id).process.exitCode())
                     .as("exit code of node %d", id)
-                    .isEqualTo(KILLED_BY_SIGNAL_9);
+                    .isEqualTo(ChildProcess.KILLED);
         }
     }
 
     /** Makes the kernel refuse the node's writes beyond this offset of any file. */
-    void limitFileSize(int id, int bytes) throws IOException, InterruptedException {
-        Process prlimit = new ProcessBuilder(
-                        "prlimit", "--pid=" + children.get(id).process.pid(), "--fsize=" + bytes)
-                .start();
-        assertThat(prlimit.waitFor()).as("exit code of prlimit").isZero();
+    void limitFileSize(int id, int bytes) throws IOException {
+        Launcher.program("prlimit", "--pid=" + children.get(id).process.handle().pid(), "--fsize=" + bytes)
+                .run(directory)
+                .succeeded();
     }
 
     /** The line that the node's current process sends unasked under this id. */
@@ -134,30 +120,23 @@ final class LedgerCluster implements AutoCloseable {
 
     @Override
     public void close() {
-        children.values()
-                .forEach(child -> child.process.destroyForcibly().onExit().join());
+        children.values().forEach(child -> child.process.kill());
     }
 
     private static final class Child {
 
         static final String EXITED = "exited";
 
-        final Process process;
+        final ChildProcess process;
         private final Map<String, CompletableFuture<String>> replies = new ConcurrentHashMap<>();
 
-        Child(Process process) {
-            this.process = process;
-            Thread reader = new Thread(this::readReplies, "replies-" + process.pid());
-            reader.setDaemon(true);
-            reader.start();
-        }
-
-        private void readReplies() {
-            for (Scanner lines = new Scanner(process.getInputStream(), UTF_8); lines.hasNextLine(); ) {
-                String[] words = lines.nextLine().split(" ", 2);
+        Child(Launcher launcher, Path directory, String name) throws IOException {
+            process = launcher.start(directory, name, (child, line) -> {
+                String[] words = line.split(" ", 2);
                 reply(words[0]).complete(words[words.length - 1]);
-            }
-            replies.values().forEach(reply -> reply.complete(EXITED));
+            });
+            var unused =
+                    process.lastLineRead().thenRun(() -> replies.values().forEach(reply -> reply.complete(EXITED)));
         }
 
         CompletableFuture<String> reply(String id) {
@@ -167,8 +146,7 @@ final class LedgerCluster implements AutoCloseable {
         String send(String id, String request) {
             CompletableFuture<String> reply = reply(id);
             try {
-                process.getOutputStream().write((id + " " + request + "\n").getBytes(UTF_8));
-                process.getOutputStream().flush();
+                process.send(id + " " + request);
                 return reply.completeOnTimeout("timed out", 500, TimeUnit.MILLISECONDS)
                         .join();
             } catch (IOException e) {

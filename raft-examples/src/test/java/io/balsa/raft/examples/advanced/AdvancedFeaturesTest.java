@@ -2,7 +2,8 @@ package io.balsa.raft.examples.advanced;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.examples.ExampleProcess;
+import io.balsa.raft.examples.Examples;
+import io.balsa.raft.fixtures.ChildProcess;
 import java.nio.file.Path;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
@@ -19,7 +20,7 @@ class AdvancedFeaturesTest {
     @Test
     @DisplayName("shows that each of them holds, and ends with the code 0")
     void allHold() throws Exception {
-        try (ExampleProcess process = ExampleProcess.start(folder, AdvancedFeatures.class.getName())) {
+        try (ChildProcess process = Examples.start(folder, AdvancedFeatures.class.getName())) {
             assertThat(process.exitCode()).as(process.log()).isZero();
 
             assertThat(process.output().lines().map(line -> line.split(" {2,}", 2)[0]))

@@ -4,8 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.Command;
 import io.balsa.raft.ReadPolicy;
-import io.balsa.raft.examples.ExampleProcess;
+import io.balsa.raft.examples.Examples;
 import io.balsa.raft.examples.cluster.Cluster.Server;
+import io.balsa.raft.fixtures.ChildProcess;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import org.junit.jupiter.api.DisplayName;
@@ -23,7 +24,7 @@ class ThreeNodeClusterTest {
     @Test
     @DisplayName("passes its own test, which ends with the code 0")
     void passesItsTest() throws Exception {
-        try (ExampleProcess process = ExampleProcess.start(folder, ThreeNodeCluster.class.getName())) {
+        try (ChildProcess process = Examples.start(folder, ThreeNodeCluster.class.getName())) {
             assertThat(process.exitCode()).as(process.log()).isZero();
             assertThat(process.output())
                     .contains(
@@ -53,12 +54,11 @@ class ThreeNodeClusterTest {
     @Test
     @DisplayName("writes what is typed if it shall not test itself")
     void writesWhatIsTyped() throws Exception {
-        try (ExampleProcess process =
-                ExampleProcess.start(folder, ThreeNodeCluster.class.getName(), "--no-self-test")) {
-            process.type("greeting=good morning");
+        try (ChildProcess process = Examples.start(folder, ThreeNodeCluster.class.getName(), "--no-self-test")) {
+            process.send("greeting=good morning");
 
             process.awaitLines(1, "committed at index");
-            process.endInput();
+            process.closeInput();
             assertThat(process.exitCode()).isZero();
         }
     }

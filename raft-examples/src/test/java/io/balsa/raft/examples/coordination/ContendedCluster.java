@@ -93,7 +93,7 @@ final class ContendedCluster {
 
     private ContenderProcess process(String name, String localhost, String... arguments) throws IOException {
         Path hosts = Files.writeString(directory.resolve(name + ".hosts"), localhost + " localhost\n");
-        return new ContenderProcess(directory.resolve(name + ".log"), hosts, resource, arguments);
+        return new ContenderProcess(directory, name, hosts, resource, arguments);
     }
 
     private static List<String> urls(String host, List<Integer> ports) {
@@ -124,7 +124,7 @@ final class ContendedCluster {
                 .orElseThrow();
     }
 
-    void stop() throws IOException, InterruptedException {
+    void stop() throws IOException {
         for (ContenderProcess process : all()) {
             process.kill();
         }

@@ -1,13 +1,12 @@
 package io.balsa.raft.examples.coordination;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.examples.ExampleProcess;
 import io.balsa.raft.examples.coordination.FencedResource.Grant;
 import io.balsa.raft.examples.kvstore.Relay;
+import io.balsa.raft.fixtures.ChildProcess;
+import io.balsa.raft.fixtures.Launcher;
 import java.io.IOException;
-import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,57 +15,48 @@ import java.util.concurrent.atomic.AtomicLong;
 /** Controls one {@link Contender} across restarts. The test's thread calls it, and a reader thread serves the process's writes. */
 final class ContenderProcess {
 
-    private final Path log;
+    private final Path directory;
+    private final String name;
     private final FencedResource resource;
-    private final ProcessBuilder command;
+    private final Launcher launcher;
     private final List<Relay> links = new ArrayList<>();
     private final AtomicLong writes = new AtomicLong();
     private volatile boolean keeping;
     private volatile long lastTermLed;
-    private Process process;
-    private Thread reader;
+    private ChildProcess process;
     private boolean killed = true;
 
     /** The process resolves host names with the file {@code hosts}. */
-    ContenderProcess(Path log, Path hosts, FencedResource resource, String... arguments) {
-        this.log = log;
+    ContenderProcess(Path directory, String name, Path hosts, FencedResource resource, String... arguments) {
+        this.directory = directory;
+        this.name = name;
         this.resource = resource;
-        command = ExampleProcess.jvm(
-                "-ea",
-                "-Xmx128m",
-                "-Djdk.net.hosts.file=" + hosts,
-                "-Dlogback.configurationFile=logback.xml",
-                "-Dkvstore.log.level=INFO",
-                "-cp",
-                System.getProperty("java.class.path"),
-                Contender.class.getName());
-        command.command().addAll(List.of(arguments));
-        command.redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()));
+        launcher = Launcher.java("-ea", "-Xmx128m", "-Djdk.net.hosts.file=" + hosts)
+                .with("-Dlogback.configurationFile=logback.xml", "-Dkvstore.log.level=INFO")
+                .mainClass(Contender.class, arguments);
     }
 
     void start() throws IOException {
-        Process started = command.start();
-        process = started;
+        process = launcher.start(directory, name, this::onLine);
         killed = false;
-        reader = new Thread(() -> serve(started), "writes of " + this);
-        reader.start();
     }
 
-    private void serve(Process started) {
-        PrintStream replies = new PrintStream(started.getOutputStream(), true, UTF_8);
-        started.inputReader(UTF_8).lines().forEach(line -> {
-            String[] words = line.split(" ", -1);
-            switch (words[0]) {
-                case "leads" -> lastTermLed = Long.parseLong(words[1]);
-                case "write" -> {
-                    Grant grant = new Grant(started.pid(), Long.parseLong(words[1]), Long.parseLong(words[2]));
-                    resource.write(grant, Long.parseLong(words[3]));
-                    replies.println(keeping ? Contender.KEEP : Contender.RELEASE);
-                    writes.incrementAndGet();
+    private void onLine(ChildProcess sender, String line) {
+        String[] words = line.split(" ", -1);
+        switch (words[0]) {
+            case "leads" -> lastTermLed = Long.parseLong(words[1]);
+            case "write" -> {
+                Grant grant = new Grant(sender.handle().pid(), Long.parseLong(words[1]), Long.parseLong(words[2]));
+                resource.write(grant, Long.parseLong(words[3]));
+                try {
+                    sender.send(keeping ? Contender.KEEP : Contender.RELEASE);
+                } catch (IOException e) {
+                    // The process was killed after it had printed the write.
                 }
-                default -> System.err.println(this + ": " + line);
+                writes.incrementAndGet();
             }
-        });
+            default -> System.err.println(this + ": " + line);
+        }
     }
 
     /** While set, the process keeps the lock for as long as its hold is valid. Otherwise it releases it after one write. */
@@ -84,7 +74,7 @@ final class ContenderProcess {
     }
 
     long pid() {
-        return process.pid();
+        return process.handle().pid();
     }
 
     /** The relays of all its connections, in both directions. */
@@ -96,23 +86,20 @@ final class ContenderProcess {
         assertThat(killed || process.isAlive()).as("%s is still running", this).isTrue();
     }
 
-    void signal(String name) throws IOException, InterruptedException {
-        Process kill = new ProcessBuilder("sh", "-c", "kill -" + name + " " + pid()).start();
-        assertThat(kill.waitFor()).as("kill -%s of %s", name, this).isZero();
+    void signal(String signal) throws IOException {
+        process.signal(signal);
     }
 
-    /** Ends the process as {@code kill -9} does. The writes that it has printed still count. */
-    void kill() throws InterruptedException {
+    /** Sends SIGKILL. The writes that the process has printed still count. */
+    void kill() {
         if (!killed) {
             killed = true;
-            process.toHandle().destroyForcibly();
-            process.waitFor();
-            reader.join();
+            process.kill();
         }
     }
 
     @Override
     public String toString() {
-        return log.getFileName().toString().replace(".log", "");
+        return name;
     }
 }

@@ -3,7 +3,8 @@ package io.balsa.raft.examples.coordination;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.balsa.raft.examples.ExampleProcess;
+import io.balsa.raft.examples.Examples;
+import io.balsa.raft.fixtures.ChildProcess;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -21,9 +22,9 @@ class HandoverTest {
     @Test
     @Tag("long")
     void anotherInstanceLeadsOnceTheLeaderIsKilled(@TempDir Path directory) throws IOException {
-        try (ExampleProcess example = ExampleProcess.start(directory, Handover.class.getName())) {
+        try (ChildProcess example = Examples.start(directory, Handover.class.getName())) {
             example.awaitLines(1, "Killing");
-            List<ProcessHandle> instances = example.children();
+            List<ProcessHandle> instances = example.handle().children().toList();
 
             assertThat(example.exitCode()).as(example::log).isZero();
 

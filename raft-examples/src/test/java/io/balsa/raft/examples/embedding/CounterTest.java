@@ -2,7 +2,8 @@ package io.balsa.raft.examples.embedding;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.examples.ExampleProcess;
+import io.balsa.raft.examples.Examples;
+import io.balsa.raft.fixtures.ChildProcess;
 import java.nio.file.Path;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -23,7 +24,7 @@ class CounterTest {
 
     /** As a user would, in a process of its own. */
     private String run() throws Exception {
-        try (ExampleProcess counter = ExampleProcess.start(
+        try (ChildProcess counter = Examples.start(
                 directory, Counter.class.getName(), directory.resolve("data").toString(), "127.0.0.1:0")) {
             assertThat(counter.exitCode()).as(counter::log).isZero();
             return counter.output().lines().reduce((first, last) -> last).orElse("");

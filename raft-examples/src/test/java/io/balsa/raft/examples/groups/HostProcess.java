@@ -1,10 +1,9 @@
 package io.balsa.raft.examples.groups;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.examples.ExampleProcess;
-import java.io.BufferedReader;
+import io.balsa.raft.fixtures.ChildProcess;
+import io.balsa.raft.fixtures.Launcher;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -21,35 +20,21 @@ final class HostProcess {
 
     private final int id;
     private final Path data;
-    private final ProcessBuilder command;
+    private final Launcher launcher;
     private final Map<Long, CompletableFuture<String>> pending = new ConcurrentHashMap<>();
-    private Process process;
-    private Thread reader;
+    private ChildProcess process;
     private long requests;
 
     HostProcess(int id, Path directory, List<String> addresses, List<String> routes) {
         this.id = id;
         data = directory.resolve("host-" + id);
-        command = ExampleProcess.jvm(
-                "-ea",
-                "-Xmx256m",
-                "-Dlogback.configurationFile=logback.xml",
-                "-cp",
-                System.getProperty("java.class.path"),
-                RegisterHost.class.getName(),
-                Integer.toString(id),
-                data.toString(),
-                String.join(",", addresses),
-                String.join(",", routes));
+        launcher = Launcher.java("-ea", "-Xmx256m", "-Dlogback.configurationFile=logback.xml")
+                .mainClass(RegisterHost.class, Integer.toString(id), data.toString())
+                .with(String.join(",", addresses), String.join(",", routes));
     }
 
     synchronized void start() throws IOException {
-        process = command.redirectError(
-                        ProcessBuilder.Redirect.appendTo(Path.of(data + ".log").toFile()))
-                .start();
-        BufferedReader replies = process.inputReader(UTF_8);
-        reader = new Thread(() -> replies.lines().forEach(this::onLine), "replies-" + id);
-        reader.start();
+        process = launcher.start(data.getParent(), "host-" + id, (sender, line) -> onLine(line));
     }
 
     private void onLine(String line) {
@@ -69,8 +54,7 @@ final class HostProcess {
         CompletableFuture<String> reply = new CompletableFuture<>();
         pending.put(++requests, reply);
         try {
-            process.getOutputStream().write((requests + " " + request + "\n").getBytes(UTF_8));
-            process.getOutputStream().flush();
+            process.send(requests + " " + request);
         } catch (IOException e) {
             reply.complete(RegisterHost.ERROR + this + " has exited: " + e);
         }
@@ -112,20 +96,14 @@ final class HostProcess {
                 : Stream.of(children).mapToLong(child -> logBytes(child)).sum();
     }
 
-    void signal(String name) throws IOException, InterruptedException {
-        assertThat(new ProcessBuilder("sh", "-c", "kill -" + name + " " + process.pid())
-                        .start()
-                        .waitFor())
-                .as("kill -%s of %s", name, this)
-                .isZero();
+    void signal(String name) throws IOException {
+        process.signal(name);
     }
 
-    /** Ends the process as {@code kill -9} does. The replies that it has printed still count. */
-    synchronized void kill() throws InterruptedException {
+    /** Sends SIGKILL. The replies that the process has printed still count. */
+    synchronized void kill() {
         if (process != null) {
-            process.toHandle().destroyForcibly();
-            process.waitFor();
-            reader.join();
+            process.kill();
             process = null;
             pending.values().forEach(reply -> reply.complete(RegisterHost.UNKNOWN + "the host was killed"));
             pending.clear();

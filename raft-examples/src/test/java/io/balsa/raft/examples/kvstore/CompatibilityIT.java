@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.balsa.raft.examples.kvstore.client.KvClient;
 import io.balsa.raft.examples.kvstore.demo.LocalCluster;
 import io.balsa.raft.examples.kvstore.demo.WriteLoad;
+import io.balsa.raft.fixtures.ChildProcess.Result;
+import io.balsa.raft.fixtures.Launcher;
 import io.balsa.raft.remote.admin.HttpAnswer;
 import java.io.File;
 import java.io.IOException;
@@ -324,7 +326,7 @@ class CompatibilityIT {
     }
 
     private void run(Path jar, String... arguments) throws IOException, InterruptedException {
-        Jar.Run run = Jar.run(jar, directory, Map.of(), arguments);
+        Result run = Launcher.java("-jar", jar.toString()).with(arguments).run(directory);
         assertThat(run.exitCode()).as(run.err()).isZero();
     }
 }

@@ -1,16 +1,15 @@
 package io.balsa.raft.examples.kvstore;
 
-import io.balsa.raft.examples.ExampleProcess;
+import io.balsa.raft.fixtures.ChildProcess;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
 
 /** {@code kvstore demo --serve}, run from the jar as a user would run it. */
-record DemoProcess(ExampleProcess process) implements AutoCloseable {
+record DemoProcess(ChildProcess process) implements AutoCloseable {
 
     static DemoProcess start(Path directory) throws IOException {
-        return new DemoProcess(ExampleProcess.start(
-                directory, ExampleProcess.jvm("-jar", Jar.path().toString(), "demo", "--serve")));
+        return new DemoProcess(Jar.launcher("demo", "--serve").start(directory));
     }
 
     /** Waits until the demo has printed the address of its page. */

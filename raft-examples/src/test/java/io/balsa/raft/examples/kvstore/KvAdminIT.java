@@ -3,9 +3,11 @@ package io.balsa.raft.examples.kvstore;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.cli.common.ExitCode;
+import io.balsa.raft.examples.Examples;
 import io.balsa.raft.examples.kvstore.client.KvClient;
 import io.balsa.raft.examples.kvstore.demo.LocalCluster;
 import io.balsa.raft.examples.kvstore.protocol.StrictJson;
+import io.balsa.raft.fixtures.ChildProcess.Result;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -74,10 +76,10 @@ class KvAdminIT extends ProcessClusterFixture {
         Path file = directory.resolve("exported");
 
         String server = cluster.client(1).toString();
-        Jar.Run exported = Jar.run(directory, "snapshot", "--export", file.toString(), "--cluster", server);
+        Result exported = Jar.run(directory, "snapshot", "--export", file.toString(), "--cluster", server);
         assertThat(exported.err()).isEmpty();
         assertThat(exported.out()).startsWith("snapshot up to index ").contains(", in " + file);
-        Jar.Run again = Jar.run(directory, "snapshot", "--export", file.toString(), "--cluster", server);
+        Result again = Jar.run(directory, "snapshot", "--export", file.toString(), "--cluster", server);
         assertThat(again.err()).isEqualTo(lines("kvstore: the file " + file + " already exists"));
 
         client.put("after", new byte[] {2});
@@ -88,7 +90,7 @@ class KvAdminIT extends ProcessClusterFixture {
             KvClient own =
                     new KvClient(List.of(seeded.client(2)), Duration.ofSeconds(20), KvClient.UnknownOutcome.FAIL);
             assertThat(own.getLocal("before")).hasValue(new byte[] {1});
-            Jar.Run added = Jar.run(directory, "add", "2", seeded.raftAddress(2).toString(), "--cluster", server);
+            Result added = Jar.run(directory, "add", "2", seeded.raftAddress(2).toString(), "--cluster", server);
             assertThat(added.err()).isEmpty();
             assertThat(own.get("after")).hasValue(new byte[] {2});
             seeded.kill(2);
@@ -135,10 +137,10 @@ class KvAdminIT extends ProcessClusterFixture {
                 .contains("in use");
         cluster.killAll();
 
-        Jar.Run doubtful = Jar.run(directory, command);
+        Result doubtful = Jar.run(directory, command);
         assertThat(doubtful.exitCode()).isEqualTo(ExitCode.USAGE);
         assertThat(doubtful.err()).contains("may lose acknowledged writes").contains("add --yes");
-        Jar.Run done = Jar.run(directory, with(command, "--yes", "--json"));
+        Result done = Jar.run(directory, with(command, "--yes", "--json"));
         assertThat(done.err()).isEmpty();
         JsonNode answer = StrictJson.readObject(done.out().getBytes(StandardCharsets.UTF_8));
         assertThat(answer.path("before")).hasSize(3);
@@ -174,15 +176,15 @@ class KvAdminIT extends ProcessClusterFixture {
     }
 
     private void assertRefused(String reason, String... arguments) {
-        Jar.Run run = command(arguments);
+        Result run = command(arguments);
         assertThat(run.err()).startsWith("kvstore: refused (" + reason + "): ").hasLineCount(1);
         assertThat(run.out()).isEmpty();
         assertThat(run.exitCode()).isEqualTo(ExitCode.FAILED);
     }
 
-    private Jar.Run command(String... arguments) {
+    private Result command(String... arguments) {
         String servers = cluster.clients().stream().map(Object::toString).collect(Collectors.joining(","));
-        return Jar.command(with(arguments, "--cluster", servers));
+        return Examples.kvstore(with(arguments, "--cluster", servers));
     }
 
     private static String[] with(String[] arguments, String... more) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.examples.kvstore.client.KvClient;
 import io.balsa.raft.examples.kvstore.demo.LocalCluster;
+import io.balsa.raft.fixtures.ChildProcess.Result;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -80,7 +81,7 @@ class KvBadInputIT {
         try (LocalCluster cluster = new LocalCluster(directory, Jar.path().toString(), 1, Duration.ofMillis(300))) {
             cluster.startAll();
 
-            Jar.Run run = Jar.run(directory, arguments().toArray(String[]::new));
+            Result run = Jar.run(directory, arguments().toArray(String[]::new));
 
             assertSentence(1, data.toString(), run);
         }
@@ -107,13 +108,13 @@ class KvBadInputIT {
     private void assertRefused(int exitCode, String sentence, List<String> arguments) throws Exception {
         Map<Path, Integer> before = contentOf(data);
 
-        Jar.Run run = Jar.run(directory, arguments.toArray(String[]::new));
+        Result run = Jar.run(directory, arguments.toArray(String[]::new));
 
         assertSentence(exitCode, sentence, run);
         assertThat(contentOf(data)).isEqualTo(before);
     }
 
-    private static void assertSentence(int exitCode, String sentence, Jar.Run run) {
+    private static void assertSentence(int exitCode, String sentence, Result run) {
         assertThat(run.err()).startsWith("kvstore: ").contains(sentence).hasLineCount(1);
         assertThat(run.err()).doesNotContain("Exception").doesNotContain("\tat ");
         assertThat(run.out()).isEmpty();

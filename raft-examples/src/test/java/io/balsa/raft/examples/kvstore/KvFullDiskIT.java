@@ -7,6 +7,7 @@ import io.balsa.raft.cli.doctor.Doctor;
 import io.balsa.raft.examples.kvstore.client.KvClient;
 import io.balsa.raft.examples.kvstore.demo.LocalCluster;
 import io.balsa.raft.examples.kvstore.demo.WriteLoad;
+import io.balsa.raft.fixtures.Launcher;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.URI;
@@ -61,13 +62,9 @@ class KvFullDiskIT extends ProcessClusterFixture {
         }
     }
 
-    private static boolean run(String... command) throws InterruptedException {
+    private boolean run(String program, String... arguments) {
         try {
-            Process process = new ProcessBuilder(command)
-                    .redirectErrorStream(true)
-                    .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                    .start();
-            return process.waitFor() == 0;
+            return Launcher.program(program, arguments).run(directory).exitCode() == 0;
         } catch (IOException e) {
             return false; // there is no such program
         }

@@ -6,8 +6,11 @@ import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 import io.balsa.raft.cli.common.ExitCode;
+import io.balsa.raft.examples.Examples;
 import io.balsa.raft.examples.kvstore.protocol.HttpContract;
 import io.balsa.raft.examples.kvstore.state.Bytes;
+import io.balsa.raft.fixtures.ChildProcess.Result;
+import io.balsa.raft.fixtures.Launcher;
 import io.balsa.raft.text.Endpoint;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -47,8 +50,10 @@ class KvHttpsIT {
         String cluster = "https://" + follower + ",https://" + leader;
         String trust = "-Djavax.net.ssl.trustStore=" + keys + " -Djavax.net.ssl.trustStorePassword=" + PASSWORD;
 
-        Jar.Run trusting = Jar.run(directory, Map.of("JAVA_TOOL_OPTIONS", trust), "get", "a", "--cluster", cluster);
-        Jar.Run doubting = Jar.command("put", "a", "v", "--timeout", "2s", "--cluster", cluster);
+        Result trusting = Jar.launcher("get", "a", "--cluster", cluster)
+                .environment(Map.of("JAVA_TOOL_OPTIONS", trust))
+                .run(directory);
+        Result doubting = Examples.kvstore("put", "a", "v", "--timeout", "2s", "--cluster", cluster);
 
         assertThat(trusting.out().strip()).as(trusting.err()).isEqualTo("secure");
         assertThat(doubting.exitCode()).isEqualTo(ExitCode.FAILED);
@@ -56,11 +61,10 @@ class KvHttpsIT {
     }
 
     private static SSLContext selfSigned(Path keys) throws Exception {
-        String keytool =
-                Path.of(System.getProperty("java.home"), "bin", "keytool").toString();
-        List<String> command = new ArrayList<>(List.of(keytool, "-genkeypair", "-keyalg", "EC", "-dname", "CN=proxy"));
-        command.addAll(List.of("-ext", "SAN=ip:127.0.0.1", "-keystore", keys.toString(), "-storepass", PASSWORD));
-        assertThat(new ProcessBuilder(command).start().waitFor()).isZero();
+        Launcher.jdkTool("keytool", "-genkeypair", "-keyalg", "EC", "-dname", "CN=proxy", "-ext", "SAN=ip:127.0.0.1")
+                .with("-keystore", keys.toString(), "-storepass", PASSWORD)
+                .run(keys.getParent())
+                .succeeded();
         KeyManagerFactory factory = KeyManagerFactory.getInstance("PKIX");
         factory.init(KeyStore.getInstance(keys.toFile(), PASSWORD.toCharArray()), PASSWORD.toCharArray());
         SSLContext context = SSLContext.getInstance("TLS");

@@ -2,8 +2,10 @@ package io.balsa.raft.examples.kvstore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.examples.Examples;
 import io.balsa.raft.examples.kvstore.client.KvClient;
 import io.balsa.raft.examples.kvstore.demo.LocalCluster;
+import io.balsa.raft.fixtures.ChildProcess.Result;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,11 +33,11 @@ class KvLogIT {
             client.put("k", "needle".getBytes(StandardCharsets.UTF_8));
             String data = dataOf().toString();
 
-            Jar.Run running = Jar.command("log", "info", "--data", data);
+            Result running = Examples.kvstore("log", "info", "--data", data);
             assertThat(running.out()).contains("in use:     yes");
             assertThat(running.err()).contains("a server uses the store").hasLineCount(1);
             assertThat(running.exitCode()).isZero();
-            Jar.Run refused = Jar.command("log", "verify", "--data", data);
+            Result refused = Examples.kvstore("log", "verify", "--data", data);
             assertThat(refused.err()).contains("in use by a server").hasLineCount(1);
             assertThat(refused.exitCode()).isEqualTo(2);
 
@@ -43,10 +45,10 @@ class KvLogIT {
             process.destroy();
             assertThat(process.waitFor(20, TimeUnit.SECONDS)).isTrue();
 
-            Jar.Run verified = Jar.command("log", "verify", "--data", data);
+            Result verified = Examples.kvstore("log", "verify", "--data", data);
             assertThat(verified.out()).startsWith("sound: ").contains("closed cleanly");
             assertThat(verified.exitCode()).isZero();
-            assertThat(Jar.command("log", "dump", "--data", data).out()).contains("needle");
+            assertThat(Examples.kvstore("log", "dump", "--data", data).out()).contains("needle");
         }
     }
 

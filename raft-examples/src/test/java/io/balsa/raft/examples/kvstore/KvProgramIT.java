@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.examples.kvstore.client.KvClient;
 import io.balsa.raft.examples.kvstore.demo.LocalCluster;
+import io.balsa.raft.fixtures.ChildProcess.Result;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -27,7 +28,7 @@ class KvProgramIT {
     @DisplayName("demo: tells its story and every check holds")
     @Tag("long")
     void demo() throws Exception {
-        Jar.Run run = Jar.run(directory, "demo");
+        Result run = Jar.run(directory, "demo");
 
         assertThat(run.out()).contains("All checks passed").doesNotContain("FAILED");
         assertThat(run.err()).isEmpty();
@@ -38,7 +39,7 @@ class KvProgramIT {
     @Test
     @DisplayName("demo --json: says how it ended to programs, and tells its story to people")
     void demoInJson() throws Exception {
-        Jar.Run run = Jar.run(directory, "demo", "--json");
+        Result run = Jar.run(directory, "demo", "--json");
 
         assertThat(run.out()).isEqualTo(lines("{\"everyCheckHeld\":true}"));
         assertThat(run.err()).contains("All checks passed");
@@ -53,8 +54,15 @@ class KvProgramIT {
         Map<String, String> likeATerminal = Map.of("CLICOLOR_FORCE", "1");
         Map<String, String> withoutColour = Map.of("CLICOLOR_FORCE", "1", "NO_COLOR", "1");
 
-        assertThat(Jar.run(directory, likeATerminal, status).out()).contains(ESCAPE);
-        assertThat(Jar.run(directory, withoutColour, status).out())
+        assertThat(Jar.launcher(status)
+                        .environment(likeATerminal)
+                        .run(directory)
+                        .out())
+                .contains(ESCAPE);
+        assertThat(Jar.launcher(status)
+                        .environment(withoutColour)
+                        .run(directory)
+                        .out())
                 .contains("does not answer")
                 .doesNotContain(ESCAPE);
         assertThat(Jar.run(directory, status).out()).contains("does not answer").doesNotContain(ESCAPE);
@@ -90,14 +98,13 @@ class KvProgramIT {
             cluster.startAll();
             String servers = cluster.clients().stream().map(Object::toString).collect(Collectors.joining(","));
 
-            assertThat(client(servers, "put", "k", "eins")).isEqualTo(new Jar.Run(0, "", ""));
-            assertThat(client(servers, "get", "k")).isEqualTo(new Jar.Run(0, lines("eins"), ""));
+            assertThat(client(servers, "put", "k", "eins")).isEqualTo(new Result(0, "", ""));
+            assertThat(client(servers, "get", "k")).isEqualTo(new Result(0, lines("eins"), ""));
             assertThat(client(servers, "cas", "k", "--expect", "zwei", "drei"))
-                    .isEqualTo(new Jar.Run(1, "", lines("kvstore: nothing was changed: the key holds 'eins'")));
-            assertThat(client(servers, "delete", "k")).isEqualTo(new Jar.Run(0, lines("deleted"), ""));
-            assertThat(client(servers, "get", "k"))
-                    .isEqualTo(new Jar.Run(1, "", lines("kvstore: there is no key 'k'")));
-            Jar.Run status = Jar.run(directory, "status", "--json", "--cluster", servers);
+                    .isEqualTo(new Result(1, "", lines("kvstore: nothing was changed: the key holds 'eins'")));
+            assertThat(client(servers, "delete", "k")).isEqualTo(new Result(0, lines("deleted"), ""));
+            assertThat(client(servers, "get", "k")).isEqualTo(new Result(1, "", lines("kvstore: there is no key 'k'")));
+            Result status = Jar.run(directory, "status", "--json", "--cluster", servers);
             assertThat(status.out()).contains("\"role\":\"leader\"").contains("\"role\":\"follower\"");
             assertThat(status.exitCode()).isZero();
         }
@@ -126,7 +133,7 @@ class KvProgramIT {
         }
     }
 
-    private Jar.Run client(String servers, String... arguments) throws Exception {
+    private Result client(String servers, String... arguments) throws Exception {
         String[] all = new String[arguments.length + 2];
         System.arraycopy(arguments, 0, all, 0, arguments.length);
         all[arguments.length] = "--cluster";

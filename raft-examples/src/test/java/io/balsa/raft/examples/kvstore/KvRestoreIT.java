@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.examples.kvstore.client.KvClient;
 import io.balsa.raft.examples.kvstore.demo.LocalCluster;
+import io.balsa.raft.fixtures.ChildProcess.Result;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -70,7 +71,7 @@ class KvRestoreIT {
     }
 
     private void run(String... arguments) throws IOException, InterruptedException {
-        Jar.Run run = Jar.run(directory, arguments);
+        Result run = Jar.run(directory, arguments);
         assertThat(run.err()).isEmpty();
         assertThat(run.exitCode()).isZero();
     }

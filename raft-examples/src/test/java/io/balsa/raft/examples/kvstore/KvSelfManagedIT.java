@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.raft.cli.BalsaMain;
 import io.balsa.raft.examples.kvstore.demo.LocalCluster;
 import io.balsa.raft.examples.kvstore.live.Watcher;
+import io.balsa.raft.fixtures.ChildProcess.Result;
 import io.balsa.raft.text.Numbers;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -190,7 +191,7 @@ class KvSelfManagedIT {
     /** Neither does the doctor advise a bootstrap, nor does the command perform one. */
     private void assertNoBootstrap(List<Long> ids) {
         assertThat(balsa("doctor", "--cluster", addresses(ids)).out()).doesNotContain("'bootstrap", "balsa bootstrap");
-        Jar.Run bootstrap = balsa("bootstrap", "--cluster", addresses(ids));
+        Result bootstrap = balsa("bootstrap", "--cluster", addresses(ids));
         assertThat(bootstrap.exitCode()).as(bootstrap.toString()).isEqualTo(1);
         assertThat(processes.leader()).isZero();
     }
@@ -385,7 +386,7 @@ class KvSelfManagedIT {
 
     private void assertDoctorFails(String finding, String remedy) {
         String all = cluster.clients().stream().map(URI::toString).collect(Collectors.joining(","));
-        Jar.Run doctor = balsa("doctor", "--cluster", all);
+        Result doctor = balsa("doctor", "--cluster", all);
         assertThat(doctor.exitCode()).as(doctor.toString()).isNotZero();
         assertThat(doctor.out().lines().findFirst().orElseThrow())
                 .startsWith(finding)
@@ -434,18 +435,18 @@ class KvSelfManagedIT {
     }
 
     private static void succeed(String... arguments) {
-        Jar.Run run = balsa(arguments);
+        Result run = balsa(arguments);
         assertThat(run.exitCode()).as(run.toString()).isZero();
     }
 
-    private static Jar.Run balsa(String... arguments) {
+    private static Result balsa(String... arguments) {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
         int exitCode = BalsaMain.commandLine()
                 .setOut(new PrintWriter(out, true))
                 .setErr(new PrintWriter(err, true))
                 .execute(arguments);
-        return new Jar.Run(exitCode, out.toString(), err.toString());
+        return new Result(exitCode, out.toString(), err.toString());
     }
 
     private List<Long> shuffled(List<Long> ids) {

@@ -34,7 +34,7 @@ class LiveDemoIT {
         List<ProcessHandle> processes = new ArrayList<>();
         try (DemoProcess demo = DemoProcess.start(directory);
                 Watcher watcher = new Watcher(demo.address().resolve("stream"))) {
-            processes.addAll(demo.process().children());
+            processes.addAll(demo.process().handle().children().toList());
             assertThat(processes).hasSize(3);
             long first = leader(watcher, 0);
 
@@ -66,7 +66,7 @@ class LiveDemoIT {
                     .path("commit")
                     .asLong();
             watcher.next(json -> isNode(json, third) && json.path("applied").asLong(0) >= index);
-            processes.addAll(demo.process().children());
+            processes.addAll(demo.process().handle().children().toList());
         }
         await().until(() -> processes.stream().noneMatch(ProcessHandle::isAlive));
     }

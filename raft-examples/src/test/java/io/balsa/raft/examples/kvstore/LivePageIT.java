@@ -3,12 +3,13 @@ package io.balsa.raft.examples.kvstore;
 import static io.balsa.raft.examples.kvstore.PageDriver.attribute;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.examples.ExampleProcess;
+import io.balsa.raft.examples.Examples;
 import io.balsa.raft.examples.kvstore.PageDriver.Look;
 import io.balsa.raft.examples.kvstore.client.KvClient;
 import io.balsa.raft.examples.kvstore.demo.LocalCluster;
 import io.balsa.raft.examples.kvstore.demo.WriteLoad;
 import io.balsa.raft.examples.kvstore.server.InProcessCluster;
+import io.balsa.raft.fixtures.ChildProcess;
 import io.balsa.raft.remote.live.ServerPage;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -64,7 +65,7 @@ class LivePageIT {
             page.one("#events :is([data-event=leader_changed], [data-event=election_won])");
             page.picture(new Look("server-under-load", 1280, "light"));
 
-            assertThat(Jar.command("remove", "3", "--cluster", cluster.addresses())
+            assertThat(Examples.kvstore("remove", "3", "--cluster", cluster.addresses())
                             .err())
                     .isEmpty();
 
@@ -76,11 +77,11 @@ class LivePageIT {
     @Test
     @DisplayName("of a host pages through its groups and leads to each one")
     void showsHost() throws Exception {
-        try (ExampleProcess example = ExampleProcess.start(
+        try (ChildProcess example = Examples.start(
                 directory, "io.balsa.raft.examples.sharded.ShardedStore", "--shards", "60", "--no-self-test")) {
             example.awaitLines(1, "Type");
-            example.type("colour=blue");
-            example.type("colour");
+            example.send("colour=blue");
+            example.send("colour");
             try (PageDriver page =
                     new PageDriver(URI.create(example.output().replaceFirst("(?s).*Live page: (\\S+)/\\R.*", "$1")))) {
                 page.awaitCount("#groups tr", 50);
@@ -98,7 +99,7 @@ class LivePageIT {
                 page.awaitCount(".server-row", SIZE);
                 assertThat(page.one("#whose").getText()).contains("sharded.50");
             }
-            example.endInput();
+            example.closeInput();
             assertThat(example.exitCode()).isZero();
             assertThat(example.output()).contains("committed at index", ": blue");
         }

@@ -3,14 +3,15 @@ package io.balsa.raft.examples.kvstore;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.balsa.raft.examples.ExampleProcess;
 import io.balsa.raft.examples.kvstore.demo.FreePorts;
+import io.balsa.raft.fixtures.ChildProcess;
+import io.balsa.raft.fixtures.ChildProcess.Result;
+import io.balsa.raft.fixtures.Launcher;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -39,7 +40,7 @@ class SpringLedgerIT {
     private final String ledgerJar =
             Objects.requireNonNull(System.getProperty("ledger.jar"), "no ledger.jar: run scripts/soak ledger");
     private final HttpClient http = HttpClient.newHttpClient();
-    private final Map<String, Process> processes = new HashMap<>();
+    private final Map<Integer, ChildProcess> nodes = new HashMap<>();
     private final List<Integer> ports = FreePorts.take(3 * NODES);
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
@@ -49,7 +50,7 @@ class SpringLedgerIT {
 
     @AfterEach
     void killAll() {
-        processes.keySet().forEach(this::kill);
+        nodes.values().forEach(ChildProcess::kill);
     }
 
     @Test
@@ -73,10 +74,11 @@ class SpringLedgerIT {
     }
 
     private void replaceNode() throws Exception {
-        kill("node3");
+        nodes.get(3).kill();
         start(4, List.of(1, 2));
         awaitHealth(4, 503, "NO_MEMBER");
-        Jar.Run diagnosis = Jar.run(BALSA_JAR, directory, Map.of(), "doctor", "--cluster", endpoint(1));
+        Result diagnosis = Launcher.java("-jar", BALSA_JAR.toString(), "doctor", "--cluster", endpoint(1))
+                .run(directory);
         assertThat(diagnosis.exitCode()).as("%s", diagnosis).isNotZero();
         assertThat(diagnosis.out()).contains("[3] of the voters [1, 2, 3] do not answer");
 
@@ -128,7 +130,7 @@ class SpringLedgerIT {
         if (!members.contains(id)) {
             arguments.addAll(List.of("--balsa.node.join=true", "--balsa.peers.listen=" + peer(id)));
         }
-        launch("node" + id, arguments);
+        nodes.put(id, Launcher.java().with(arguments).start(directory, "node" + id));
     }
 
     private void awaitUp(int id) {
@@ -140,7 +142,7 @@ class SpringLedgerIT {
                 .ignoreExceptionsInstanceOf(IOException.class)
                 .failFast(
                         "node " + id + " exited; see " + directory,
-                        () -> !processes.get("node" + id).isAlive())
+                        () -> !nodes.get(id).isAlive())
                 .untilAsserted(() -> assertThat(actuator(id, "health"))
                         .returns(status, HttpResponse::statusCode)
                         .extracting(HttpResponse::body)
@@ -174,24 +176,7 @@ class SpringLedgerIT {
 
     /** Returns the output of a program that must succeed. */
     private String java(String... arguments) throws Exception {
-        String name = "command" + processes.size();
-        int exitCode = launch(name, List.of(arguments)).waitFor();
-        String output = Files.readString(directory.resolve(name + ".log"));
-        assertThat(exitCode).as("%s printed: %s", List.of(arguments), output).isZero();
-        return output;
-    }
-
-    private Process launch(String name, List<String> arguments) throws IOException {
-        Process process = ExampleProcess.jvm(arguments.toArray(String[]::new))
-                .redirectErrorStream(true)
-                .redirectOutput(directory.resolve(name + ".log").toFile())
-                .start();
-        processes.put(name, process);
-        return process;
-    }
-
-    private void kill(String name) {
-        processes.get(name).destroyForcibly().onExit().join();
+        return Launcher.java(arguments).run(directory).succeeded().both();
     }
 
     private String data(int id) {

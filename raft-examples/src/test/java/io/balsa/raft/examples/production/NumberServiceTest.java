@@ -3,8 +3,9 @@ package io.balsa.raft.examples.production;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.balsa.raft.examples.ExampleProcess;
+import io.balsa.raft.examples.Examples;
 import io.balsa.raft.examples.kvstore.Certificates;
+import io.balsa.raft.fixtures.ChildProcess;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -39,17 +40,17 @@ class NumberServiceTest {
     private Path folder;
 
     private final HttpClient client = HttpClient.newHttpClient();
-    private final List<ExampleProcess> servers = new ArrayList<>();
+    private final List<ChildProcess> servers = new ArrayList<>();
     private List<String> ports = List.of();
 
     @BeforeEach
     void findPorts() throws IOException {
-        ports = ExampleProcess.freePorts(2 * ALL.size());
+        ports = Examples.freePorts(2 * ALL.size());
     }
 
     @AfterEach
     void killAll() {
-        servers.forEach(ExampleProcess::close);
+        servers.forEach(ChildProcess::close);
     }
 
     @Test
@@ -130,7 +131,7 @@ class NumberServiceTest {
 
     private void start(int id, String config) throws IOException {
         Files.writeString(folder.resolve("server-" + id + ".jsonc"), config);
-        servers.add(ExampleProcess.start(folder, NumberService.class.getName(), "server-" + id + ".jsonc"));
+        servers.add(Examples.start(folder, NumberService.class.getName(), "server-" + id + ".jsonc"));
     }
 
     private String httpPort(int id) {

@@ -1,17 +1,17 @@
 package io.balsa.raft.examples.sharded;
 
 import static io.balsa.raft.examples.sharded.ShardCluster.eventually;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.cli.BalsaMain;
+import io.balsa.raft.fixtures.ChildProcess;
+import io.balsa.raft.fixtures.Launcher;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -108,16 +108,18 @@ class BackupScaleTest {
                 + " --data " + root.resolve("restored-" + round + "/host-1");
     }
 
-    private static void measure(String label, String command) throws IOException, InterruptedException {
-        List<String> line = new ArrayList<>(
-                List.of("bash", "-c", "TIMEFORMAT='%R s, CPU %U s user + %S s system'; time \"$@\"", "bash"));
-        line.addAll(java(command));
+    private void measure(String label, String command) throws IOException {
+        List<String> time =
+                List.of("bash", "-c", "TIMEFORMAT='%R s, CPU %U s user + %S s system'; time \"$@\"", "bash");
         Duration before = ownCpuTime();
-        Process process = new ProcessBuilder(line).redirectErrorStream(true).start();
-        List<String> output = new String(process.getInputStream().readAllBytes(), UTF_8)
-                .lines()
-                .toList();
-        assertThat(process.waitFor()).as("%s", output).isZero();
+        List<String> output;
+        try (ChildProcess process = balsa(command).wrappedIn(time).start(root)) {
+            output = process.result(Duration.ofHours(1))
+                    .succeeded()
+                    .err()
+                    .lines()
+                    .toList();
+        }
         System.out.println(label + ": " + output.get(output.size() - 1) + "; CPU of the test's process "
                 + ownCpuTime().minus(before).toMillis() + " ms");
     }
@@ -126,27 +128,15 @@ class BackupScaleTest {
         return ProcessHandle.current().info().totalCpuDuration().orElseThrow();
     }
 
-    private static void killOnceThereIs(Path file, String command) throws IOException, InterruptedException {
-        Process process = new ProcessBuilder(java(command))
-                .redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                .start();
-        try {
+    private void killOnceThereIs(Path file, String command) throws IOException {
+        ChildProcess process = balsa(command).start(root);
+        try (process) {
             eventually().pollInterval(Duration.ofMillis(1)).until(() -> Files.exists(file));
-        } finally {
-            process.destroyForcibly();
         }
-        assertThat(process.waitFor()).as("the exit code of a killed process").isEqualTo(137);
+        assertThat(process.exitCode()).as("the exit code of a killed process").isEqualTo(ChildProcess.KILLED);
     }
 
-    private static List<String> java(String command) {
-        List<String> line = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                HEAP,
-                "-cp",
-                System.getProperty("java.class.path"),
-                BalsaMain.class.getName()));
-        line.addAll(List.of(command.split(" ", -1)));
-        return line;
+    private static Launcher balsa(String command) {
+        return Launcher.jdkTool("java", HEAP).mainClass(BalsaMain.class, command.split(" ", -1));
     }
 }

@@ -7,7 +7,8 @@ import static org.awaitility.Awaitility.await;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.cli.BalsaMain;
-import io.balsa.raft.examples.ExampleProcess;
+import io.balsa.raft.examples.Examples;
+import io.balsa.raft.fixtures.ChildProcess;
 import io.balsa.raft.remote.RaftClient;
 import io.balsa.raft.remote.admin.AdminClient;
 import io.balsa.raft.remote.admin.HostClient;
@@ -52,7 +53,7 @@ class OperatorDrillIT {
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path directory;
 
-    private final Map<Integer, ExampleProcess> hosts = new TreeMap<>();
+    private final Map<Integer, ChildProcess> hosts = new TreeMap<>();
     private final Map<Integer, Path> data = new TreeMap<>();
     private final Map<String, Duration> waits = new TreeMap<>();
     private List<String> ports;
@@ -62,7 +63,7 @@ class OperatorDrillIT {
 
     @AfterEach
     void stop() {
-        hosts.values().forEach(ExampleProcess::close);
+        hosts.values().forEach(ChildProcess::close);
         if (load != null) {
             load.close();
         }
@@ -70,7 +71,7 @@ class OperatorDrillIT {
 
     @Test
     void losesNoAcknowledgedWrite() throws Exception {
-        ports = ExampleProcess.freePorts(10);
+        ports = Examples.freePorts(10);
         admin = AdminClient.builder().servers(List.of(URI.create(url(1)))).build();
         create();
         grow();
@@ -81,7 +82,7 @@ class OperatorDrillIT {
         backUp();
         List<String> failures = load.failures();
 
-        hosts.values().forEach(ExampleProcess::kill);
+        hosts.values().forEach(ChildProcess::kill);
         hosts.clear();
         load.close();
         restore();
@@ -207,7 +208,7 @@ class OperatorDrillIT {
     }
 
     private void killAndRepeat(String command, BooleanSupplier begun) throws IOException {
-        try (ExampleProcess tool = launch(command)) {
+        try (ChildProcess tool = launch(command)) {
             await(command)
                     .pollDelay(Duration.ZERO)
                     .pollInterval(Duration.ofMillis(20))
@@ -223,7 +224,7 @@ class OperatorDrillIT {
     }
 
     private void balsa(String command) throws IOException {
-        try (ExampleProcess tool = launch(command)) {
+        try (ChildProcess tool = launch(command)) {
             int exitCode = tool.exitCode();
             assertThat(exitCode)
                     .as("%s printed %s%s", command, tool.output(), tool.log())
@@ -231,10 +232,10 @@ class OperatorDrillIT {
         }
     }
 
-    private ExampleProcess launch(String command) throws IOException {
+    private ChildProcess launch(String command) throws IOException {
         String cluster = hosts.keySet().stream().map(this::url).collect(Collectors.joining(","));
         String line = hosts.isEmpty() ? command : command + " --cluster " + cluster;
-        return ExampleProcess.start(directory, BalsaMain.class.getName(), line.split(" ", -1));
+        return Examples.start(directory, BalsaMain.class.getName(), line.split(" ", -1));
     }
 
     private void startEmpty(int... ids) throws IOException {
@@ -247,7 +248,7 @@ class OperatorDrillIT {
     private void start(int id) throws IOException {
         hosts.put(
                 id,
-                ExampleProcess.start(
+                Examples.start(
                         directory,
                         DrillHost.class.getName(),
                         Integer.toString(id),
@@ -261,7 +262,7 @@ class OperatorDrillIT {
     }
 
     private void terminate(int id) {
-        try (ExampleProcess host = hosts.remove(id)) {
+        try (ChildProcess host = hosts.remove(id)) {
             host.terminate();
             host.exitCode();
         }

@@ -2,7 +2,8 @@ package io.balsa.raft.examples.simple;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.examples.ExampleProcess;
+import io.balsa.raft.examples.Examples;
+import io.balsa.raft.fixtures.ChildProcess;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -20,11 +21,11 @@ class SimpleTest {
     @TempDir
     private Path folder;
 
-    private final List<ExampleProcess> started = new ArrayList<>();
+    private final List<ChildProcess> started = new ArrayList<>();
 
     @AfterEach
     void killAll() {
-        started.forEach(ExampleProcess::close);
+        started.forEach(ChildProcess::close);
     }
 
     @Test
@@ -40,7 +41,7 @@ class SimpleTest {
     @Test
     @DisplayName("leads alone if it has no peers, and applies ten keys")
     void runsAlone() throws Exception {
-        ExampleProcess single = start("1", ExampleProcess.freePorts(1).get(0));
+        ChildProcess single = start("1", Examples.freePorts(1).get(0));
 
         single.awaitLines(10, "applied");
 
@@ -51,8 +52,8 @@ class SimpleTest {
     @Test
     @DisplayName("goes on when the leader of three is killed, which catches up when it is started again")
     void survivesKill() throws Exception {
-        List<String> ports = ExampleProcess.freePorts(3);
-        List<ExampleProcess> servers = new ArrayList<>();
+        List<String> ports = Examples.freePorts(3);
+        List<ChildProcess> servers = new ArrayList<>();
         for (int id = 1; id <= 3; id++) {
             servers.add(start(argumentsOf(id, ports)));
         }
@@ -69,14 +70,14 @@ class SimpleTest {
     @Test
     @DisplayName("says what arguments it wants")
     void explainsArguments() throws Exception {
-        ExampleProcess wrong = start("3", "8003", "8001");
+        ChildProcess wrong = start("3", "8003", "8001");
 
         assertThat(wrong.exitCode()).isEqualTo(2);
         assertThat(wrong.log()).contains("ID PORT PEER_PORT...");
     }
 
-    private ExampleProcess start(String... arguments) throws IOException {
-        ExampleProcess process = ExampleProcess.start(folder, Simple.class.getName(), arguments);
+    private ChildProcess start(String... arguments) throws IOException {
+        ChildProcess process = Examples.start(folder, Simple.class.getName(), arguments);
         started.add(process);
         return process;
     }
@@ -88,7 +89,7 @@ class SimpleTest {
         return arguments.toArray(String[]::new);
     }
 
-    private static int leaderAccordingTo(ExampleProcess server) {
+    private static int leaderAccordingTo(ChildProcess server) {
         String last = server.output()
                 .lines()
                 .filter(line -> line.contains(" leads in term "))

@@ -3,8 +3,9 @@ package io.balsa.raft.examples.tutorial;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
-import io.balsa.raft.examples.ExampleProcess;
+import io.balsa.raft.examples.Examples;
 import io.balsa.raft.examples.Page;
+import io.balsa.raft.fixtures.ChildProcess;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -23,11 +24,11 @@ class TutorialTest {
     @TempDir
     private Path folder;
 
-    private final List<ExampleProcess> servers = new ArrayList<>();
+    private final List<ChildProcess> servers = new ArrayList<>();
 
     @AfterEach
     void killAll() {
-        servers.forEach(ExampleProcess::close);
+        servers.forEach(ChildProcess::close);
     }
 
     @Test
@@ -51,9 +52,9 @@ class TutorialTest {
     @Test
     @DisplayName("runs three servers that serve a remote client, also after one is killed")
     void runs() throws Exception {
-        List<String> ports = ExampleProcess.freePorts(3);
+        List<String> ports = Examples.freePorts(3);
         for (int id = 1; id <= 3; id++) {
-            servers.add(ExampleProcess.start(
+            servers.add(Examples.start(
                     folder,
                     StockServer.class.getName(),
                     Integer.toString(id),
@@ -71,7 +72,7 @@ class TutorialTest {
     }
 
     private void assertClientPrints(String line, String url, String amount) throws IOException {
-        try (ExampleProcess client = ExampleProcess.start(folder, StockClient.class.getName(), url, "apples", amount)) {
+        try (ChildProcess client = Examples.start(folder, StockClient.class.getName(), url, "apples", amount)) {
             assertThat(client.exitCode()).as(client::log).isZero();
             assertThat(client.output().lines()).containsExactly(line);
         }

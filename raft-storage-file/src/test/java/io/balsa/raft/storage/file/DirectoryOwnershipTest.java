@@ -1,9 +1,9 @@
 package io.balsa.raft.storage.file;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.raft.fixtures.Launcher;
 import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.SnapshotSink;
 import io.balsa.raft.storage.StorageException;
@@ -166,16 +166,11 @@ class DirectoryOwnershipTest {
         return FileStorage.builder(new NioDisk(directory)).segmentBytes(4096).build();
     }
 
-    private String probeLock() throws IOException, InterruptedException {
-        Process probe = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        LockProbe.class.getName(),
-                        directory.resolve(FileNames.LOCK).toString())
-                .start();
-        String output = new String(probe.getInputStream().readAllBytes(), UTF_8);
-        assertThat(probe.waitFor()).isZero();
-        return output;
+    private String probeLock() throws IOException {
+        return Launcher.java()
+                .mainClass(LockProbe.class, directory.resolve(FileNames.LOCK).toString())
+                .run(directory.getParent())
+                .succeeded()
+                .out();
     }
 }

@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.NodeIdentity;
+import io.balsa.raft.fixtures.Launcher;
 import io.balsa.raft.transport.TransportException;
 import io.balsa.raft.transport.http.inbound.RaftHandler;
 import io.balsa.raft.transport.http.inbound.StandaloneServer;
@@ -62,22 +63,10 @@ class ApplicationJvmTest {
     @Test
     @Tag("long")
     void connectsWhileTheCommonPoolIsBusy(@TempDir Path directory) throws Exception {
-        Path output = directory.resolve("output");
-        Process child = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-Djava.util.concurrent.ForkJoinPool.common.parallelism=3",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        BusyCommonPool.class.getName())
-                .redirectErrorStream(true)
-                .redirectOutput(output.toFile())
-                .start();
-
-        try {
-            assertThat(child.waitFor()).as(Files.readString(output)).isZero();
-        } finally {
-            child.destroyForcibly();
-        }
+        Launcher.java("-Djava.util.concurrent.ForkJoinPool.common.parallelism=3")
+                .mainClass(BusyCommonPool.class)
+                .run(directory)
+                .succeeded();
     }
 
     @Test

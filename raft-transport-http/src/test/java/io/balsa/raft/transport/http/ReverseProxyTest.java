@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.cluster.Member;
+import io.balsa.raft.fixtures.ChildProcess;
+import io.balsa.raft.fixtures.Launcher;
 import io.balsa.raft.transport.Frame;
 import io.balsa.raft.transport.Lane;
 import java.io.IOException;
@@ -56,12 +58,12 @@ class ReverseProxyTest {
                 Server two = Server.start(2, settings)) {
             String proxyAddress = Server.closedAddress();
             String backendAddress = two.transport.address();
-            Process proxy = start(
+            ChildProcess proxy = start(
                     program,
                     snippet(program, mode)
                             .replace("10.0.0.1:7001", proxyAddress)
                             .replace("127.0.0.1:7101", backendAddress));
-            try {
+            try (proxy) {
                 one.setPeers(Member.of(2, proxyAddress));
                 two.setPeers(one.member());
                 awaitDelivery(one, two, 0);
@@ -80,8 +82,6 @@ class ReverseProxyTest {
                 assertThat(one.recorder.gone())
                         .as("no process is reported as dead, because the proxy still accepts connections")
                         .isEmpty();
-            } finally {
-                proxy.destroyForcibly().waitFor();
             }
         }
     }
@@ -106,16 +106,12 @@ class ReverseProxyTest {
                 .orElseThrow();
     }
 
-    private Process start(String program, String snippet) throws IOException {
+    private ChildProcess start(String program, String snippet) throws IOException {
         Files.writeString(directory.resolve("snippet.conf"), snippet);
         Files.writeString(directory.resolve("nginx.conf"), NGINX_MAIN);
-        List<String> command = program.equals("nginx")
-                ? List.of("nginx", "-e", "stderr", "-p", directory.toString(), "-c", "nginx.conf")
-                : List.of("haproxy", "-db", "-n", "100", "-f", "snippet.conf");
-        return new ProcessBuilder(command)
-                .directory(directory.toFile())
-                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                .redirectError(ProcessBuilder.Redirect.INHERIT)
-                .start();
+        Launcher launcher = program.equals("nginx")
+                ? Launcher.program("nginx", "-e", "stderr", "-p", directory.toString(), "-c", "nginx.conf")
+                : Launcher.program("haproxy", "-db", "-n", "100", "-f", "snippet.conf");
+        return launcher.workingDirectory(directory).start(directory, program);
     }
 }

@@ -8,6 +8,7 @@ import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftHealth;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.fixtures.Launcher;
 import io.balsa.raft.storage.MemoryStorage;
 import io.balsa.raft.transport.http.wire.Address;
 import java.io.IOException;
@@ -57,22 +58,10 @@ class SecondBootstrapTest {
     @Tag("soak")
     @EnabledOnOs(OS.LINUX)
     void whileTheSpareDialsACachedAddressThatNeverResponds(@TempDir Path directory) throws Exception {
-        Path output = directory.resolve("output");
-        Process child = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-Djdk.net.hosts.file=" + directory.resolve("hosts"),
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        MovedName.class.getName())
-                .redirectErrorStream(true)
-                .redirectOutput(output.toFile())
-                .start();
-
-        try {
-            assertThat(child.waitFor()).as(Files.readString(output)).isZero();
-        } finally {
-            child.destroyForcibly();
-        }
+        Launcher.java("-Djdk.net.hosts.file=" + directory.resolve("hosts"))
+                .mainClass(MovedName.class)
+                .run(directory)
+                .succeeded();
     }
 
     /** Runs in a child JVM with its own hosts file. Its nodes share one cache, so the new ones call each other by another name. */

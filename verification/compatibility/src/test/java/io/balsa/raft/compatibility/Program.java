@@ -1,17 +1,16 @@
 package io.balsa.raft.compatibility;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.BufferedReader;
+import io.balsa.raft.fixtures.ChildProcess;
+import io.balsa.raft.fixtures.Launcher;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /** A driver program in a JVM of its own. It prints {@code ok} after each step; a failed step shows its log. */
@@ -21,65 +20,50 @@ final class Program implements AutoCloseable {
     private static final int SHOWN_LOG_LINES = 60;
 
     private final Path log;
-    private final Process process;
-    private final BufferedReader replies;
+    private final ChildProcess process;
+    private final BlockingQueue<String> replies = new LinkedBlockingQueue<>();
 
     /** Starts the program. Its log and temporary files go to {@code directory}. */
     Program(Build build, Path directory, Class<?> main, List<String> arguments) throws IOException {
-        log = Files.createDirectories(directory).resolve(build.name() + ".log");
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-ea",
-                "-Xmx256m",
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                "-Djava.io.tmpdir=" + directory,
-                "-cp",
-                build.classPath(),
-                main.getName()));
-        command.addAll(arguments);
-        process = new ProcessBuilder(command)
-                .redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()))
-                .start();
-        replies = process.inputReader(UTF_8);
+        log = directory.resolve(build.name() + ".log");
+        process = Launcher.java("-ea", "-Xmx256m", "-Djava.io.tmpdir=" + directory)
+                .with("-cp", build.classPath(), main.getName())
+                .with(arguments)
+                .start(directory, build.name(), (child, line) -> replies.add(line));
+        var unused = process.lastLineRead().thenRun(() -> replies.add("the program exited"));
     }
 
     /** Sends a line and waits until the program has run it. */
     void run(String... words) throws IOException {
-        process.getOutputStream().write((String.join("\t", words) + "\n").getBytes(UTF_8));
-        process.getOutputStream().flush();
+        process.send(String.join("\t", words));
         awaitOk();
     }
 
     void awaitOk() throws IOException {
-        String reply = CompletableFuture.supplyAsync(this::readReply)
-                .completeOnTimeout("no reply", PATIENCE.toSeconds(), TimeUnit.SECONDS)
-                .join();
+        String reply;
+        try {
+            reply = replies.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            reply = "interrupted";
+        }
         if (!"ok".equals(reply)) {
             List<String> lines = Files.readAllLines(log);
-            throw new AssertionError((reply == null ? "the program exited" : reply) + "; " + log + " ends with:\n"
+            throw new AssertionError((reply == null ? "no reply" : reply) + "; " + log + " ends with:\n"
                     + String.join("\n", lines.subList(Math.max(0, lines.size() - SHOWN_LOG_LINES), lines.size())));
-        }
-    }
-
-    private String readReply() {
-        try {
-            return replies.readLine();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
     }
 
     /** Sends SIGTERM and waits for the exit. */
     void terminate() {
         assertThat(process.isAlive()).as("the program of %s still runs", log).isTrue();
-        process.toHandle().destroy(); // Process.destroy also closes standard input, which would kill a server
-        assertThat(process.onExit()).succeedsWithin(PATIENCE);
+        process.terminate();
+        process.result(PATIENCE);
     }
 
     /** Sends SIGKILL and waits for the exit. */
     @Override
     public void close() {
-        process.destroyForcibly().onExit().join();
+        process.kill();
     }
 }

@@ -2,12 +2,14 @@ package io.balsa.raft.concurrency;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.fixtures.ChildProcess;
+import io.balsa.raft.fixtures.Launcher;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -85,31 +87,17 @@ class ThreadMutantsTest {
                 .isZero();
     }
 
-    private static String failureOf(String test, Path classes) throws IOException, InterruptedException {
-        Path output = classes.resolve("output.txt");
-        Process process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-ea",
-                        "-XX:+UseSerialGC",
-                        "-XX:TieredStopAtLevel=1",
-                        "-Dlincheck.logLevel=ERROR",
-                        "-Dthreads.interleavings=" + Integer.getInteger("threads.interleavings", 1000),
-                        "-Dthreads.rounds=50",
-                        "-Dthreads.linger=5",
+    private static String failureOf(String test, Path classes) throws IOException {
+        Launcher launcher = Launcher.java(
+                        "-ea", "-Dlincheck.logLevel=ERROR", "-Dthreads.rounds=50", "-Dthreads.linger=5")
+                .with("-Dthreads.interleavings=" + Integer.getInteger("threads.interleavings", 1000))
+                .with(
                         "-cp",
                         classes + File.pathSeparator + CLASS_PATH,
                         ThreadMutantsTest.class.getName(),
-                        PACKAGE + test)
-                .redirectErrorStream(true)
-                .redirectOutput(output.toFile())
-                .start();
-        try {
-            assertThat(process.waitFor(20, TimeUnit.MINUTES))
-                    .as("%s ended", test)
-                    .isTrue();
-            return Files.readString(output);
-        } finally {
-            process.destroyForcibly();
+                        PACKAGE + test);
+        try (ChildProcess process = launcher.start(classes)) {
+            return process.result(Duration.ofMinutes(20)).both();
         }
     }
 

@@ -55,7 +55,7 @@ class FuzzSearchTest {
         List<Path> findings = search.run(SEED, DURATION, MAX_FINDINGS);
 
         assertThat(findings)
-                .as("findings; jazzer.log in %s has their stack traces", search.directory())
+                .as("findings; jazzer.log and jazzer.out in %s have their stack traces", search.directory())
                 .isEmpty();
         System.out.print(search.summary());
     }

@@ -2,13 +2,14 @@ package io.balsa.raft.fuzzing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.fixtures.ChildProcess;
+import io.balsa.raft.fixtures.Launcher;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
@@ -42,23 +43,17 @@ record Search(Family family, Path directory) {
     }
 
     /** Returns the findings' files, each in a directory with its target's name. */
-    List<Path> run(long seed, Duration duration, int maxFindings) throws IOException, InterruptedException {
+    List<Path> run(long seed, Duration duration, int maxFindings) throws IOException {
         List<Target<?>> targets = targetsOf(family);
         writeCorpus(targets);
         Path fatal = Files.createDirectories(directory.resolve("fatal"));
         Path findings = Files.createDirectories(directory.resolve(FINDINGS));
-        Path log = directory.resolve("jazzer.log");
-        Process process = new ProcessBuilder(command(seed, duration, maxFindings))
-                .directory(directory.toFile())
-                .redirectErrorStream(true)
-                .redirectOutput(log.toFile())
-                .start();
-        try {
-            assertThat(process.waitFor(duration.plusMinutes(5).toSeconds(), TimeUnit.SECONDS))
-                    .as("Jazzer ends; see %s", log)
-                    .isTrue();
-        } finally {
-            process.destroyForcibly();
+        int exitCode;
+        try (ChildProcess jazzer = Launcher.jdkTool("java")
+                .with(arguments(seed, duration, maxFindings))
+                .workingDirectory(directory)
+                .start(directory, "jazzer")) {
+            exitCode = jazzer.result(duration.plusMinutes(5)).exitCode();
         }
         for (Path file : filesIn(fatal)) { // an input that ended the process, for example by a timeout
             byte[] data = Files.readAllBytes(file);
@@ -66,8 +61,8 @@ record Search(Family family, Path directory) {
             write(findings.resolve(target.name()).resolve(file.getFileName()), Recipe.input(data, target));
         }
         List<Path> found = filesIn(findings);
-        assertThat(process.exitValue() == 0 || !found.isEmpty())
-                .as("Jazzer runs; see %s", log)
+        assertThat(exitCode == 0 || !found.isEmpty())
+                .as("Jazzer runs; see jazzer.log and jazzer.out in %s", directory)
                 .isTrue();
         return found;
     }
@@ -87,9 +82,8 @@ record Search(Family family, Path directory) {
         }
     }
 
-    private List<String> command(long seed, Duration duration, int maxFindings) {
+    private List<String> arguments(long seed, Duration duration, int maxFindings) {
         return List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-ea",
                 "-Xmx512m",
                 "-XX:+UseSerialGC",

@@ -3,12 +3,13 @@ package io.balsa.raft.benchmarks.peers;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.benchmarks.Benchmarks;
+import io.balsa.raft.fixtures.ChildProcess;
+import io.balsa.raft.fixtures.Launcher;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -96,23 +97,16 @@ final class PeersTest {
 
     private JsonNode run(List<String> wrapper, String arguments) throws IOException, InterruptedException {
         Path json = dir.resolve("result.json");
-        Path output = dir.resolve("output");
-        List<String> command = new ArrayList<>(wrapper);
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(List.of("-cp", System.getProperty("java.class.path"), Benchmarks.class.getName()));
-        command.addAll(List.of((arguments + " --rounds 1 --tries 1 --prewarm 0 --warmup 0.2").split(" ", -1)));
-        command.addAll(
-                List.of("--seconds=" + SECONDS, "--dir=" + dir, "--json=" + json, "--jvm=-XX:TieredStopAtLevel=1"));
-        Process process = new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(output.toFile())
-                .start();
+        Launcher benchmark = Launcher.jdkTool("java")
+                .mainClass(
+                        Benchmarks.class, (arguments + " --rounds 1 --tries 1 --prewarm 0 --warmup 0.2").split(" ", -1))
+                .with("--seconds=" + SECONDS, "--dir=" + dir, "--json=" + json, "--jvm=-XX:TieredStopAtLevel=1");
+        ChildProcess process = benchmark.wrappedIn(wrapper).start(dir);
         try {
-            boolean passed = process.waitFor(3, TimeUnit.MINUTES) && process.exitValue() == 0;
-            assertThat(passed).as("%s", Files.readString(output)).isTrue();
+            process.result(Duration.ofMinutes(3)).succeeded();
         } finally {
-            process.descendants().forEach(ProcessHandle::destroyForcibly);
-            process.destroyForcibly();
+            process.handle().descendants().forEach(ProcessHandle::destroyForcibly);
+            process.kill();
         }
         return JsonMapper.shared().readTree(json);
     }

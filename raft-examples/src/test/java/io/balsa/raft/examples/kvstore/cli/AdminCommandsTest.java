@@ -5,9 +5,10 @@ import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.Levels;
 import io.balsa.raft.ReadPolicy;
-import io.balsa.raft.examples.kvstore.Jar;
+import io.balsa.raft.examples.Examples;
 import io.balsa.raft.examples.kvstore.client.KvClient;
 import io.balsa.raft.examples.kvstore.server.InProcessCluster;
+import io.balsa.raft.fixtures.ChildProcess.Result;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -104,8 +105,8 @@ class AdminCommandsTest {
                         .contains(latest, "history: ", "server 2 supports", "server 3 did not report"));
     }
 
-    private Jar.Run run(String... arguments) {
-        return Jar.command(Stream.concat(Stream.of(arguments), Stream.of("--cluster", cluster.addresses()))
+    private Result run(String... arguments) {
+        return Examples.kvstore(Stream.concat(Stream.of(arguments), Stream.of("--cluster", cluster.addresses()))
                 .toArray(String[]::new));
     }
 }

@@ -6,12 +6,12 @@ import static org.awaitility.Awaitility.await;
 import io.balsa.raft.OutcomeUnknownException;
 import io.balsa.raft.cli.common.ExitCode;
 import io.balsa.raft.cli.common.StillWorking;
-import io.balsa.raft.examples.kvstore.Jar;
-import io.balsa.raft.examples.kvstore.Jar.Run;
+import io.balsa.raft.examples.Examples;
 import io.balsa.raft.examples.kvstore.KvStoreMain;
 import io.balsa.raft.examples.kvstore.http.FakeServerFixture;
 import io.balsa.raft.examples.kvstore.protocol.StrictJson;
 import io.balsa.raft.examples.kvstore.state.Bytes;
+import io.balsa.raft.fixtures.ChildProcess.Result;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -99,7 +99,7 @@ class ClientCommandsTest extends FakeServerFixture {
         Path batch = Files.writeString(
                 directory.resolve("batch.json"), "{\"commands\": [{\"op\": \"get\", \"key\": \"n\"}]}");
 
-        Run run = run((line.replace("BATCH", batch.toString()) + " --json").split(" ", -1));
+        Result run = run((line.replace("BATCH", batch.toString()) + " --json").split(" ", -1));
 
         JsonNode json = StrictJson.readObject(run.out().getBytes(StandardCharsets.UTF_8));
         assertThat(json.isEmpty()).isFalse();
@@ -111,7 +111,7 @@ class ClientCommandsTest extends FakeServerFixture {
     void failures() {
         run("put", "text", "12abc");
 
-        assertThat(run("exists", "none")).isEqualTo(new Run(ExitCode.FAILED, lines("no"), ""));
+        assertThat(run("exists", "none")).isEqualTo(new Result(ExitCode.FAILED, lines("no"), ""));
         assertThat(run("get", "none")).isEqualTo(failed("there is no key 'none'"));
         assertThat(run("ttl", "none")).isEqualTo(failed("there is no key 'none'"));
         assertThat(run("expire", "none", "1s")).isEqualTo(failed("there is no key 'none'"));
@@ -139,7 +139,7 @@ class ClientCommandsTest extends FakeServerFixture {
     void outcomeUnknown(String line) {
         node.failWith(new OutcomeUnknownException("lost its office"));
 
-        Run run = run(line.split(" ", -1));
+        Result run = run(line.split(" ", -1));
 
         assertThat(run.exitCode()).isEqualTo(ExitCode.OUTCOME_UNKNOWN);
         assertThat(run.err()).contains("the outcome is unknown");
@@ -204,18 +204,18 @@ class ClientCommandsTest extends FakeServerFixture {
         String value = "@" + Files.writeString(directory.resolve("value"), address);
         String line = "@" + Files.writeString(directory.resolve("line"), "get a --cluster " + address);
 
-        assertThat(Jar.command("put", options, "--", "a", options).err()).isEmpty();
+        assertThat(Examples.kvstore("put", options, "--", "a", options).err()).isEmpty();
 
-        assertThat(Jar.command("get", "a", options).out()).isEqualTo(lines(options));
-        assertThat(Jar.command("get", "a", "--cluster", value).out()).isEqualTo(lines(options));
-        assertThat(Jar.command(line).out()).isEqualTo(lines(options));
-        assertThat(Jar.command("status", options).exitCode()).isZero();
+        assertThat(Examples.kvstore("get", "a", options).out()).isEqualTo(lines(options));
+        assertThat(Examples.kvstore("get", "a", "--cluster", value).out()).isEqualTo(lines(options));
+        assertThat(Examples.kvstore(line).out()).isEqualTo(lines(options));
+        assertThat(Examples.kvstore("status", options).exitCode()).isZero();
     }
 
     @Test
     @DisplayName("refuse an argument that the locale could not decode")
     void undecodable() {
-        Run run = run("put", "a", new String("grüß".getBytes(StandardCharsets.UTF_8), StandardCharsets.US_ASCII));
+        Result run = run("put", "a", new String("grüß".getBytes(StandardCharsets.UTF_8), StandardCharsets.US_ASCII));
 
         assertThat(run.exitCode()).isEqualTo(ExitCode.USAGE);
         assertThat(run.err()).contains("UTF-8 locale");
@@ -261,18 +261,18 @@ class ClientCommandsTest extends FakeServerFixture {
         assertThat(run("scan", "--limit", "1").out()).contains("NUL").doesNotContain("--after");
     }
 
-    private Run run(String... arguments) {
+    private Result run(String... arguments) {
         List<String> all = new ArrayList<>(List.of(arguments));
         all.addAll(List.of("--cluster", "http://127.0.0.1:" + server.port()));
-        return Jar.command(all.toArray(String[]::new));
+        return Examples.kvstore(all.toArray(String[]::new));
     }
 
-    private static Run done(String... lines) {
-        return new Run(ExitCode.OK, lines[0].isEmpty() ? "" : lines(lines), "");
+    private static Result done(String... lines) {
+        return new Result(ExitCode.OK, lines[0].isEmpty() ? "" : lines(lines), "");
     }
 
-    private static Run failed(String sentence) {
-        return new Run(ExitCode.FAILED, "", lines("kvstore: " + sentence));
+    private static Result failed(String sentence) {
+        return new Result(ExitCode.FAILED, "", lines("kvstore: " + sentence));
     }
 
     private static String lines(String... lines) {

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.cli.common.ExitCode;
 import io.balsa.raft.examples.kvstore.KvStoreMain;
+import io.balsa.raft.fixtures.Launcher;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.DisplayName;
@@ -34,7 +34,7 @@ class CompletionCommandTest {
         assertThat(completionsOf(script, "kvstore", "scan", "--lim")).isEqualTo("--limit");
     }
 
-    private static String completionsOf(Path script, String... words) throws IOException {
+    private String completionsOf(Path script, String... words) throws IOException {
         String line = String.join(" ", words);
         return bash(
                         "-c",
@@ -43,14 +43,7 @@ class CompletionCommandTest {
                 .strip();
     }
 
-    /** All that bash says, on both of its outputs. */
-    private static String bash(String... arguments) throws IOException {
-        String[] command = new String[arguments.length + 1];
-        command[0] = "bash";
-        System.arraycopy(arguments, 0, command, 1, arguments.length);
-        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        process.onExit().join();
-        return said;
+    private String bash(String... arguments) throws IOException {
+        return Launcher.program("bash", arguments).run(directory).both();
     }
 }

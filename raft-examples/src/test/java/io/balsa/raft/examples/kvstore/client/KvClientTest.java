@@ -8,10 +8,11 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.balsa.raft.Outcome;
 import io.balsa.raft.cli.common.ExitCode;
-import io.balsa.raft.examples.kvstore.Jar;
+import io.balsa.raft.examples.Examples;
 import io.balsa.raft.examples.kvstore.client.KvClient.UnknownOutcome;
 import io.balsa.raft.examples.kvstore.demo.LocalCluster;
 import io.balsa.raft.examples.kvstore.protocol.HttpContract;
+import io.balsa.raft.fixtures.ChildProcess.Result;
 import io.balsa.raft.remote.admin.HttpCallException;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -169,7 +170,7 @@ class KvClientTest {
         server.fallback = answer;
 
         for (String command : List.of("get", "exists", "ttl")) {
-            Jar.Run run = Jar.command(command, "k", "--cluster", server.uri.toString());
+            Result run = Examples.kvstore(command, "k", "--cluster", server.uri.toString());
 
             assertThat(run.exitCode()).isEqualTo(ExitCode.FAILED);
             assertThat(run.out()).isEmpty();

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.event.EventLogConfig;
+import io.balsa.raft.examples.Examples;
 import io.balsa.raft.examples.kvstore.Certificates;
-import io.balsa.raft.examples.kvstore.Jar;
 import io.balsa.raft.examples.kvstore.http.ClientSecurity;
 import io.balsa.raft.text.Endpoint;
 import java.io.IOException;
@@ -126,14 +126,14 @@ class ServerOptionsTest {
                 start(PEERS, "--http-access=" + grants, "--http" + pem, "--http" + key, "--http" + trust)) {
             String cluster = "--cluster=" + server.clientAddress();
 
-            assertThat(Jar.command("put", "a", "b", cluster, "-" + pem, "-" + key, "-" + trust)
+            assertThat(Examples.kvstore("put", "a", "b", cluster, "-" + pem, "-" + key, "-" + trust)
                             .err())
                     .isEmpty();
-            assertThat(Jar.command("get", "a", cluster, "-" + pem, "-" + key, "-" + trust)
+            assertThat(Examples.kvstore("get", "a", cluster, "-" + pem, "-" + key, "-" + trust)
                             .err())
                     .contains("lacks the read right");
-            assertThat(Jar.command("get", "a", cluster, "-" + trust).err()).contains("401");
-            assertThat(Jar.command("status", cluster).out()).contains("TLS handshake");
+            assertThat(Examples.kvstore("get", "a", cluster, "-" + trust).err()).contains("401");
+            assertThat(Examples.kvstore("status", cluster).out()).contains("TLS handshake");
         }
     }
 
