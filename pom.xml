@@ -41,6 +41,8 @@
     <module>raft-examples/ledger-example</module>
     <module>integrations/raft-spring-boot-starter</module>
     <module>raft-examples</module>
+    <module>verification/databases</module>
+    <module>verification/drills</module>
     <module>verification/compatibility</module>
     <module>verification/concurrency</module>
     <module>verification/fuzzing</module>

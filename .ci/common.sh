@@ -143,7 +143,7 @@ run_unit_tests() {
 
 # run_process_tests TAGS CLASSES [MAVEN_ARGUMENT...]
 run_process_tests() {
-    run_tests "$1" -Dtest=None -Dit.test="$2" -pl raft-examples -am "${@:3}"
+    run_tests "$1" -Dtest=None -Dit.test="$2" -pl verification/drills -am "${@:3}"
 }
 
 # Like run_tests, with Chromium and promtool. Naming the driver makes the browser tests mandatory.

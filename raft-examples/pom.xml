@@ -20,9 +20,6 @@
     <maven.source.skip>true</maven.source.skip>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <!-- Of Debian's packages chromium and chromium-driver. Whoever names another driver wants the tests in the browser to run. -->
-    <chromium>/usr/bin/chromium</chromium>
-    <tests.without.browser>**/LivePageIT.java</tests.without.browser>
   </properties>
 
   <dependencies>
@@ -85,11 +82,6 @@
       <artifactId>raft-jackson</artifactId>
     </dependency>
     <dependency>
-      <groupId>org.seleniumhq.selenium</groupId>
-      <artifactId>selenium-chrome-driver</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>io.balsa</groupId>
       <artifactId>fixtures</artifactId>
       <scope>test</scope>
@@ -103,71 +95,17 @@
         <artifactId>maven-shade-plugin</artifactId>
       </plugin>
       <plugin>
+        <!-- verification/drills shares the tests' fixtures. -->
         <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-failsafe-plugin</artifactId>
-        <configuration>
-          <excludes>
-            <exclude>${tests.without.browser}</exclude>
-          </excludes>
-          <!-- Of the two executions, the test that -Dit.test names is in one. -->
-          <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
-          <systemPropertyVariables>
-            <chromium>${chromium}</chromium>
-            <webdriver.chrome.driver>${chromedriver}</webdriver.chrome.driver>
-          </systemPropertyVariables>
-        </configuration>
+        <artifactId>maven-jar-plugin</artifactId>
         <executions>
           <execution>
-            <id>real-processes</id>
             <goals>
-              <goal>integration-test</goal>
-              <goal>verify</goal>
+              <goal>test-jar</goal>
             </goals>
-            <configuration>
-              <groups>(${test.tags}) &amp; !alone</groups>
-            </configuration>
-          </execution>
-          <execution>
-            <!-- Those that compare how long elections take. -->
-            <id>one-at-a-time</id>
-            <goals>
-              <goal>integration-test</goal>
-              <goal>verify</goal>
-            </goals>
-            <configuration>
-              <groups>(${test.tags}) &amp; alone</groups>
-              <forkCount>1</forkCount>
-            </configuration>
           </execution>
         </executions>
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <profile>
-      <id>browser-is-installed</id>
-      <activation>
-        <file>
-          <exists>/usr/bin/chromedriver</exists>
-        </file>
-      </activation>
-      <properties>
-        <chromedriver>/usr/bin/chromedriver</chromedriver>
-        <tests.without.browser>none</tests.without.browser>
-      </properties>
-    </profile>
-    <profile>
-      <!-- With -Dchromedriver=PATH: then they fail if it is not there. -->
-      <id>browser-is-named</id>
-      <activation>
-        <property>
-          <name>chromedriver</name>
-        </property>
-      </activation>
-      <properties>
-        <tests.without.browser>none</tests.without.browser>
-      </properties>
-    </profile>
-  </profiles>
 </project>

@@ -11,7 +11,7 @@
 
   <artifactId>ledger-example</artifactId>
   <name>Balsa ledger example</name>
-  <description>A replicated SQLite ledger, and the process tests of both database adapters</description>
+  <description>A replicated SQLite ledger</description>
 
   <properties>
     <executable.name>ledger</executable.name>
@@ -39,33 +39,6 @@
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-simple</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.balsa</groupId>
-      <artifactId>raft-rocksdb</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.balsa</groupId>
-      <artifactId>raft-remote</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.balsa</groupId>
-      <artifactId>raft-cli</artifactId>
-      <scope>test</scope>
-      <exclusions>
-        <!-- This module logs through slf4j-simple. -->
-        <exclusion>
-          <groupId>ch.qos.logback</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>io.balsa</groupId>
-      <artifactId>fixtures</artifactId>
-      <scope>test</scope>
     </dependency>
   </dependencies>
 

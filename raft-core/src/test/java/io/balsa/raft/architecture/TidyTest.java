@@ -47,6 +47,8 @@ final class TidyTest {
             "raft-examples/ledger-example",
             "verification/compatibility",
             "verification/concurrency",
+            "verification/databases",
+            "verification/drills",
             "verification/fixtures",
             "verification/fuzzing",
             "benchmarks",

@@ -1,10 +1,10 @@
 package io.balsa.raft.examples.coordination;
 
 /** Guards a resource against the former holders of its lock. */
-final class Fence {
+public final class Fence {
     private long highestToken;
 
-    synchronized boolean write(long token, Runnable change) {
+    public synchronized boolean write(long token, Runnable change) {
         if (token < highestToken) {
             return false;
         }

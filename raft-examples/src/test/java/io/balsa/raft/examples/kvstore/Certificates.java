@@ -60,7 +60,7 @@ public final class Certificates {
     }
 
     /** Puts a new certificate in the place of the one that this server has. */
-    void renew(String cluster, long id) throws IOException {
+    public void renew(String cluster, long id) throws IOException {
         byte[] request = keytool(new byte[0], "-certreq", "-alias", "n" + id);
         String names = "SAN=uri:raft://" + cluster + "/" + id + ",ip:127.0.0.1";
         byte[] certificate = keytool(request, "-gencert", "-rfc", "-alias", "authority", "-ext", names);

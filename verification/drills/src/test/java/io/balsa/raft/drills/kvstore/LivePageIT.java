@@ -1,0 +1,198 @@
+package io.balsa.raft.drills.kvstore;
+
+import static io.balsa.raft.drills.kvstore.PageDriver.attribute;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.raft.drills.kvstore.PageDriver.Look;
+import io.balsa.raft.examples.Examples;
+import io.balsa.raft.examples.kvstore.client.KvClient;
+import io.balsa.raft.examples.kvstore.demo.LocalCluster;
+import io.balsa.raft.examples.kvstore.demo.WriteLoad;
+import io.balsa.raft.examples.kvstore.server.InProcessCluster;
+import io.balsa.raft.fixtures.ChildProcess;
+import io.balsa.raft.remote.live.ServerPage;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.openqa.selenium.WebElement;
+
+@Tag("long")
+@Tag("alone")
+@DisplayName("The live page in a browser")
+@Timeout(300)
+class LivePageIT {
+
+    private static final int SIZE = 3;
+    private static final int FAIL_OVERS = 3;
+
+    @TempDir
+    private Path directory;
+
+    @Test
+    @DisplayName("of one server shows the logs of followers that have never led")
+    void showsFollowers() throws Exception {
+        try (InProcessCluster cluster = new InProcessCluster(directory);
+                PageDriver page =
+                        new PageDriver(cluster.startAll().clients().get(0).resolve(ServerPage.PATH))) {
+            long index = new KvClient(cluster.clients(), Duration.ofSeconds(30), KvClient.UnknownOutcome.RETRY)
+                    .put("a", new byte[1]);
+
+            String entry = ".cell.applied[data-index='" + index + "']";
+            page.awaitCount(entry, SIZE);
+            assertThat(page.all(entry)).allMatch(WebElement::isDisplayed);
+        }
+    }
+
+    @Test
+    @DisplayName("of one server shows every log under load, and forgets a removed member")
+    void underLoad() throws Exception {
+        try (InProcessCluster cluster = new InProcessCluster(directory);
+                PageDriver page =
+                        new PageDriver(cluster.startAll().clients().get(0).resolve(ServerPage.PATH));
+                WriteLoad load = WriteLoad.start(cluster.clients(), 8)) {
+            page.awaitCount(".server-row:has(.cell.applied)", SIZE);
+            String emptyLog = ".running .cells:not([style*=hidden]):not(:has(.cell:not(.missing)))";
+            for (int look = 0; look < 5; look++) {
+                assertThat(load.awaitMore(100, Duration.ofSeconds(60))).isTrue();
+                assertThat(page.all(emptyLog)).isEmpty();
+            }
+            page.one("#events :is([data-event=leader_changed], [data-event=election_won])");
+            page.picture(new Look("server-under-load", 1280, "light"));
+
+            assertThat(Examples.kvstore("remove", "3", "--cluster", cluster.addresses())
+                            .err())
+                    .isEmpty();
+
+            page.awaitCount(".server-row", SIZE - 1);
+            assertThat(page.all("#diagram .server")).hasSize(SIZE - 1);
+        }
+    }
+
+    @Test
+    @DisplayName("of a host pages through its groups and leads to each one")
+    void showsHost() throws Exception {
+        try (ChildProcess example = Examples.start(
+                directory, "io.balsa.raft.examples.sharded.ShardedStore", "--shards", "60", "--no-self-test")) {
+            example.awaitLines(1, "Type");
+            example.send("colour=blue");
+            example.send("colour");
+            try (PageDriver page =
+                    new PageDriver(URI.create(example.output().replaceFirst("(?s).*Live page: (\\S+)/\\R.*", "$1")))) {
+                page.awaitCount("#groups tr", 50);
+                assertThat(page.one("#verdict").getText()).endsWith("of 60 groups");
+
+                page.click("#only [value=problems]");
+                page.awaitCount("#groups tr", 0);
+                page.click("#only [value=all]");
+                page.click("#next:enabled");
+                page.awaitCount("#groups tr", 10);
+                page.awaitCount("#hosts a", SIZE - 1);
+                page.picture(new PageDriver.Look("host", 1280, "light"));
+
+                page.click("#groups a");
+                page.awaitCount(".server-row", SIZE);
+                assertThat(page.one("#whose").getText()).contains("sharded.50");
+            }
+            example.closeInput();
+            assertThat(example.exitCode()).isZero();
+            assertThat(example.output()).contains("committed at index", ": blue");
+        }
+    }
+
+    /**
+     * Votes may be split, and then it takes longer: so the best of a few times is asked for. Times are those of the events that the
+     * page shows.
+     */
+    @Test
+    @DisplayName(
+            "shows three servers, how another leads within two election timeouts after a click killed the leader, and writes")
+    void killTheLeader() throws Exception {
+        try (DemoProcess demo = DemoProcess.start(directory);
+                PageDriver page = new PageDriver(demo.address())) {
+            page.one("[data-role=leader]");
+            page.awaitCount("[data-role=follower]", SIZE - 1);
+            assertThat(page.all("#diagram .server")).hasSize(SIZE);
+            write(page, "name", "ada", SIZE);
+            write(page, "colour", "blue", SIZE);
+
+            double limitMillis = 2 * Double.parseDouble(attribute(page.one("body"), "data-election-timeout-millis"));
+            double best = failOver(page);
+            write(page, "colour", "green", SIZE - 1);
+            page.picture(new Look("laptop-light", 1280, "light"));
+            page.picture(new Look("phone-dark", 390, "dark"));
+            page.picture(new Look("phone-light", 390, "light"));
+            page.picture(new Look("laptop-dark", 1280, "dark"));
+            for (int i = 1; i < FAIL_OVERS && best > limitMillis; i++) {
+                page.click("[data-do=restart]");
+                page.awaitCount("[data-role=follower]", SIZE - 1);
+                best = Math.min(best, failOver(page));
+            }
+
+            assertThat(best).isPositive().isLessThanOrEqualTo(limitMillis);
+        }
+    }
+
+    /** Kills the leader: after how many milliseconds another led. */
+    private static double failOver(PageDriver page) {
+        String leader = attribute(page.one("[data-role=leader]"), "data-server");
+        page.click("[data-server='" + leader + "'] [data-do=kill]");
+
+        page.one("[data-server='" + leader + "'][data-role=killed]");
+        WebElement killed = page.one("#events [data-event=kill][data-node='" + leader + "']");
+        double begun = time(killed);
+        return page.await(
+                "another leads",
+                () -> page.all("#events [data-event=election_won]").stream()
+                        .map(LivePageIT::time)
+                        .filter(time -> time > begun)
+                        .findFirst()
+                        .map(time -> time - begun));
+    }
+
+    private static double time(WebElement event) {
+        return Double.parseDouble(attribute(event, "data-time"));
+    }
+
+    /** Writes, and waits until so many servers are shown to have applied it. */
+    private static void write(PageDriver page, String key, String value, int servers) {
+        page.fill("#key", key);
+        page.fill("#value", value);
+        page.click("#write .primary");
+
+        String index = page.await(
+                "the answer",
+                () -> page.all("#events [data-event=written]").stream()
+                        .findFirst()
+                        .filter(written -> written.getText().contains(key + " = " + value))
+                        .map(written -> attribute(written, "data-index")));
+        page.awaitCount(".cell.applied.labelled[data-index='" + index + "']", servers);
+    }
+
+    @Test
+    @DisplayName("of a server shows the cluster, and offers nothing that would change it")
+    void readOnly() throws Exception {
+        LocalCluster.Options options =
+                LocalCluster.Options.of(SIZE, Duration.ofSeconds(1)).withExtras("--ui");
+        try (LocalCluster cluster = new LocalCluster(directory, Jar.path().toString(), options)) {
+            cluster.startAll();
+            KvClient client = new KvClient(cluster.clients(), Duration.ofSeconds(60), KvClient.UnknownOutcome.FAIL);
+            client.put("a", "b".getBytes(StandardCharsets.UTF_8));
+
+            try (PageDriver page = new PageDriver(URI.create(cluster.client(1) + ServerPage.PATH))) {
+                long index = client.put("c", "d".getBytes(StandardCharsets.UTF_8));
+                page.one("[data-server='1'] .cell.applied[data-index='" + index + "']");
+                page.one("[data-role=leader]");
+                page.awaitCount("[data-server]", SIZE);
+
+                assertThat(page.all("button, input")).noneMatch(WebElement::isDisplayed);
+                page.picture(new Look("server-light", 1280, "light"));
+            }
+        }
+    }
+}

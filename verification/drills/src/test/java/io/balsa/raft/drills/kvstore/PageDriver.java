@@ -1,0 +1,122 @@
+package io.balsa.raft.drills.kvstore;
+
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.awaitility.Awaitility;
+import org.openqa.selenium.By;
+import org.openqa.selenium.WebDriverException;
+import org.openqa.selenium.WebElement;
+import org.openqa.selenium.chrome.ChromeDriver;
+import org.openqa.selenium.chrome.ChromeOptions;
+
+/** A live page in a real browser. */
+final class PageDriver implements AutoCloseable {
+
+    /** How a picture of it is taken. */
+    record Look(String name, int width, String theme) {}
+
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Path PICTURES = Path.of("target", "live-page");
+    private static final String HAS_SETTLED =
+            "return !document.getAnimations().some((each) => each instanceof CSSTransition)";
+
+    private final ChromeDriver browser;
+
+    /** Opens the page. */
+    PageDriver(URI page) {
+        ChromeOptions options = new ChromeOptions();
+        options.setBinary(Objects.requireNonNull(System.getProperty("chromium"), "chromium"));
+        options.addArguments(
+                "--headless",
+                "--disable-gpu",
+                "--disable-quic",
+                "--no-first-run",
+                "--disable-background-networking",
+                "--disable-component-update",
+                "--disable-sync",
+                "--hide-scrollbars");
+        if ("root".equals(System.getProperty("user.name"))) {
+            options.addArguments("--no-sandbox"); // root's browsers do not start with one
+        }
+        browser = new ChromeDriver(options);
+        show(new Look("", 1280, "light"));
+        browser.get(page.toString());
+    }
+
+    List<WebElement> all(String selector) {
+        return browser.findElements(By.cssSelector(selector));
+    }
+
+    /** Waits for it. */
+    WebElement one(String selector) {
+        return await(selector, () -> all(selector).stream().findFirst());
+    }
+
+    /** Waits until there are so many. */
+    void awaitCount(String selector, int count) {
+        Awaitility.await(count + " of " + selector)
+                .atMost(PATIENCE)
+                .until(() -> all(selector).size() == count);
+    }
+
+    static String attribute(WebElement element, String name) {
+        return Objects.requireNonNull(element.getDomAttribute(name), name);
+    }
+
+    void click(String selector) {
+        one(selector).click();
+    }
+
+    /** Writes into a field, in place of what was in it. */
+    void fill(String selector, String text) {
+        WebElement field = one(selector);
+        field.clear();
+        field.sendKeys(text);
+    }
+
+    /** Waits until there is something, and returns it. The page may change while it is looked at: then it is looked at again. */
+    <T> T await(String what, Supplier<Optional<T>> something) {
+        return Awaitility.await(what)
+                .atMost(PATIENCE)
+                .ignoreExceptionsInstanceOf(WebDriverException.class)
+                .until(something::get, Optional::isPresent)
+                .orElseThrow();
+    }
+
+    /** Keeps a picture of the whole page with the build's output. */
+    void picture(Look look) throws IOException {
+        show(look);
+        Awaitility.await("the colours of " + look)
+                .atMost(PATIENCE)
+                .until(() -> Boolean.TRUE.equals(browser.executeScript(HAS_SETTLED)));
+        Map<String, Object> picture = browser.executeCdpCommand(
+                "Page.captureScreenshot", Map.of("format", "webp", "quality", 80, "captureBeyondViewport", true));
+        Files.createDirectories(PICTURES);
+        Files.write(
+                PICTURES.resolve(look.name() + ".webp"),
+                Base64.getDecoder().decode(String.valueOf(picture.get("data"))));
+    }
+
+    private void show(Look look) {
+        browser.executeCdpCommand(
+                "Emulation.setDeviceMetricsOverride",
+                Map.of("width", look.width(), "height", 900, "deviceScaleFactor", 1, "mobile", look.width() < 600));
+        browser.executeCdpCommand(
+                "Emulation.setEmulatedMedia",
+                Map.of("features", List.of(Map.of("name", "prefers-color-scheme", "value", look.theme()))));
+    }
+
+    @Override
+    public void close() {
+        browser.quit();
+    }
+}
