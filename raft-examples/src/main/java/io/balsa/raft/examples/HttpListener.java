@@ -21,13 +21,13 @@ public final class HttpListener implements AutoCloseable {
         this.server = server;
     }
 
-    /** Binds a new server, or releases it and throws. */
+    /** Binds a new server. If that fails, releases the server's resources and throws. */
     public static HttpListener bind(HttpServer unbound, Endpoint address) throws IOException {
         try {
             unbound.bind(address.toSocketAddress(), BACKLOG);
             return new HttpListener(unbound);
         } catch (IOException | RuntimeException e) {
-            try { // only a bound server can run
+            try { // the server must be bound and started before stop() releases it
                 unbound.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 1);
                 unbound.start();
             } catch (IOException again) {
@@ -39,7 +39,7 @@ public final class HttpListener implements AutoCloseable {
         }
     }
 
-    /** The server, to configure before {@link #start}. */
+    /** Returns the server, which the caller configures before {@link #start}. */
     public HttpServer server() {
         return server;
     }

@@ -93,8 +93,8 @@ public final class LedgerDemo implements AutoCloseable {
                 .storage(FileStorage.open(home.resolve("raft")));
         databases.add(database);
         for (int member = 1; member <= NODES; member++) {
-            // The demo takes free ports at each start, so it overrides the stored addresses. A real cluster has fixed
-            // ones.
+            // The demo takes new ports at each start, so it overrides the stored addresses. A real cluster has fixed
+            // addresses.
             String address = "http://" + transports.get(member - 1).address();
             builder.member(member, address).addressOverride(member, address);
         }

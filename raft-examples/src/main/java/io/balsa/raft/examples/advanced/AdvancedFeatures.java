@@ -83,15 +83,15 @@ final class AdvancedFeatures {
         return server;
     }
 
-    /** A caller need not wait for one command before it proposes the next. Pending commands are written and sent together. */
+    /** A caller need not wait for one command before it proposes the next. The leader batches pending commands. */
     private void batching() throws InterruptedException, ExecutionException {
         RaftNode leader = cluster.leader().node();
-        List<CompletableFuture<Applied>> answers = new ArrayList<>();
+        List<CompletableFuture<Applied>> results = new ArrayList<>();
         for (int i = 0; i < COMMANDS; i++) {
-            answers.add(leader.propose(Total.add(1)));
+            results.add(leader.propose(Total.add(1)));
         }
-        for (CompletableFuture<Applied> answer : answers) {
-            answer.get();
+        for (CompletableFuture<Applied> result : results) {
+            result.get();
         }
         long writes = leader.metrics().log().writes();
         show("batching", writes < COMMANDS, COMMANDS + " commands were batched into " + writes + " disk writes");
@@ -109,18 +109,18 @@ final class AdvancedFeatures {
         show("lease read", leased == COMMANDS, "the leader read " + leased + " without contacting a quorum");
     }
 
-    /** Without PreVote it would have a higher term when it comes back, and depose the leader by that. */
+    /** Without PreVote, the partitioned follower would return with a higher term and depose the leader. */
     private void preVote() {
         Server<Total> leader = cluster.leader();
         long term = leader.node().status().term();
-        Server<Total> lonely = cluster.follower();
-        network.partition(Set.of(lonely.id()));
-        until("the follower starts a pre-vote", () -> lonely.node().status().role() == RaftRole.PRE_CANDIDATE);
+        Server<Total> isolated = cluster.follower();
+        network.partition(Set.of(isolated.id()));
+        until("the follower starts a pre-vote", () -> isolated.node().status().role() == RaftRole.PRE_CANDIDATE);
         network.heal();
-        until("the follower rejoins", () -> lonely.node().status().role() == RaftRole.FOLLOWER);
+        until("the follower rejoins", () -> isolated.node().status().role() == RaftRole.FOLLOWER);
         boolean undisturbed =
                 leader.node().status().isLeader() && leader.node().status().term() == term;
-        show("PreVote", undisturbed, lonely + " was partitioned and rejoined without disrupting the leader");
+        show("PreVote", undisturbed, isolated + " was partitioned and rejoined without disrupting the leader");
     }
 
     private void checkQuorum() {
@@ -138,7 +138,10 @@ final class AdvancedFeatures {
         show("snapshot", snapshot.index() >= COMMANDS, snapshot + " replaces the log up to its index");
     }
 
-    /** The log begins behind the snapshot now, so a new server gets that first. It has no vote, so it cannot hold up anybody meanwhile. */
+    /**
+     * The log has been compacted, so a new server first receives the snapshot. The server joins as a learner, which has
+     * no vote and so cannot delay commits while it catches up.
+     */
     private void learner() throws InterruptedException, ExecutionException {
         RaftNode leader = cluster.leader().node();
         Server<Total> fourth = start(4, RaftNode.builder().join());
@@ -148,7 +151,7 @@ final class AdvancedFeatures {
                 .get();
         long received = fourth.node().metrics().snapshots().received();
         show("compaction", received == 1 && total == COMMANDS, "server 4 caught up from a snapshot");
-        // Else it could be refused: the leader promotes nobody before it was told that he has it all.
+        // The leader refuses to promote a learner until it knows that the learner has caught up.
         until(
                 "server 4 has no replication lag",
                 () -> leader.members().stream()
@@ -174,7 +177,9 @@ final class AdvancedFeatures {
                 leaving + " was removed; voters: " + left.voters().size());
     }
 
-    /** Unlike {@code remove}, {@code ensure} waits for a leader that has just been elected, or is committing another change. */
+    /**
+     * Unlike {@code remove}, {@code ensure} waits if the leader is newly elected or is still committing another change.
+     */
     private Membership remove(NodeId id) throws InterruptedException, ExecutionException {
         return cluster.leader()
                 .node()
@@ -183,7 +188,7 @@ final class AdvancedFeatures {
                 .get();
     }
 
-    /** The first answer is lost on its way, so the client asks again. Without a session that would count twice. */
+    /** The first reply is lost, so the client retries. Without a session, the command would be applied twice. */
     private void sessions() throws InterruptedException, ExecutionException {
         RaftNode leader = cluster.leader().node();
         RaftSession session = RaftSession.open(leader.sessions(), 1_000_000, SessionRetry.times(3))
@@ -191,9 +196,9 @@ final class AdvancedFeatures {
         AtomicInteger requests = new AtomicInteger();
         SessionChannel flaky = request -> leader.sessions()
                 .propose(request)
-                .thenCompose(answer -> requests.incrementAndGet() == 1
+                .thenCompose(result -> requests.incrementAndGet() == 1
                         ? CompletableFuture.failedFuture(new IOException("the connection broke"))
-                        : CompletableFuture.completedFuture(answer));
+                        : CompletableFuture.completedFuture(result));
         session.moveTo(flaky);
         Applied applied = session.propose(Total.add(1)).get();
         Server<Total> server = cluster.leader();

@@ -13,7 +13,7 @@ final class Total implements StateMachine {
 
     private long total;
 
-    /** What adds this much; answered by the new total. */
+    /** Encodes a command that adds this amount. The command's result is the new total. */
     static byte[] add(long amount) {
         return ByteBuffer.allocate(Long.BYTES).putLong(amount).array();
     }

@@ -21,7 +21,7 @@ public final class Cluster<S extends StateMachine> implements AutoCloseable {
     private static final long TIMEOUT_NANOS = 30_000_000_000L;
     private static final long POLL_NANOS = 10_000_000L;
 
-    /** A server and its copy of the state, which must be read only through the node. */
+    /** A server and its copy of the state. Read the state only inside {@link RaftNode#read}. */
     public record Server<S>(RaftNode node, S state) {
 
         /** The node's id. */

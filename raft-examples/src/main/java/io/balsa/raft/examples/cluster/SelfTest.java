@@ -21,7 +21,7 @@ final class SelfTest {
         this.cluster = cluster;
     }
 
-    /** Whether everything held. */
+    /** Runs the checks, and returns whether all of them passed. */
     boolean run() throws InterruptedException, ExecutionException {
         write("before");
         compare();
@@ -44,7 +44,7 @@ final class SelfTest {
         System.out.println(WRITES + " writes are acknowledged, the last at index " + lastIndex);
     }
 
-    /** Each server is asked for its own copy, once it has applied the last write. */
+    /** Checks each server's own copy, after that server has applied the last write. */
     private void compare() throws InterruptedException, ExecutionException {
         for (Server<Texts> server : cluster.running()) {
             SortedMap<String, String> copy = server.node()
@@ -61,8 +61,8 @@ final class SelfTest {
         }
     }
 
-    private void check(boolean held, String sentence) {
-        System.out.println((held ? "ok      " : "FAILED  ") + sentence);
-        passed &= held;
+    private void check(boolean holds, String sentence) {
+        System.out.println((holds ? "ok      " : "FAILED  ") + sentence);
+        passed &= holds;
     }
 }

@@ -30,12 +30,15 @@ final class Texts implements StateMachine {
         return new byte[0];
     }
 
-    /** All of them, for a query: it runs between two commands, so there are no locks here. */
+    /** Copies the map, for a read or a snapshot. Both run between two commands, so no lock is needed. */
     SortedMap<String, String> copy() {
         return new TreeMap<>(texts);
     }
 
-    /** Commands wait for the copy, not for the disk. If the state is too big to be copied, keep it in a persistent map. */
+    /**
+     * Commands wait while the map is copied, but not while the copy is written to disk. If your state is too large to
+     * copy, keep it in a persistent (immutable) map.
+     */
     @Override
     public Optional<SnapshotWriter> snapshot() {
         SortedMap<String, String> captured = copy();

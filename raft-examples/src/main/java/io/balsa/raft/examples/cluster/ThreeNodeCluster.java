@@ -29,7 +29,7 @@ final class ThreeNodeCluster implements Callable<Integer> {
     private static final int ATTEMPTS = 5;
 
     @Option(names = "--no-self-test", description = "Skip the self-test and write NAME=TEXT lines from standard input.")
-    private boolean typed;
+    private boolean interactive;
 
     public static void main(String[] args) {
         System.exit(new CommandLine(new ThreeNodeCluster()).execute(args));
@@ -40,7 +40,7 @@ final class ThreeNodeCluster implements Callable<Integer> {
         Path directory = Files.createTempDirectory("three-node-cluster-");
         try (Cluster<Texts> cluster = new Cluster<>()) {
             start(cluster, directory);
-            return typed ? writeWhatIsTyped(cluster) : new SelfTest(cluster).run() ? 0 : 1;
+            return interactive ? writeInputLines(cluster) : new SelfTest(cluster).run() ? 0 : 1;
         } finally {
             Directories.delete(directory);
         }
@@ -83,7 +83,7 @@ final class ThreeNodeCluster implements Callable<Integer> {
         }
     }
 
-    private static int writeWhatIsTyped(Cluster<Texts> cluster)
+    private static int writeInputLines(Cluster<Texts> cluster)
             throws IOException, InterruptedException, ExecutionException {
         BufferedReader input = new BufferedReader(new InputStreamReader(System.in, Charset.defaultCharset()));
         System.out.println("Type NAME=TEXT");

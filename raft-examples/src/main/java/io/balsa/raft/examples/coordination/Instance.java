@@ -17,7 +17,8 @@ final class Instance {
         String name = args[1];
         try (RaftClient client = RaftClient.of(CLUSTER, args[0]);
                 Coordinator coordinator = Coordinator.of(client.group(0))) {
-            // The lease renews itself. If this process dies, it expires and takes the key and the lock with it.
+            // The lease renews itself. If this process dies, the lease expires, which deletes the key and releases the
+            // lock.
             Lease lease = coordinator.lease(Duration.ofSeconds(5)).join();
             String pid = Long.toString(ProcessHandle.current().pid());
             coordinator.put(REGISTRY + name, pid, lease).join();

@@ -9,7 +9,7 @@ import io.balsa.raft.transport.http.HttpTransport;
 import java.math.BigInteger;
 import java.nio.file.Path;
 
-/** A number that survives: each run of {@link #main} adds to what the runs before it have counted. */
+/** A durable counter. Each run of {@link #main} adds to the sum of the earlier runs. */
 // README: begin
 final class Counter implements StateMachine {
 

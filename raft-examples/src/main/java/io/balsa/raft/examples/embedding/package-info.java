@@ -1,3 +1,3 @@
-/** The smallest program that embeds Balsa: the one of the README. */
+/** The README's example: the smallest program that embeds Balsa. */
 @org.jspecify.annotations.NullMarked
 package io.balsa.raft.examples.embedding;

@@ -18,34 +18,38 @@ public final class DemoServer {
 
     /** Runs one server. */
     public static void main(String[] args) {
-        Orders orders = new Orders(System.in);
-        System.setIn(orders);
+        PartitionSignals signals = new PartitionSignals(System.in);
+        System.setIn(signals);
         KvStoreMain.run(
                 args,
                 settings -> new KvServer.Parts(
                         new KvStateMachine(),
                         new NioDisk(settings.data()),
-                        network -> new CutOffTransport(network, orders::areToCutOff)));
+                        network -> new CutOffTransport(network, signals::isPartitioned)));
     }
 
-    /** The server reads its input to its end, to end with it; so what is in it is seen here. */
-    private static final class Orders extends FilterInputStream {
+    /**
+     * Watches standard input for the demo's partition signals. The server already reads that stream to its end, in
+     * order to exit with its parent.
+     */
+    private static final class PartitionSignals extends FilterInputStream {
 
-        private volatile boolean cutOff;
+        private volatile boolean partitioned;
 
-        Orders(InputStream in) {
+        PartitionSignals(InputStream in) {
             super(in);
         }
 
-        boolean areToCutOff() {
-            return cutOff;
+        boolean isPartitioned() {
+            return partitioned;
         }
 
         @Override
         public int read(byte[] buffer, int offset, int length) throws IOException {
             int count = super.read(buffer, offset, length);
             for (int i = offset; i < offset + count; i++) {
-                cutOff = buffer[i] == CutOffTransport.CUT_OFF || (buffer[i] != CutOffTransport.HEAL && cutOff);
+                partitioned =
+                        buffer[i] == CutOffTransport.CUT_OFF || (buffer[i] != CutOffTransport.HEAL && partitioned);
             }
             return count;
         }

@@ -14,13 +14,13 @@ public final class PerformanceAnalysis {
     private final RaftNode node;
     private RaftMetrics before;
 
-    /** Begins now. */
+    /** Starts the first measuring interval. */
     public PerformanceAnalysis(RaftNode node) {
         this.node = node;
         this.before = node.metrics();
     }
 
-    /** Tells of the time since the last call. */
+    /** Emits the throughput since the previous call. */
     public void tell() {
         RaftMetrics now = node.metrics();
         Duration time = now.uptime().minus(before.uptime());

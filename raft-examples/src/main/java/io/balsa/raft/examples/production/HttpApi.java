@@ -24,11 +24,11 @@ import tools.jackson.databind.json.JsonMapper;
 /** The HTTP API: {@code POST /numbers}, {@code GET /health}, {@code GET /metrics}. */
 final class HttpApi implements AutoCloseable {
 
-    private static final int PATIENCE_SECONDS = 5;
+    private static final int SHUTDOWN_GRACE_SECONDS = 5;
 
     private record Answer(int status, String text) {}
 
-    /** Answers a request, or fails. */
+    /** Computes the response to a request. */
     private interface Handler {
         Answer answer() throws InterruptedException, ExecutionException;
     }
@@ -47,7 +47,7 @@ final class HttpApi implements AutoCloseable {
         meters.bindTo(registry);
     }
 
-    /** Takes this address, {@code HOST:PORT}; answers nobody yet. */
+    /** Binds {@code HOST:PORT}. Requests are served only after {@link #start}. */
     static HttpApi bind(RaftNode node, String address) throws IOException {
         Endpoint endpoint = Endpoint.parse(address);
         if (endpoint.isHttps()) {
@@ -65,7 +65,10 @@ final class HttpApi implements AutoCloseable {
         listener.start();
     }
 
-    /** The outcome says what the client may do: ask again, or accept that a number may be left out. */
+    /**
+     * Issues the next number. After 503 the client can safely retry. After 504 a number may have been used, so a retry
+     * can leave a gap.
+     */
     private Answer number() throws InterruptedException, ExecutionException {
         try {
             byte[] result = node.propose(new byte[0]).get().result();
@@ -79,7 +82,7 @@ final class HttpApi implements AutoCloseable {
         }
     }
 
-    /** 503 tells a load balancer to ask another server. */
+    /** Status 503 makes a load balancer choose another server. */
     private Answer health() {
         RaftHealth health = node.health();
         return new Answer(health.ready() ? 200 : 503, json.writeValueAsString(health));
@@ -126,12 +129,12 @@ final class HttpApi implements AutoCloseable {
         exchange.getResponseBody().write(bytes);
     }
 
-    /** Takes no more requests, and lets those under way have their answers, for a few seconds. */
+    /** Refuses new requests, and gives those in progress a few seconds to finish. */
     @Override
     public void close() {
         threads.shutdown();
         try {
-            if (!threads.awaitTermination(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
+            if (!threads.awaitTermination(SHUTDOWN_GRACE_SECONDS, TimeUnit.SECONDS)) {
                 threads.shutdownNow();
             }
         } catch (InterruptedException e) {

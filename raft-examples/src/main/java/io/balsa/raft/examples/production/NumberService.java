@@ -27,7 +27,7 @@ final class NumberService {
     private NumberService(ServiceConfig config) throws IOException {
         this.config = config;
         node = assemble(config);
-        http = HttpApi.bind(node, config.http()); // if the port is taken, better now than when the node is a member
+        http = HttpApi.bind(node, config.http()); // if the port is taken, fail before the node joins the cluster
     }
 
     public static void main(String[] args) {
@@ -36,7 +36,7 @@ final class NumberService {
             NumberService service = new NumberService(ServiceConfig.read(Path.of(args[0])));
             service.node.start();
             service.http.start();
-            // The library installs no hooks: only the application knows in which order its parts have to end.
+            // Balsa installs no shutdown hook, because only the application knows the order in which to stop its parts.
             Runtime.getRuntime().addShutdownHook(new Thread(service::stop, "stop"));
             service.node.terminated().join();
         } catch (IOException | RuntimeException e) {
@@ -58,30 +58,32 @@ final class NumberService {
                         .build())
                 .config(RaftConfig.builder()
                         .electionTimeout(config.electionTimeout())
-                        .forwardProposals(true) // so clients may ask any server
+                        .forwardProposals(true) // so that clients can use any server
                         .build())
                 .events(EventLogConfig.of(config.events()).create());
         config.members().forEach(builder::member);
         return builder.build();
     }
 
-    /** First what others wait for, last what tells of it all. */
+    /**
+     * Transfers leadership first, because the cluster waits for that. Stops logging last, to record the other steps.
+     */
     private void stop() {
-        handOver();
-        tell("requests_stopping");
+        transferLeadership();
+        emitEvent("requests_stopping");
         http.close();
-        node.close(); // and with it the log of events
+        node.close(); // also closes the event log
         if (LoggerFactory.getILoggerFactory() instanceof LoggerContext logs) {
             logs.stop();
         }
     }
 
-    /** Spares the others an election timeout without a leader. If it does not work, they will have one. */
-    private void handOver() {
+    /** A transfer saves the cluster an election timeout without a leader. If it fails, a normal election follows. */
+    private void transferLeadership() {
         if (!node.status().isLeader()) {
             return;
         }
-        tell("leadership_leaving");
+        emitEvent("leadership_leaving");
         try {
             node.transferLeadership().get(config.electionTimeout().toMillis() * 2, TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
@@ -91,7 +93,7 @@ final class NumberService {
         }
     }
 
-    private void tell(String what) {
-        node.events().emitCustom(what, Map.of());
+    private void emitEvent(String name) {
+        node.events().emitCustom(name, Map.of());
     }
 }

@@ -19,7 +19,7 @@ final class Numbers implements StateMachine {
         return encode(last);
     }
 
-    /** The highest that was given; for a query. */
+    /** Returns the highest number issued so far. Call it inside a read. */
     long last() {
         return last;
     }
@@ -39,7 +39,7 @@ final class Numbers implements StateMachine {
         return ByteBuffer.allocate(Long.BYTES).putLong(number).array();
     }
 
-    /** What a request was answered. */
+    /** Decodes the number in a command's result. */
     static long decode(byte[] result) {
         return ByteBuffer.wrap(result).getLong();
     }

@@ -21,8 +21,8 @@ import tools.jackson.databind.util.StdConverter;
 /**
  * A server's configuration; {@code server.jsonc} explains each setting.
  *
- * @param members addresses by id
- * @param events as {@link EventLogConfig#of} wants it
+ * @param members the initial members' addresses, by id
+ * @param events the event log's settings, in the format of {@link EventLogConfig#of}
  */
 record ServiceConfig(
         String cluster,
@@ -62,9 +62,9 @@ record ServiceConfig(
     }
 
     /**
-     * Reads it.
+     * Reads a configuration file.
      *
-     * @throws tools.jackson.core.JacksonException with the line, if it says something else than it can
+     * @throws tools.jackson.core.JacksonException if the file is invalid; the message names the line
      */
     static ServiceConfig read(Path file) {
         return JsonMapper.builder()
@@ -75,7 +75,7 @@ record ServiceConfig(
                 .readValue(file, ServiceConfig.class);
     }
 
-    /** Text such as {@code 1s} or {@code PT1S}, or a number of seconds. */
+    /** Accepts text such as {@code 1s} or {@code PT1S}, or a number of seconds. */
     static final class DurationConverter extends StdConverter<Object, Duration> {
         @Override
         public Duration convert(Object value) {

@@ -17,8 +17,8 @@ import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 
 /**
- * A server that prints each command it applies. Its arguments are its id, its port, and the ports of the others in the order of their ids;
- * with no others it is a cluster of one. For three, in three terminals:
+ * A server that prints each command it applies. Its arguments are its id, its port, and the other servers'
+ * ports in the order of their ids. Without other ports it is a cluster of one. To run three, use three terminals:
  *
  * <pre>
  * java -cp raft-examples/target/kvstore.jar io.balsa.raft.examples.simple.Simple 1 8001 8002 8003
@@ -26,8 +26,8 @@ import java.util.concurrent.ExecutionException;
  * java -cp raft-examples/target/kvstore.jar io.balsa.raft.examples.simple.Simple 3 8003 8001 8002
  * </pre>
  *
- * <p>Each new leader writes ten keys. Kill it, also with {@code kill -9}, and another does. What is started again with the same
- * arguments finds its files, applies what is in them, and then what it has missed.
+ * <p>Each new leader writes ten keys. Kill the leader, even with {@code kill -9}, and another server takes over. A
+ * server that restarts with the same arguments applies its stored log, and then the commands that it has missed.
  */
 final class Simple implements StateMachine {
 
@@ -58,7 +58,7 @@ final class Simple implements StateMachine {
         }
     }
 
-    /** The own port has the own id; the others have the ids that are left, in their order. */
+    /** Maps ids to ports. This server has the given id, and the other ports get the remaining ids in order. */
     static SortedMap<Long, String> portsById(String... args) {
         SortedMap<Long, String> ports = new TreeMap<>();
         long own = Long.parseLong(args[0]);
@@ -73,7 +73,7 @@ final class Simple implements StateMachine {
         return ports;
     }
 
-    /** Called by a thread that does nothing else, so it may wait. */
+    /** Runs on the subscription's own thread, so it may block. */
     private static void onEvent(RaftNode node, RaftEvent event) {
         if (event instanceof RoleEvent.LeaderElected elected) {
             System.out.println("server " + elected.leader().value() + " leads in term " + elected.term());

@@ -22,15 +22,15 @@ abstract class ClientCommand extends Subcommand {
     @Option(names = "--json", description = "Print a JSON object.")
     boolean asJson;
 
-    /** What those share that are about one key. */
+    /** Base class of the commands that take one key. */
     abstract static class OfKey extends ClientCommand {
 
         @Parameters(index = "0", paramLabel = "KEY", description = "The key: 1 to 1024 bytes of UTF-8.")
         String key = "";
 
-        /** The place of the key, or one below it. */
-        final String path(String below) {
-            return "/kv/" + HttpUrls.encodeKey(checkedKey()) + below;
+        /** Returns the key's URL path, followed by the suffix. */
+        final String path(String suffix) {
+            return "/kv/" + HttpUrls.encodeKey(checkedKey()) + suffix;
         }
 
         final String checkedKey() {
@@ -42,9 +42,9 @@ abstract class ClientCommand extends Subcommand {
         }
     }
 
-    final void oneOf(boolean first, boolean second, String sentence) {
+    final void oneOf(boolean first, boolean second, String message) {
         if (first == second) {
-            throw usageError(sentence);
+            throw usageError(message);
         }
     }
 
@@ -55,12 +55,12 @@ abstract class ClientCommand extends Subcommand {
         return new KvClient(options.client(), unknownOutcome);
     }
 
-    /** Reads, or writes what must not be written twice. */
+    /** Sends a read, or a write that must not be retried if its outcome is unknown. */
     final HttpAnswer ask(String method, String path, byte[] body) {
         return client(UnknownOutcome.FAIL).ask(method, path, body);
     }
 
-    /** The answer to a success; anything else is a failure that says why. */
+    /** Returns the body of a successful response. Any other response fails the command with the server's error. */
     static JsonNode successOf(HttpAnswer answer) throws CommandFailure {
         JsonNode body = answer.json();
         if (answer.status() != 200) {

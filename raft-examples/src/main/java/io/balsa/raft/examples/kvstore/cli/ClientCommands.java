@@ -39,7 +39,7 @@ public final class ClientCommands {
 
     private ClientCommands() {}
 
-    /** What {@code put} and {@code delete} share. */
+    /** The retry option of {@code put} and {@code delete}. */
     static final class RetryOptions {
 
         @Option(
@@ -120,7 +120,7 @@ public final class ClientCommands {
                         .asText()
                         .orElseThrow(
                                 () -> new CommandFailure("the value is not UTF-8 text; get it with --file or --json"));
-                out().println(text); // an empty one is a line, too
+                out().println(text); // an empty value prints an empty line
             }
             return ExitCode.OK;
         }
@@ -153,7 +153,7 @@ public final class ClientCommands {
     @Command(name = "cas", description = "Compare-and-set: changes a key if it has the expected value.")
     public static final class Cas extends ClientCommand.OfKey {
 
-        /** What the key must hold. */
+        /** The expected state of the key. */
         static final class Expectation {
             @Option(names = "--expect", paramLabel = "VALUE", description = "The expected value.")
             @Nullable
@@ -273,7 +273,7 @@ public final class ClientCommands {
         }
     }
 
-    /** What {@code keys} and {@code scan} share. */
+    /** Base class of the commands that take a key pattern. */
     abstract static class Matching extends ClientCommand {
 
         @Parameters(

@@ -176,7 +176,7 @@ public final class ServerCommand extends Subcommand {
     @Override
     public Integer call() throws CommandFailure {
         if (System.getProperty("kvstore.log.level") == null) {
-            System.setProperty("kvstore.log.level", "INFO"); // an operator wants to see leaders come and go
+            System.setProperty("kvstore.log.level", "INFO"); // operators want to see leader changes
         }
         ServerSettings settings = settings();
         try (KvServer server = KvServer.start(settings, parts.apply(settings))) {
@@ -236,14 +236,14 @@ public final class ServerCommand extends Subcommand {
         return events == null ? EventLogConfig.none() : EventLogConfig.json(level, events);
     }
 
-    /** Whoever started this process holds the other end of its standard input: so it ends with its parent. */
+    /** Exits when standard input ends. The parent process holds the other end, so the server exits with its parent. */
     private static void stopWithStdin() {
         Thread watcher = new Thread(
                 () -> {
                     try {
                         System.in.transferTo(java.io.OutputStream.nullOutputStream());
                     } catch (IOException e) {
-                        // as good as the end
+                        // A read error also means that the parent is gone.
                     }
                     System.exit(ExitCode.OK);
                 },

@@ -33,7 +33,7 @@ public final class KvClient {
     private final AdminClient admin;
     private final UnknownOutcome unknownOutcome;
 
-    /** A client of the cluster with these client addresses; no request takes longer than {@code timeout}. */
+    /** Creates a client for the servers at these client addresses. No request takes longer than {@code timeout}. */
     public KvClient(List<URI> cluster, Duration timeout, UnknownOutcome unknownOutcome) {
         this(AdminClient.builder().servers(cluster).timeout(timeout).build(), unknownOutcome);
     }
@@ -48,29 +48,29 @@ public final class KvClient {
         return admin;
     }
 
-    /** Asks this server first the next time, instead of the one that answered last. */
+    /** Sends the next request to this server first, instead of to the server that replied last. */
     public void beginWith(URI server) {
         admin.http().beginWith(server);
     }
 
-    /** Sets a key. Returns when that is committed: the index at which it is. */
+    /** Sets a key, waits for the commit, and returns the write's log index. */
     public long put(String key, byte[] value) {
         HttpAnswer answer = send("PUT", pathOf(key), value, unknownOutcome);
         answer.requireSuccess();
         return answer.json().path("index").asLong(0);
     }
 
-    /** The value of a key as of now, whichever server answers. */
+    /** Returns the key's current value, using a linearizable read. */
     public Optional<byte[]> get(String key) {
         return read(pathOf(key));
     }
 
-    /** The value of a key as the server that answers has it, which may be old. */
+    /** Returns the key's value from the replying server's own copy, which may be stale. */
     public Optional<byte[]> getLocal(String key) {
         return read(pathOf(key) + "?consistency=local");
     }
 
-    /** The value of a key, as fresh as this query asks for. */
+    /** Returns the key's value. The query string selects the consistency, as in {@code consistency=lease}. */
     public Optional<byte[]> get(String key, String query) {
         return read(pathOf(key) + "?" + query);
     }
@@ -84,7 +84,7 @@ public final class KvClient {
         return Optional.of(answer.body());
     }
 
-    /** Makes a key absent. Returns when that is committed: whether it was there before. */
+    /** Deletes a key, waits for the commit, and returns whether the key existed. */
     public boolean delete(String key) {
         HttpAnswer answer = send("DELETE", pathOf(key), new byte[0], unknownOutcome);
         answer.requireSuccess();
@@ -92,15 +92,18 @@ public final class KvClient {
     }
 
     /**
-     * Asks the store for anything; what was refused is an answer. If it cannot be known what happened, only a read is
-     * asked for again, and a put or delete if this client is told to.
+     * Sends any request and returns the response, even if it is a refusal. After an unknown outcome, a read is retried.
+     * A put or delete is retried only with {@link UnknownOutcome#RETRY}.
      */
     public HttpAnswer ask(String method, String path, byte[] body) {
         boolean mayRepeat = method.equals("PUT") || method.equals("DELETE");
         return send(method, path, body, mayRepeat ? unknownOutcome : UnknownOutcome.FAIL);
     }
 
-    /** Sets a key if it holds what is expected: empty if it did, else the answer of the server with the actual value. */
+    /**
+     * Sets a key if it has the expected value. Returns empty on success, and otherwise the server's response, which
+     * contains the actual value.
+     */
     public Optional<JsonNode> compareAndSet(String key, @Nullable String expect, @Nullable String value) {
         Map<String, @Nullable String> body = new LinkedHashMap<>();
         body.put("expect", expect);
@@ -113,7 +116,7 @@ public final class KvClient {
         return Optional.empty();
     }
 
-    /** Whether the store says that the key is absent. Any HTTP server can answer 404. */
+    /** Returns whether the store reports the key as absent. The status is not enough: any HTTP server can reply 404. */
     public static boolean isAbsent(HttpAnswer answer) {
         return answer.status() == 404 && answer.field("error").equals(HttpContract.NO_SUCH_KEY);
     }

@@ -16,10 +16,10 @@ import java.util.function.BooleanSupplier;
 /** A transport that silently drops all messages, in both directions, while its server is partitioned. */
 public record CutOffTransport(Transport network, BooleanSupplier isCutOff) implements Transport {
 
-    /** On a demo server's standard input, starts the partition. */
+    /** The byte on a demo server's standard input that starts the partition. */
     public static final byte CUT_OFF = '-';
 
-    /** Ends the partition. */
+    /** The byte that ends the partition. */
     public static final byte HEAL = '+';
 
     @Override

@@ -27,13 +27,15 @@ final class Demo {
     private final Consumer<String> out;
     private int failedChecks;
 
-    /** A story about servers below {@code directory}; {@code out} takes lines with picocli's colour markup. */
+    /**
+     * The servers keep their files below {@code directory}. {@code out} receives lines with picocli's colour markup.
+     */
     Demo(Path directory, Consumer<String> out) {
         this.directory = directory;
         this.out = out;
     }
 
-    /** Tells it: whether every check held. */
+    /** Runs the scenario, and returns whether all checks passed. */
     boolean run() throws IOException {
         out.accept("@|bold Balsa: three servers, three processes, real files, HTTP on loopback|@");
         out.accept("election timeout " + ELECTION_TIMEOUT.toMillis() + " ms, files in " + directory);
@@ -41,7 +43,7 @@ final class Demo {
         try (LocalCluster cluster = new LocalCluster(directory, classPath, SERVERS, ELECTION_TIMEOUT)) {
             Thread atExit = new Thread(cluster::close, "kv-demo-shutdown");
             Runtime.getRuntime().addShutdownHook(atExit);
-            tell(cluster);
+            runScenario(cluster);
             Runtime.getRuntime().removeShutdownHook(atExit);
         }
         out.accept("");
@@ -52,31 +54,34 @@ final class Demo {
         return failedChecks == 0;
     }
 
-    private void tell(LocalCluster cluster) throws IOException {
-        chapter("Start");
-        long begun = System.nanoTime();
+    private void runScenario(LocalCluster cluster) throws IOException {
+        heading("Start");
+        long startNanos = System.nanoTime();
         cluster.startAll();
-        boolean led = LocalCluster.await(PATIENCE, () -> cluster.leader() != 0);
+        boolean hasLeader = LocalCluster.await(PATIENCE, () -> cluster.leader() != 0);
         long leader = cluster.leader();
-        check(led, "the servers are up and server " + leader + " leads, " + since(begun) + " after the start");
-        if (!led) {
+        check(
+                hasLeader,
+                "the servers are up and server " + leader + " leads, " + since(startNanos) + " after the start");
+        if (!hasLeader) {
             return;
         }
-        table(cluster);
+        printStatus(cluster);
         Map<String, String> acknowledged = failOver(cluster, leader);
         readFromSurvivors(cluster, leader, acknowledged);
-        comeBack(cluster, leader, acknowledged);
+        restartKilledServer(cluster, leader, acknowledged);
     }
 
-    /** Kills the leader in the middle of writing: what was acknowledged, before and after. */
+    /** Kills the leader during writes. Returns all writes that were acknowledged, before and after the kill. */
     private Map<String, String> failOver(LocalCluster cluster, long leader) {
-        chapter("Kill the leader under write load");
+        heading("Kill the leader under write load");
         try (WriteLoad load = WriteLoad.start(cluster.clients(), WRITERS)) {
-            long begun = System.nanoTime();
+            long startNanos = System.nanoTime();
             boolean written = load.awaitMore(WRITES, PATIENCE);
             check(
                     written,
-                    load.acknowledgedCount() + " writes acknowledged to " + WRITERS + " clients in " + since(begun));
+                    load.acknowledgedCount() + " writes acknowledged to " + WRITERS + " clients in "
+                            + since(startNanos));
             out.accept("   @|bold,red kill -9|@ server " + leader + ", the leader, while the clients keep writing");
             load.watch();
             cluster.kill(leader);
@@ -92,7 +97,7 @@ final class Demo {
     }
 
     private void readFromSurvivors(LocalCluster cluster, long dead, Map<String, String> acknowledged) {
-        chapter("Read everything back");
+        heading("Read everything back");
         for (long id = 1; id <= SERVERS; id++) {
             if (id != dead) {
                 readAll(cluster.client(id), acknowledged, KvClient::get, "linearizable, from server " + id);
@@ -100,22 +105,23 @@ final class Demo {
         }
     }
 
-    private void comeBack(LocalCluster cluster, long dead, Map<String, String> acknowledged) throws IOException {
-        chapter("Restart server " + dead);
+    private void restartKilledServer(LocalCluster cluster, long dead, Map<String, String> acknowledged)
+            throws IOException {
+        heading("Restart server " + dead);
         long committed = cluster.allStats().values().stream()
                 .mapToLong(stats -> stats.path("commitIndex").asLong(0))
                 .max()
                 .orElse(0);
-        long begun = System.nanoTime();
+        long startNanos = System.nanoTime();
         cluster.start(dead);
         cluster.awaitUp(dead);
         boolean caughtUp = LocalCluster.await(
                 PATIENCE, () -> cluster.stats(dead).path("appliedIndex").asLong(0) >= committed);
         check(
                 caughtUp,
-                "it caught up with index " + committed + ", " + since(begun) + " after the start of its process");
+                "it caught up with index " + committed + ", " + since(startNanos) + " after the start of its process");
         readAll(cluster.client(dead), acknowledged, KvClient::getLocal, "from its own copy");
-        table(cluster);
+        printStatus(cluster);
     }
 
     private void readAll(
@@ -124,7 +130,7 @@ final class Demo {
             BiFunction<KvClient, String, Optional<byte[]>> read,
             String how) {
         KvClient client = new KvClient(List.of(server), PATIENCE, KvClient.UnknownOutcome.FAIL);
-        long begun = System.nanoTime();
+        long startNanos = System.nanoTime();
         long found = acknowledged.entrySet().stream()
                 .filter(entry -> read.apply(client, entry.getKey())
                         .map(value -> new String(value, StandardCharsets.UTF_8))
@@ -133,10 +139,10 @@ final class Demo {
         check(
                 found == acknowledged.size(),
                 found + " of " + acknowledged.size() + " acknowledged values read back, " + how + ", in "
-                        + since(begun));
+                        + since(startNanos));
     }
 
-    private void table(LocalCluster cluster) {
+    private void printStatus(LocalCluster cluster) {
         Map<Long, JsonNode> all = cluster.allStats();
         all.forEach((id, stats) -> out.accept(String.format(
                 "   @|faint server %d: %-9s term %s, committed %s, applied %s|@",
@@ -147,19 +153,19 @@ final class Demo {
                 stats.path("appliedIndex").asString(""))));
     }
 
-    private void chapter(String title) {
+    private void heading(String title) {
         out.accept("");
         out.accept("@|bold " + title + "|@");
     }
 
-    private void check(boolean held, String sentence) {
-        out.accept((held ? "   @|green ok|@      " : "   @|bold,red FAILED|@  ") + sentence);
-        if (!held) {
+    private void check(boolean passed, String sentence) {
+        out.accept((passed ? "   @|green ok|@      " : "   @|bold,red FAILED|@  ") + sentence);
+        if (!passed) {
             failedChecks++;
         }
     }
 
-    private static String since(long begun) {
-        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun) + " ms";
+    private static String since(long startNanos) {
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos) + " ms";
     }
 }

@@ -45,24 +45,24 @@ public final class DemoCommand extends Subcommand {
             serve(serve, directory, out);
             return ExitCode.OK;
         }
-        boolean held = false;
+        boolean passed = false;
         try {
-            held = new Demo(directory, line -> {
+            passed = new Demo(directory, line -> {
                         out.println(Ansi.AUTO.string(line));
                         out.flush();
                     })
                     .run();
         } finally {
-            if (held && !keep) {
+            if (passed && !keep) {
                 Directories.delete(directory);
             } else {
                 out.println("Server files and logs are in " + directory);
             }
         }
         if (json) {
-            out().println(StrictJson.line(Map.of("everyCheckHeld", held)));
+            out().println(StrictJson.line(Map.of("everyCheckHeld", passed)));
         }
-        return held ? ExitCode.OK : ExitCode.SOFTWARE;
+        return passed ? ExitCode.OK : ExitCode.SOFTWARE;
     }
 
     private void serve(Endpoint address, Path directory, PrintWriter out) throws IOException {
@@ -80,7 +80,7 @@ public final class DemoCommand extends Subcommand {
             try {
                 Directories.delete(directory);
             } catch (IOException e) {
-                // they are in the directory for what is temporary
+                // The files are in the temporary directory, so leaving them is harmless.
             }
         }
     }

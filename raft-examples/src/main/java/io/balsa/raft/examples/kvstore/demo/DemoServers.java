@@ -23,7 +23,7 @@ final class DemoServers implements AutoCloseable {
         KILLED
     }
 
-    /** What is known of one of them. */
+    /** The last known state of one server. */
     private static final class Server {
         private Condition condition = Condition.STARTING;
         private boolean cutOff;
@@ -42,11 +42,11 @@ final class DemoServers implements AutoCloseable {
         }
     }
 
-    /** Starts all and waits until they answer; from then on tells when one of them has changed by itself. */
-    void startAll(Runnable tellsOfChanges) throws IOException {
+    /** Starts all servers and waits until they reply. Later, the listener runs whenever a server comes up or exits. */
+    void startAll(Runnable listener) throws IOException {
         cluster.startAll();
         synchronized (this) {
-            onChange = tellsOfChanges;
+            onChange = listener;
             servers.keySet().forEach(this::watchProcess);
         }
     }
@@ -59,8 +59,8 @@ final class DemoServers implements AutoCloseable {
         return cluster.client(id);
     }
 
-    /** One of them has said how it is. */
-    void heard(JsonNode node) {
+    /** Records a status report from a server. */
+    void onStatus(JsonNode node) {
         boolean isUp;
         synchronized (this) {
             Server server = servers.get(node.path("id").asLong(0));
@@ -77,7 +77,9 @@ final class DemoServers implements AutoCloseable {
         }
     }
 
-    /** Where a write should go first: a server that is cut off may think that it leads. */
+    /**
+     * Returns the server to try first for a write. Skips partitioned servers, which may wrongly believe that they lead.
+     */
     synchronized URI mostLikelyToLead() {
         return servers.entrySet().stream()
                 .filter(entry -> entry.getValue().condition == Condition.RUNNING && !entry.getValue().cutOff)
@@ -87,14 +89,14 @@ final class DemoServers implements AutoCloseable {
                 .orElseGet(() -> cluster.client(1));
     }
 
-    /** Does what somebody wants to be done to one of them. */
-    synchronized void treat(long id, String what) throws RefusedException {
+    /** Applies an action from the page to a server, such as {@code pause} or {@code kill}. */
+    synchronized void applyAction(long id, String action) throws RefusedException {
         Server server = servers.get(id);
         if (server == null) {
             throw new RefusedException("there is no server " + id);
         }
         try {
-            switch (what) {
+            switch (action) {
                 case "pause" -> {
                     require(server.condition == Condition.RUNNING, id, server);
                     cluster.pause(id);
@@ -116,7 +118,7 @@ final class DemoServers implements AutoCloseable {
                 }
                 case "cut" -> cutOff(id, server, true);
                 case "heal" -> cutOff(id, server, false);
-                default -> throw new RefusedException("unknown action '" + what + "'");
+                default -> throw new RefusedException("unknown action '" + action + "'");
             }
         } catch (IOException e) {
             throw new RefusedException("server " + id + ": " + e.getMessage());
@@ -135,45 +137,46 @@ final class DemoServers implements AutoCloseable {
         server.leads = false;
         watchProcess(id);
         if (server.cutOff) {
-            order(id, CutOffTransport.CUT_OFF);
+            signal(id, CutOffTransport.CUT_OFF);
         }
     }
 
     private void cutOff(long id, Server server, boolean isCutOff) throws IOException {
         server.cutOff = isCutOff;
         if (server.condition != Condition.KILLED) {
-            order(id, isCutOff ? CutOffTransport.CUT_OFF : CutOffTransport.HEAL);
+            signal(id, isCutOff ? CutOffTransport.CUT_OFF : CutOffTransport.HEAL);
         }
     }
 
-    private void order(long id, byte order) throws IOException {
+    private void signal(long id, byte signal) throws IOException {
         OutputStream in = cluster.process(id).getOutputStream();
-        in.write(order);
+        in.write(signal);
         in.flush();
     }
 
     /**
-     * It may also end without being told to. What follows waits for the lock of this object, whose holder may be waiting for a process
-     * to end: so it must not take a thread of the common pool, which may have only one and tells of the end of processes.
+     * Notices when a server exits, also unexpectedly. The callback needs this object's lock, whose holder may be
+     * waiting for a process to exit. The common pool reports process exits and may have only one thread, so the
+     * callback runs on its own thread.
      */
     private void watchProcess(long id) {
         Process process = cluster.process(id);
         var unused = process.onExit()
-                .thenRunAsync(() -> ended(id, process), watch -> new Thread(watch, "kv-demo-watch-" + id).start());
+                .thenRunAsync(() -> onExit(id, process), watch -> new Thread(watch, "kv-demo-watch-" + id).start());
     }
 
-    private void ended(long id, Process process) {
+    private void onExit(long id, Process process) {
         synchronized (this) {
             Server server = servers.get(id);
             if (server == null || !cluster.process(id).equals(process)) {
-                return; // another has taken its place
+                return; // the server has been restarted
             }
             server.condition = Condition.KILLED;
         }
         onChange.run();
     }
 
-    /** By id, for the page. */
+    /** Returns each server's state by id, for the page. */
     synchronized Map<Long, Object> describe() {
         Map<Long, Object> json = new LinkedHashMap<>();
         servers.forEach(

@@ -14,8 +14,8 @@ public final class FreePorts {
     private FreePorts() {}
 
     /**
-     * So many ports that are free. Linux keeps them for about a minute for whoever asks for them by their numbers; elsewhere
-     * another program may be quicker.
+     * Returns {@code count} free ports. For about a minute, Linux gives them only to programs that ask for them by
+     * number. On other systems, another program may take one first.
      */
     public static List<Integer> take(int count) throws IOException {
         List<ServerSocket> sockets = new ArrayList<>();
@@ -35,12 +35,12 @@ public final class FreePorts {
         return ports;
     }
 
-    /** A port at which a connection was closed lately is given to nobody who asks for any port. */
+    /** Leaves a connection in TIME_WAIT on the port, so that Linux does not assign the port to a bind to port 0. */
     private static void leaveConnection(ServerSocket socket) throws IOException {
         try (Socket client = new Socket(Proxy.NO_PROXY)) {
             client.connect(socket.getLocalSocketAddress());
             socket.accept().close();
-            int end = client.getInputStream().read(); // the port must be on the side that closes first
+            int end = client.getInputStream().read(); // the side that closes first enters TIME_WAIT
             assert end == -1 : "nothing was sent";
         }
     }

@@ -56,9 +56,9 @@ final class LiveDemo implements Controls, AutoCloseable {
     }
 
     /**
-     * Starts the servers, which keep their files below {@code directory}, and returns when they and the page answer.
+     * Starts the servers, which keep their files below {@code directory}. Returns when the servers and the page are up.
      *
-     * @param address of the page
+     * @param address the listen address of the page
      */
     static LiveDemo start(Endpoint address, Path directory) throws IOException {
         HttpUrls.requirePlain("--serve", address);
@@ -81,16 +81,16 @@ final class LiveDemo implements Controls, AutoCloseable {
         stream.show(
                 "page", Map.of("type", "page", "mode", "demo", "electionTimeoutMillis", ELECTION_TIMEOUT.toMillis()));
         for (long id = 1; id <= SERVERS; id++) {
-            relays.add(StreamRelay.start(URI.create(servers.client(id) + ServerPage.PATH + "stream"), this::pass));
+            relays.add(StreamRelay.start(URI.create(servers.client(id) + ServerPage.PATH + "stream"), this::forward));
         }
-        servers.startAll(this::showServers); // now that nothing they tell is missed
+        servers.startAll(this::showServers); // the relays run already, so no event is missed
         showServers();
         http.server().setExecutor(threads);
         http.server().createContext("/", LivePage.with(this, stream));
         http.start();
     }
 
-    /** Where the page is. */
+    /** Returns the page's URL. */
     URI address() {
         InetSocketAddress bound = http.server().getAddress();
         String host = bound.getAddress().isAnyLocalAddress()
@@ -99,21 +99,21 @@ final class LiveDemo implements Controls, AutoCloseable {
         return URI.create("http://" + new Endpoint(Endpoint.Scheme.NONE, host, bound.getPort()) + "/");
     }
 
-    /** Completes when this is closed. */
+    /** Completes when the demo is closed. */
     CompletableFuture<Void> closed() {
         return closed;
     }
 
-    private void pass(JsonNode told) {
-        switch (told.path("type").asString("")) {
+    private void forward(JsonNode event) {
+        switch (event.path("type").asString("")) {
             case "node" -> {
-                if (told.path("source").asString("").equals("self")) {
-                    servers.heard(told);
-                    stream.show("node " + told.path("id").asLong(0), told);
+                if (event.path("source").asString("").equals("self")) {
+                    servers.onStatus(event);
+                    stream.show("node " + event.path("id").asLong(0), event);
                 }
             }
-            case "event", "dropped" -> stream.tell(told);
-            default -> {} // what it says of the page is true of its own
+            case "event", "dropped" -> stream.tell(event);
+            default -> {} // such as the settings of the server's own page
         }
     }
 
@@ -127,8 +127,8 @@ final class LiveDemo implements Controls, AutoCloseable {
 
     @Override
     public Map<String, ?> carryOut(JsonNode order) throws RefusedException {
-        String what = order.path("do").asString("");
-        switch (what) {
+        String action = order.path("do").asString("");
+        switch (action) {
             case "write" -> {
                 return write(order.path("key").asString(""), order.path("value").asString(""));
             }
@@ -136,8 +136,8 @@ final class LiveDemo implements Controls, AutoCloseable {
             default -> {
                 long id = order.path("server").asLong(0);
                 Instant begun = Instant.now();
-                servers.treat(id, what);
-                tell(id, what, begun, Map.of());
+                servers.applyAction(id, action);
+                publish(id, action, begun, Map.of());
             }
         }
         showServers();
@@ -154,7 +154,7 @@ final class LiveDemo implements Controls, AutoCloseable {
             long index = client.put(key, value.getBytes(StandardCharsets.UTF_8));
             double millis = (System.nanoTime() - begun) / (double) TimeUnit.MILLISECONDS.toNanos(1);
             Map<String, Object> done = Map.of("key", key, "value", value, "index", index, "duration", millis);
-            tell(0, "written", Instant.now(), done);
+            publish(0, "written", Instant.now(), done);
             return done;
         } catch (HttpCallException e) {
             throw new RefusedException(String.valueOf(e.getMessage()));
@@ -170,8 +170,8 @@ final class LiveDemo implements Controls, AutoCloseable {
         }
     }
 
-    /** In the form of what the servers tell; 0 is none of them. */
-    private void tell(long server, String name, Instant time, Map<String, Object> fields) {
+    /** Publishes a user's action in the format of the servers' events. Server 0 means that no server is concerned. */
+    private void publish(long server, String name, Instant time, Map<String, Object> fields) {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("type", "event");
         json.put("node", server);

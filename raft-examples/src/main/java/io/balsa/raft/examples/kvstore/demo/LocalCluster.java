@@ -30,19 +30,19 @@ import tools.jackson.databind.JsonNode;
 public final class LocalCluster implements AutoCloseable {
 
     private static final String MAIN_CLASS = "io.balsa.raft.examples.kvstore.KvStoreMain";
-    private static final Duration COMES_UP_WITHIN = Duration.ofSeconds(30);
-    private static final Duration LOOK_EVERY = Duration.ofMillis(20);
-    private static final int STARTS = 3;
+    private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
+    private static final int START_ATTEMPTS = 3;
 
     /**
      * How the servers are started.
      *
-     * @param founders how many found the cluster; those with higher ids join it
-     * @param slots how many there can be
-     * @param electionTimeout of all of them
-     * @param heap of each process, as in {@code -Xmx192m}
-     * @param program the class that is run, and takes the arguments of {@code kvstore server}
-     * @param extras more arguments; {@code {id}} in them stands for the id of the server
+     * @param founders the number of initial members; servers with higher ids join
+     * @param slots the maximum number of servers
+     * @param electionTimeout the election timeout of every server
+     * @param heap the heap size of each process, such as {@code 192m}
+     * @param program the main class, which takes the arguments of {@code kvstore server}
+     * @param extras more arguments, in which {@code {id}} stands for the server's id
      */
     public record Options(
             int founders, int slots, Duration electionTimeout, String heap, String program, List<String> extras) {
@@ -51,12 +51,12 @@ public final class LocalCluster implements AutoCloseable {
             extras = List.copyOf(extras);
         }
 
-        /** Servers as users run them, all of which found the cluster. */
+        /** Returns the options for ordinary servers that are all initial members. */
         public static Options of(int size, Duration electionTimeout) {
             return new Options(size, size, electionTimeout, "192m", MAIN_CLASS, List.of());
         }
 
-        /** Room for so many. */
+        /** Sets the maximum number of servers. */
         public Options withSlots(int count) {
             return new Options(founders, count, electionTimeout, heap, program, extras);
         }
@@ -87,12 +87,12 @@ public final class LocalCluster implements AutoCloseable {
     private final Map<Long, List<Long>> seeds = new HashMap<>();
     private final KvClient prober;
 
-    /** A cluster of {@code size} servers that keep their files and logs below {@code directory}, none of them running. */
+    /** Creates a cluster of {@code size} servers with files and logs below {@code directory}. Starts no server. */
     public LocalCluster(Path directory, String classPath, int size, Duration electionTimeout) throws IOException {
         this(directory, classPath, Options.of(size, electionTimeout));
     }
 
-    /** A cluster like that, started as it is said. */
+    /** Creates a cluster with these options. Starts no server. */
     public LocalCluster(Path directory, String classPath, Options options) throws IOException {
         this.directory = directory;
         this.classPath = classPath;
@@ -114,39 +114,42 @@ public final class LocalCluster implements AutoCloseable {
         prober = other.prober;
     }
 
-    /** The same places, for servers that are started with more arguments. Knows nothing of those that run already. */
+    /**
+     * Returns a cluster with the same addresses and directories, whose servers get more arguments. The new cluster does
+     * not control the servers that already run.
+     */
     public LocalCluster with(List<String> more) {
         return new LocalCluster(this, options.withExtras(more.toArray(String[]::new)));
     }
 
-    /** So many addresses on loopback where nobody listens. */
+    /** Returns {@code count} unused loopback addresses. */
     public static List<URI> freeAddresses(int count) throws IOException {
         return FreePorts.take(count).stream()
                 .map(port -> URI.create("http://127.0.0.1:" + port))
                 .toList();
     }
 
-    /** Client addresses of all servers, in the order of their ids. */
+    /** Returns the client addresses of all servers, ordered by id. */
     public List<URI> clients() {
         return List.copyOf(clients);
     }
 
-    /** Client address of one server. */
+    /** Returns a server's client address. */
     public URI client(long id) {
         return clients.get((int) id - 1);
     }
 
-    /** Lets the other servers go to another address to reach this one: to something that can cut them off. */
+    /** Makes the peers reach this server at another address, such as that of a relay that can partition it. */
     public void advertise(long id, URI address) {
         advertised.put(raftAddress(id), address);
     }
 
-    /** Where this server listens for the others. */
+    /** Returns the address at which a server listens for its peers. */
     public URI raftAddress(long id) {
         return raft.get((int) id - 1);
     }
 
-    /** Makes room for one more server and returns its id. */
+    /** Reserves addresses for one more server, and returns its id. */
     public long addSlot() throws IOException {
         raft.add(unusedAddress());
         clients.add(unusedAddress());
@@ -169,12 +172,12 @@ public final class LocalCluster implements AutoCloseable {
         return raft.contains(address) || clients.contains(address) ? unusedAddress() : address;
     }
 
-    /** Begins to start a server; {@link #awaitUp} waits for it. */
+    /** Starts a server's process without waiting for it; see {@link #awaitUp}. */
     public void start(long id) throws IOException {
         start(id, id > options.founders() && !options.extras().contains("--self-managed"));
     }
 
-    /** Begins to start a server that joins a cluster that exists, whatever its id is: one whose directory was wiped. */
+    /** Starts a server with {@code --join}, even if it was an initial member. Use this after wiping its directory. */
     public void startJoining(long id) throws IOException {
         start(id, true);
     }
@@ -202,7 +205,7 @@ public final class LocalCluster implements AutoCloseable {
         running.put(id, process);
     }
 
-    /** The command line of a founder, after {@code java -jar kvstore.jar}. */
+    /** Returns an initial member's arguments, which follow {@code java -jar kvstore.jar}. */
     public List<String> serverArguments(long id) {
         return arguments(id, raft.subList(0, options.founders()));
     }
@@ -237,12 +240,12 @@ public final class LocalCluster implements AutoCloseable {
         return directory.resolve("server-" + id);
     }
 
-    /** What the server said, for when something is wrong. */
+    /** Returns the file with a server's output. */
     public Path logOf(long id) {
         return directory.resolve("server-" + id + ".log");
     }
 
-    /** Starts all founders and waits until they answer. */
+    /** Starts all initial members and waits until they reply. */
     public void startAll() throws IOException {
         for (long id = 1; id <= options.founders(); id++) {
             start(id);
@@ -252,16 +255,16 @@ public final class LocalCluster implements AutoCloseable {
         }
     }
 
-    /** Waits until a server that was started answers, and starts it again if it ended instead. */
+    /** Waits until a started server replies. Restarts the server if it exits or stays silent. */
     public void awaitUp(long id) throws IOException {
-        for (int i = 1; i <= STARTS; i++) {
+        for (int i = 1; i <= START_ATTEMPTS; i++) {
             boolean joins = joining.contains(id);
-            boolean answered = await(COMES_UP_WITHIN, () -> !isAlive(id) || answers(id));
+            boolean answered = await(START_TIMEOUT, () -> !isAlive(id) || answers(id));
             if (answered && isAlive(id)) {
                 return;
             }
             kill(id);
-            if (i < STARTS) {
+            if (i < START_ATTEMPTS) {
                 start(id, joins);
             }
         }
@@ -269,7 +272,7 @@ public final class LocalCluster implements AutoCloseable {
                 + Files.readString(logOf(id)).strip());
     }
 
-    /** The process of a server that was started. */
+    /** Returns the process of a started server. */
     public Process process(long id) {
         return Objects.requireNonNull(running.get(id), () -> "server " + id + " was never started");
     }
@@ -287,7 +290,7 @@ public final class LocalCluster implements AutoCloseable {
         }
     }
 
-    /** Kills a server the hard way (kill -9) and waits until it is gone. */
+    /** Sends SIGKILL to a server and waits for its exit. */
     public void kill(long id) {
         Process process = running.get(id);
         if (process != null) {
@@ -296,12 +299,12 @@ public final class LocalCluster implements AutoCloseable {
         }
     }
 
-    /** Stops a server in the middle of whatever it does, until {@link #resume}: it keeps its connections and says nothing. */
+    /** Pauses a server with SIGSTOP until {@link #resume}. Its connections stay open, but it sends nothing. */
     public void pause(long id) throws IOException {
         signal(id, "STOP");
     }
 
-    /** Lets a server go on that was paused. */
+    /** Resumes a paused server with SIGCONT. */
     public void resume(long id) throws IOException {
         signal(id, "CONT");
     }
@@ -326,7 +329,7 @@ public final class LocalCluster implements AutoCloseable {
         return prober.admin().status(client(id));
     }
 
-    /** Ids of the servers that answer, with what they say. */
+    /** Returns the status of each server that replies, by id. */
     public Map<Long, JsonNode> allStats() {
         Map<Long, JsonNode> all = new TreeMap<>();
         running.forEach((id, process) -> {
@@ -337,7 +340,7 @@ public final class LocalCluster implements AutoCloseable {
         return all;
     }
 
-    /** The server that leads in the highest term anybody knows, or 0 if none says it does. */
+    /** Returns the id of the leader with the highest term, or 0 if no server claims to lead. */
     public long leader() {
         return allStats().entrySet().stream()
                 .filter(entry -> entry.getValue().path("role").asString("").equals("leader"))
@@ -347,7 +350,7 @@ public final class LocalCluster implements AutoCloseable {
                 .orElse(0L);
     }
 
-    /** Looks again and again until this holds: false if it does not in time. */
+    /** Polls until the condition holds. Returns false on a timeout. */
     public static boolean await(Duration within, BooleanSupplier condition) {
         long deadline = System.nanoTime() + within.toNanos();
         while (!condition.getAsBoolean()) {
@@ -355,7 +358,7 @@ public final class LocalCluster implements AutoCloseable {
                 return false;
             }
             try {
-                TimeUnit.NANOSECONDS.sleep(LOOK_EVERY.toNanos());
+                TimeUnit.NANOSECONDS.sleep(POLL_INTERVAL.toNanos());
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 return false;

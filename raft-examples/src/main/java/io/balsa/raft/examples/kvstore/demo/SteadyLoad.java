@@ -50,7 +50,7 @@ final class SteadyLoad implements AutoCloseable {
                 String value = Long.toString(written);
                 client.put("load-" + number + "-" + written % KEYS, value.getBytes(StandardCharsets.UTF_8));
             } catch (HttpCallException e) {
-                // nobody could do it in time: what the page is there to show
+                // Writes time out while the cluster has no quorum, which is what the page demonstrates.
             }
         }
     }

@@ -35,7 +35,7 @@ final class StreamRelay implements AutoCloseable {
         thread.setDaemon(true);
     }
 
-    /** Hands over each object that is told there. */
+    /** Passes each JSON event from this URL to the receiver. */
     static StreamRelay start(URI address, Consumer<JsonNode> receiver) {
         StreamRelay relay = new StreamRelay(address, receiver);
         relay.thread.start();
@@ -49,7 +49,7 @@ final class StreamRelay implements AutoCloseable {
                 TimeUnit.NANOSECONDS.sleep(PAUSE.toNanos());
             }
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt(); // closed
+            Thread.currentThread().interrupt(); // close() stops the thread this way
         }
     }
 
@@ -61,7 +61,7 @@ final class StreamRelay implements AutoCloseable {
                     .map(line -> line.substring(DATA.length()).getBytes(StandardCharsets.UTF_8))
                     .forEach(json -> receiver.accept(StrictJson.readObject(json)));
         } catch (IOException | UncheckedIOException e) {
-            // the server has ended, or has not begun
+            // The server is down or still starting.
         }
     }
 

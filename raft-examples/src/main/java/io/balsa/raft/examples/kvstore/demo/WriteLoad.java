@@ -34,7 +34,7 @@ public final class WriteLoad implements AutoCloseable {
         this.servers = servers;
     }
 
-    /** Starts so many writers. */
+    /** Starts the given number of writer threads. */
     public static WriteLoad start(List<URI> servers, int writers) {
         WriteLoad load = new WriteLoad(servers);
         for (int i = 1; i <= writers; i++) {
@@ -47,7 +47,7 @@ public final class WriteLoad implements AutoCloseable {
     }
 
     private void write() {
-        // No key is written twice, so to try again after an unknown outcome can undo nothing.
+        // No key is written twice, so a retry after an unknown outcome cannot overwrite another write.
         KvClient client = new KvClient(servers, TIMEOUT, KvClient.UnknownOutcome.RETRY);
         while (!closed) {
             int number = nextKey.incrementAndGet();
@@ -61,7 +61,7 @@ public final class WriteLoad implements AutoCloseable {
                 if (e.status() != 0) {
                     unforeseen.add(e.toString());
                 }
-                continue; // not acknowledged, so nothing was promised
+                continue; // the write was not acknowledged, so it may be lost
             } catch (RuntimeException e) {
                 unforeseen.add(e.toString());
                 return;
@@ -74,7 +74,7 @@ public final class WriteLoad implements AutoCloseable {
         }
     }
 
-    /** What writers met that no client should ever meet. */
+    /** Returns the errors that no client should ever see. */
     public List<String> unforeseen() {
         return List.copyOf(unforeseen);
     }
@@ -83,25 +83,25 @@ public final class WriteLoad implements AutoCloseable {
         return acknowledged.size();
     }
 
-    /** Lets the writers finish what they are at: all that was acknowledged. */
+    /** Stops the writers after their current writes, and returns all acknowledged writes. */
     public Map<String, String> finish() {
         close();
         return Map.copyOf(acknowledged);
     }
 
-    /** Waits until that many more writes are acknowledged than now: false if they are not in time. */
+    /** Waits until {@code count} more writes are acknowledged. Returns false on a timeout. */
     public boolean awaitMore(int count, Duration within) {
         int wanted = acknowledgedCount() + count;
         return LocalCluster.await(within, () -> acknowledgedCount() >= wanted);
     }
 
-    /** From now on looks for the first write that is both begun and acknowledged. */
+    /** Starts to measure the time until a write that begins after this call is acknowledged. */
     public void watch() {
         firstAfter.set(NEVER);
         watchedFrom.set(System.nanoTime());
     }
 
-    /** How long after {@link #watch} the first write was acknowledged that was begun after it; empty if not in time. */
+    /** Waits for the time that {@link #watch} measures. Returns empty on a timeout. */
     public Optional<Duration> awaitFirst(Duration within) {
         return LocalCluster.await(within, () -> firstAfter.get() != NEVER)
                 ? Optional.of(Duration.ofNanos(firstAfter.get()))

@@ -19,11 +19,11 @@ final class Capacity {
 
     final Semaphore requests = new Semaphore(MAX_REQUESTS);
     final Semaphore bodyBytes;
-    final AtomicInteger bodies = new AtomicInteger(); // that hold some of those bytes
+    final AtomicInteger bodies = new AtomicInteger(); // the request bodies that hold some of bodyBytes
     final JsonBudget json;
     final long transferNanos;
 
-    /** Its queue is bounded by {@link #requests}. */
+    /** The pool's queue is bounded by {@link #requests}. */
     final ThreadPoolExecutor workers = new ThreadPoolExecutor(
             WORKERS,
             WORKERS,
@@ -41,7 +41,7 @@ final class Capacity {
         workers.allowCoreThreadTimeOut(true);
     }
 
-    /** Takes one of {@link #requests}, or throws an {@link HttpProblem} with status 503. */
+    /** Takes a permit of {@link #requests}, or throws an {@link HttpProblem} with status 503. */
     void admit() {
         if (stopping || !requests.tryAcquire()) {
             throw new HttpProblem(503, stopping ? "this server is stopping" : "this server's request queue is full");

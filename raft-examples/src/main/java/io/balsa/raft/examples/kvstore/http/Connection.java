@@ -141,7 +141,7 @@ final class Connection extends SimpleChannelInboundHandler<HttpObject> {
         state = State.SENDING;
     }
 
-    /** Goes on to the next request. */
+    /** Continues with the next request. */
     void onSent() {
         if (inputEnded) {
             close();
@@ -150,7 +150,10 @@ final class Connection extends SimpleChannelInboundHandler<HttpObject> {
         }
     }
 
-    /** Closing with unread bytes would reset the connection, and a client that is still sending could lose the response. */
+    /**
+     * Discards the rest of the request before closing. Closing with unread bytes would reset the connection, and a
+     * client that is still sending could lose the response.
+     */
     void drain() {
         if (inputEnded) {
             close();
@@ -219,7 +222,9 @@ final class Connection extends SimpleChannelInboundHandler<HttpObject> {
             return super.createMessage(requestLine);
         }
 
-        /** The limit on bytes is not enough: a tiny header takes 30 times its size in memory. */
+        /**
+         * Limits the number of headers. The size limit is not enough: a tiny header takes 30 times its size in memory.
+         */
         @Override
         protected AsciiString splitHeaderName(byte[] line, int start, int length) {
             if (++headers > MAX_HEADERS) {
@@ -241,7 +246,7 @@ final class Connection extends SimpleChannelInboundHandler<HttpObject> {
 
         @Override
         public void channelReadComplete(ChannelHandlerContext context) throws Exception {
-            if (channel.config().isAutoRead()) { // otherwise Netty would read on until something is decoded
+            if (channel.config().isAutoRead()) { // otherwise Netty would keep reading until it decodes a message
                 super.channelReadComplete(context);
             }
         }

@@ -18,7 +18,7 @@ public record Footprint(long shareBytes) {
     private static final long MIB = 1 << 20;
     private static final long LEAST_INBOX_BYTES = 8 * MIB;
 
-    /** Of this process. */
+    /** Returns the limits for this JVM's heap. */
     public static Footprint ofThisProcess() {
         return ofHeap(Runtime.getRuntime().maxMemory());
     }
@@ -36,19 +36,21 @@ public record Footprint(long shareBytes) {
                 .logCacheBytes(Math.min(shareBytes, defaults.logCacheBytes()));
     }
 
-    /** Limits the parts in which snapshots travel. */
+    /** Limits the size of snapshot chunks. */
     public SnapshotConfig.Builder limit(SnapshotConfig.Builder config) {
         return config.chunkBytes(
                 (int) Math.min(shareBytes / 2, SnapshotConfig.defaults().chunkBytes()));
     }
 
-    /** Limits what waits for a peer. */
+    /** Limits the send queues for each peer. */
     public HttpTransport.Builder limit(HttpTransport.Builder transport) {
         int queue = (int) Math.min(shareBytes, 16 * MIB);
         return transport.maxQueueBytes(Lane.ENTRIES, queue).maxQueueBytes(Lane.BULK, queue);
     }
 
-    /** How many bytes of requests may be under way at once: each is held up to three times while it is turned into a command. */
+    /**
+     * Returns the limit on request bytes in progress. A body is held in up to three copies while it becomes a command.
+     */
     int requestBytes() {
         return (int) Math.min(2 * shareBytes, 64 * MIB);
     }

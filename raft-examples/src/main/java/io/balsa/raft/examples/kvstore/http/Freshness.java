@@ -7,15 +7,15 @@ import java.net.URI;
 /**
  * A read's consistency: {@code ?consistency=} and {@code ?minIndex=}.
  *
- * @param policy linearizable unless the client asks for less
- * @param minIndex what must be applied first; 0 for nothing. With the index that a write was answered with, a client reads its own
- *     writes on any server
+ * @param policy linearizable, unless the client asks for a weaker policy
+ * @param minIndex the index that the server must apply before it reads, or 0. A client that passes the index of its
+ *     last write reads its own writes on any server.
  */
 record Freshness(ReadPolicy policy, long minIndex) {
 
     static final String CONSISTENCY = "consistency";
 
-    /** What the query asks for. Other parameters mean nothing here. */
+    /** Parses the query string, and ignores its other parameters. */
     static Freshness of(URI target) {
         Query query = Query.of(target);
         return new Freshness(

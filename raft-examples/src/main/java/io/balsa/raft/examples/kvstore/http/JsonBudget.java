@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class JsonBudget {
 
-    /** Up to this size the number of request threads is a sufficient bound. */
+    /** Conversions up to this size need no reservation, because the number of request threads bounds their memory. */
     static final int EXEMPT_BYTES = 16 << 10;
 
     private static final Duration MAX_WAIT = Duration.ofSeconds(1);

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /** Converts command and read results to HTTP replies. */
 final class KvAnswers {
 
-    /** What an element of a JSON list counts for in the {@link JsonBudget}, apart from its key and value. */
+    /** The cost of one JSON list element in the {@link JsonBudget}, in addition to its key and value. */
     static final long ITEM_BYTES = 32;
 
     private KvAnswers() {}
@@ -38,7 +38,7 @@ final class KvAnswers {
         return json(504, Map.of("outcome", "unknown"));
     }
 
-    /** The keys whose values the answer to this command may contain. */
+    /** Returns the keys whose values the response to this command may contain. */
     static List<String> returnedKeys(KvCommand command) {
         if (command instanceof KvCommand.Batch batch) {
             return batch.commands().stream()
@@ -49,7 +49,7 @@ final class KvAnswers {
         return command instanceof KvCommand.CompareAndSet cas ? List.of(cas.key()) : List.of();
     }
 
-    /** The answer to a command that was applied. */
+    /** Builds the response to an applied command. */
     static Response written(KvCommand command, Applied applied) {
         KvResult result = KvCodec.decodeResult(applied.result());
         return switch (result.status()) {
@@ -65,7 +65,7 @@ final class KvAnswers {
         };
     }
 
-    /** The most frequent reply needs no JSON library, which is slow until the JIT has compiled it. */
+    /** Builds the most frequent response without the JSON library, which is slow until the JIT has compiled it. */
     private static Response position(Applied applied) {
         String json = "{\"index\":" + applied.index() + ",\"term\":" + applied.term() + "}";
         return Response.of(200, HttpContract.JSON, json.getBytes(StandardCharsets.US_ASCII));
@@ -118,7 +118,7 @@ final class KvAnswers {
         return json;
     }
 
-    /** What a key holds, in the form in which it can also be put. */
+    /** Returns an entry in the JSON format that a put also accepts. */
     static Map<String, @Nullable Object> entry(KvEntry entry, long now) {
         Map<String, @Nullable Object> json = new LinkedHashMap<>();
         Json.putValue(json, "value", Optional.of(entry.value()));

@@ -56,7 +56,9 @@ public final class KvApi {
 
     private static final Logger log = LoggerFactory.getLogger("io.balsa.raft.examples.kvstore.KvApi");
 
-    /** Ignoring one of these would make a conditional or partial write an unconditional, whole one. */
+    /**
+     * Writes with these headers are refused. Ignoring one would turn a conditional or partial write into a plain one.
+     */
     private static final List<String> UNSUPPORTED_ON_WRITES =
             List.of("If-Match", "If-None-Match", "If-Unmodified-Since", "Content-Range");
 
@@ -71,7 +73,7 @@ public final class KvApi {
     private final RaftMeterBinder meters;
     private Optional<LivePage> page = Optional.empty();
 
-    /** An API to this node; no request waits for longer than {@code deadline}. */
+    /** Creates the API for this node. No request waits for the node longer than {@code deadline}. */
     public KvApi(
             RaftNode node,
             KvState state,
@@ -92,7 +94,7 @@ public final class KvApi {
         this.clock = new LogClock(state::now);
     }
 
-    /** Release 0.1.0 staged exports as {@code N.snapshot}, and may have crashed before the upgrade. */
+    /** Release 0.1.0 staged exports as {@code N.snapshot}. A crash before the upgrade may have left such files. */
     private static void deleteOldExports(Path downloads) {
         if (!Files.isDirectory(downloads)) {
             return;
@@ -112,7 +114,10 @@ public final class KvApi {
         page = Optional.of(live);
     }
 
-    /** Checks a request's head, before any of its body is kept. Returns what the event loop runs once the body has arrived. */
+    /**
+     * Checks a request's line and headers before its body is stored. Returns the step that the event loop runs once the
+     * body has arrived.
+     */
     Request.Step admit(Request request) {
         String path = Route.pathOf(request.target());
         if (page.isPresent() && path.startsWith(ServerPage.PATH)) {
@@ -165,7 +170,7 @@ public final class KvApi {
     private Request.Step admitAdmin(Request request, String path) {
         Caller caller = request.require(AdminApi.INSPECT); // the admin API checks each operation's right
         Query query = Query.of(request.target());
-        query.allowOnly(query.names()); // refuses repetitions
+        query.allowOnly(query.names()); // refuses repeated parameters
         request.acceptBody(AdminApi.MAX_BODY_BYTES);
         request.exchange().mayTakeLong();
         return onWorker(
@@ -214,8 +219,8 @@ public final class KvApi {
     }
 
     /**
-     * A write cannot be refused once it is applied, so its reply's size is estimated first. Values are looked up only if the
-     * store has held large ones.
+     * Reserves memory for the response, then writes. The size must be estimated first, because an applied write can no
+     * longer be refused. The stored values are looked up only if the store has held large ones.
      */
     private void reserveAndWrite(KvCommand command, Request request) {
         List<String> keys = KvAnswers.returnedKeys(command);
@@ -243,7 +248,7 @@ public final class KvApi {
             request.reply(toLeader(new NotLeaderException(status.leader()), request.target()));
             return;
         }
-        // Only the leader's clock counts. What is forwarded happens at the time that the log has reached.
+        // Only the leader stamps commands with its clock. A forwarded command runs at the log's latest timestamp.
         KvCommand proposed = status.isLeader() ? new KvCommand.Stamped(clock.now(), command) : command;
         CompletableFuture<Applied> applied = node.propose(KvCodec.encode(proposed));
         request.await(applied, deadline, () -> request.reply(written(command, applied, request.target())));
@@ -302,7 +307,7 @@ public final class KvApi {
         try {
             return finishedRead.join();
         } catch (CompletionException e) {
-            // Whatever it was, a read changes nothing: it may always be tried again.
+            // A read changes nothing, so the client may retry it after any failure.
             if (!(e.getCause() instanceof RaftException)) {
                 log.warn("Read failed unexpectedly", e.getCause());
             }

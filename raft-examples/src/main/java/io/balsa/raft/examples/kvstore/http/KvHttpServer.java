@@ -30,11 +30,11 @@ import org.jspecify.annotations.Nullable;
 public final class KvHttpServer implements AutoCloseable {
 
     private static final Duration MAX_TRANSFER_TIME = Duration.ofSeconds(30);
-    private static final Duration HANDLERS_FINISH_WITHIN = Duration.ofSeconds(2);
+    private static final Duration SHUTDOWN_GRACE = Duration.ofSeconds(2);
     private static final int BACKLOG = 1024;
-    private static final int HEAP_BYTES_PER_CONNECTION = 256 << 10; // a stalled one holds about a third of this
+    private static final int HEAP_BYTES_PER_CONNECTION = 256 << 10; // a stalled connection uses a third of this
 
-    /** Plain arrays: they count against the heap that {@link Footprint} divides, and cannot leak. */
+    /** Buffers are plain arrays, so they count against the heap that {@link Footprint} divides, and cannot leak. */
     private static final ByteBufAllocator BUFFERS =
             new PreferHeapByteBufAllocator(new UnpooledByteBufAllocator(false, true));
 
@@ -110,7 +110,7 @@ public final class KvHttpServer implements AutoCloseable {
     @Override
     public synchronized void close() {
         if (!loops.isShuttingDown()) {
-            capacity.stop(HANDLERS_FINISH_WITHIN);
+            capacity.stop(SHUTDOWN_GRACE);
             loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
         }
     }

@@ -18,33 +18,33 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads in two steps, to keep the work on the apply thread short.
+ * A read in two steps, which keeps the work on the apply thread short.
  *
- * @param query takes what is needed out of the store
- * @param answer makes an answer of that, in the thread of the request
- * @param jsonBytes about how many bytes of keys and values the answer converts to JSON
+ * @param query extracts the data from the store, on the apply thread
+ * @param answer builds the response from that data, on the request's thread
+ * @param jsonBytes estimates how many bytes of keys and values the response converts to JSON
  */
 record KvReads<T>(Function<KvState, T> query, Function<T, Response> answer, ToLongFunction<T> jsonBytes) {
 
-    /** How many keys are told at once: for more there is the scan. */
+    /** The most keys that {@code /keys} returns. Clients use {@code /scan} for more. */
     static final int MAX_KEYS = 10_000;
 
     private static final int MAX_PAGE = 1000;
-    private static final int USUAL_PAGE = 100;
+    private static final int DEFAULT_PAGE = 100;
     private static final long MAX_PAGE_BYTES = 1 << 20;
-    private static final long MAX_PAGE_LOOKS = 10_000;
+    private static final long MAX_KEYS_EXAMINED = 10_000;
 
     private static final Response ABSENT = Response.error(404, HttpContract.NO_SUCH_KEY);
 
-    /** What a key holds, and the time of the log at which it did. */
+    /** An entry, and the log time at which it was read. */
     private record Found(KvEntry entry, long now) {}
 
-    /** A read whose answer is short, or is not JSON. */
+    /** Creates a read whose response is short or is not JSON. */
     KvReads(Function<KvState, T> query, Function<T, Response> answer) {
         this(query, answer, found -> 0);
     }
 
-    /** The read that a request to this place asks for. */
+    /** Returns the read for this route and query string. */
     static KvReads<?> of(Route route, URI target) {
         Query query = Query.of(target);
         return switch (route.kind()) {
@@ -108,12 +108,12 @@ record KvReads<T>(Function<KvState, T> query, Function<T, Response> answer, ToLo
     }
 
     private static KvReads<?> scan(Glob match, Query query) {
-        long limit = query.number("limit").orElse(USUAL_PAGE);
+        long limit = query.number("limit").orElse(DEFAULT_PAGE);
         if (limit < 1 || limit > MAX_PAGE) {
             throw new HttpProblem(400, "limit must be 1 to " + MAX_PAGE);
         }
         KeyScan scan = new KeyScan(
-                match, query.text("after", ""), new KeyScan.Limits((int) limit, MAX_PAGE_BYTES, MAX_PAGE_LOOKS));
+                match, query.text("after", ""), new KeyScan.Limits((int) limit, MAX_PAGE_BYTES, MAX_KEYS_EXAMINED));
         return new KvReads<>(scan::of, page -> KvAnswers.json(200, KvAnswers.page(page)), KvReads::pageBytes);
     }
 

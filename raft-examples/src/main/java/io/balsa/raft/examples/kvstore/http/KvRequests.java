@@ -22,12 +22,12 @@ final class KvRequests {
 
     private static final int MAX_BATCH = 10_000;
     private static final String TTL = "ttlMillis";
-    private static final Set<String> OF_ANY_COMMAND = Set.of("op", "key");
-    private static final Set<String> OF_SOME_COMMAND = Set.of("op", "key", "value", "valueBase64", "expect", "by", TTL);
+    private static final Set<String> COMMON_FIELDS = Set.of("op", "key");
+    private static final Set<String> ALL_FIELDS = Set.of("op", "key", "value", "valueBase64", "expect", "by", TTL);
 
     private KvRequests() {}
 
-    /** The command that a request to this place, which writes, asks for. */
+    /** Parses a write request into its command. */
     static KvCommand command(Route route, Request request) {
         boolean puts = request.method().equals("PUT");
         Query query = Query.of(request.target());
@@ -50,7 +50,7 @@ final class KvRequests {
         }
     }
 
-    /** Whether it says how long from now a key lives, so that it must be known what time it is. */
+    /** Returns whether the command sets a time to live, and so needs a timestamp from the leader. */
     static boolean needsTime(KvCommand command) {
         if (command instanceof KvCommand.Batch batch) {
             return batch.commands().stream().anyMatch(KvRequests::needsTime);
@@ -118,7 +118,7 @@ final class KvRequests {
                     throw needsCommands();
                 }
                 try {
-                    commands.add(oneOf(StrictJson.object(parser, OF_SOME_COMMAND)));
+                    commands.add(batchItem(StrictJson.object(parser, ALL_FIELDS)));
                 } catch (IllegalArgumentException e) {
                     throw new IllegalArgumentException("command " + (commands.size() + 1) + ": " + e.getMessage(), e);
                 }
@@ -134,7 +134,7 @@ final class KvRequests {
         return new IllegalArgumentException("the body needs 'commands', an array of 1 to " + MAX_BATCH + " of them");
     }
 
-    private static KvCommand oneOf(JsonNode json) {
+    private static KvCommand batchItem(JsonNode json) {
         String key = HttpUrls.checkedKey(StrictJson.text(json, "key"));
         return switch (StrictJson.text(json, "op")) {
             case "put" -> put(key, value(fields(json, "value", "valueBase64", TTL)), StrictJson.number(json, TTL));
@@ -153,7 +153,7 @@ final class KvRequests {
     }
 
     private static JsonNode fields(JsonNode json, String... names) {
-        Set<String> all = new HashSet<>(OF_ANY_COMMAND);
+        Set<String> all = new HashSet<>(COMMON_FIELDS);
         all.addAll(List.of(names));
         return StrictJson.only(json, all);
     }

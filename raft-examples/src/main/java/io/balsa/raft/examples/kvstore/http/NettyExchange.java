@@ -155,7 +155,7 @@ final class NettyExchange implements Exchange {
         return new Output(response, (int) Math.min(Math.max(length, 0), CHUNK_BYTES));
     }
 
-    @SuppressWarnings("JavaUtilDate") // Netty's formatter takes one
+    @SuppressWarnings("JavaUtilDate") // Netty's formatter takes a Date
     private static String now() {
         long second = System.currentTimeMillis() / 1000;
         if (date.second != second) {
@@ -164,7 +164,7 @@ final class NettyExchange implements Exchange {
         return date.text;
     }
 
-    /** Holds one chunk, so a short response leaves in one write together with its head. */
+    /** Buffers one chunk, so that a short response is sent in one write together with its headers. */
     private final class Output extends OutputStream {
 
         private @Nullable HttpResponse unsentHead;

@@ -4,7 +4,10 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.Set;
 
-/** Bounds a server's connections. The longest idle one yields to a new one, so that probes still get through. Thread-safe. */
+/**
+ * Bounds a server's connections. At the limit, a new connection replaces the one that has been idle longest, so that
+ * health probes still get through. Thread-safe.
+ */
 final class OpenConnections {
     private final int limit;
     private final Set<Connection> open = new HashSet<>();

@@ -52,7 +52,7 @@ record Query(Map<String, String> parameters, List<String> names) {
         }
     }
 
-    /** A text like a key; {@code otherwise} if it is not there or empty. */
+    /** Returns a parameter that is decoded like a key, or {@code otherwise} if it is absent or empty. */
     String text(String name, String otherwise) {
         String encoded = parameters.getOrDefault(name, "");
         try {
@@ -63,8 +63,8 @@ record Query(Map<String, String> parameters, List<String> names) {
     }
 
     /**
-     * Whether a value comes and goes within JSON, by {@code format=json}. A header does not say so: a JSON document may be the value
-     * itself.
+     * Returns whether {@code format=json} asks for the value to be wrapped in a JSON object. The content type cannot
+     * select this, because the value itself may be a JSON document.
      */
     boolean wantsJson() {
         String format = parameters.get("format");

@@ -30,8 +30,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One request, from its head to its response. It starts on the event loop, which must not block, and moves to a worker for
- * anything slow. One thread at a time owns it.
+ * One HTTP request, from its headers to its response. It starts on the event loop, which must not block, and moves to a
+ * worker thread for slow work. One thread at a time owns it.
  */
 final class Request {
 
@@ -60,7 +60,7 @@ final class Request {
         exchange = new NettyExchange(connection, head, body, this::release);
     }
 
-    /** Takes the head or a part of the body, and returns whether it is time to {@link #start}. */
+    /** Receives the headers or a part of the body. Returns whether the request is ready to {@link #start}. */
     boolean receive(HttpObject part, KvApi api) {
         if (part.decoderResult().isFailure()) {
             refuse(new HttpProblem(
@@ -88,7 +88,10 @@ final class Request {
                         .equalsIgnoreCase("chunked");
     }
 
-    /** Returns false for a refusal that must not wait for the body: the body is too long, or the client waits to send it. */
+    /**
+     * Returns false for a refusal that must not wait for the body. That is the case if the body is too long, or if the
+     * client waits for 100 Continue before it sends the body.
+     */
     private boolean accept(HttpObject part, KvApi api) {
         try {
             if (part instanceof HttpContent content) {
@@ -145,7 +148,7 @@ final class Request {
             reply(Response.error(500, "internal error; see the server's log"));
         } catch (Error e) {
             abort();
-            log.error("Request aborted", e); // rethrowing would strand the rest of its batch
+            log.error("Request aborted", e); // rethrowing would skip the other tasks in this batch
         }
     }
 
@@ -161,14 +164,16 @@ final class Request {
         return exchange;
     }
 
-    /** Authenticates the caller, who needs one of these rights; otherwise throws an {@link HttpProblem} with status 401 or 403. */
+    /**
+     * Authenticates the caller. Throws an {@link HttpProblem} with status 401 or 403 unless it has one of these rights.
+     */
     Caller require(Set<Right> anyOf) {
         Caller caller = connection.access.authenticate(exchange);
         caller.require(anyOf, 0);
         return caller;
     }
 
-    /** Has the body collected before the first step runs. */
+    /** Asks for the body to be collected before the first step runs. */
     void acceptBody(int maxBytes) {
         body.accept(head, maxBytes);
     }
@@ -178,8 +183,9 @@ final class Request {
     }
 
     /**
-     * Reserves memory to convert so many bytes from or to JSON, until the reply is sent. Replaces an earlier reservation. Above
-     * {@link JsonBudget#EXEMPT_BYTES} it may block, and then throw an {@link HttpProblem} with status 503.
+     * Reserves memory to convert this many bytes from or to JSON, until the response is sent. Replaces an earlier
+     * reservation. Above {@link JsonBudget#EXEMPT_BYTES}, the call may block and then throw an {@link HttpProblem} with
+     * status 503.
      */
     void reserveForJson(long bytes) {
         capacity.json.release(jsonBytes);
@@ -197,8 +203,9 @@ final class Request {
     }
 
     /**
-     * Continues on this thread once the future is done. The limit cancels it, which frees its slot in the node. A worker blocks
-     * meanwhile, so the pool bounds the large results in memory.
+     * Runs the next step on this thread once the future is done. After the time limit the future is cancelled, which
+     * frees its slot in the node. A worker thread blocks while it waits, so the pool's size bounds the number of large
+     * results in memory.
      */
     void await(CompletableFuture<?> future, Duration limit, Step next) {
         EventLoop loop = connection.channel.eventLoop();
@@ -240,7 +247,7 @@ final class Request {
         connection.close();
     }
 
-    /** Returns everything that the request holds to the server. Idempotent. */
+    /** Releases the request's memory reservations and its queue slot. Idempotent. */
     synchronized void release() {
         body.release();
         capacity.json.release(jsonBytes);

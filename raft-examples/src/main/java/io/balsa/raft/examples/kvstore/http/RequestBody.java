@@ -25,7 +25,10 @@ final class RequestBody {
         this.capacity = capacity;
     }
 
-    /** Many bodies in progress free memory soon, so another one queues. If a few fill the budget, it is refused at once. */
+    /**
+     * Returns whether a body that does not fit the budget should wait. If many bodies are in progress, memory will be
+     * free soon. If a few bodies fill the budget, the new one is refused at once.
+     */
     static boolean shouldWait(HttpRequest head, Capacity capacity) {
         return capacity.bodies.get() >= Capacity.WORKERS
                 && head.decoderResult().isSuccess()
@@ -67,7 +70,10 @@ final class RequestBody {
         return new HttpProblem(413, "the body is longer than " + maxBytes + " bytes");
     }
 
-    /** A client that is still sending may never see the response, so an unwanted body is read too, within these bounds. */
+    /**
+     * Returns whether to stop reading an unwanted body. Such a body is read within limits of size and time, because a
+     * client that is still sending may never see the response.
+     */
     boolean hasDiscardedEnough() {
         return reserved == 0 && (received > MAX_DISCARD_BYTES || System.nanoTime() - startNanos > MAX_DISCARD_NANOS);
     }
@@ -79,7 +85,7 @@ final class RequestBody {
         return bytes;
     }
 
-    /** Frees the memory and discards whatever follows. */
+    /** Frees the memory. The rest of the body is discarded. */
     void release() {
         capacity.bodyBytes.release(reserved);
         capacity.bodies.addAndGet(-Integer.signum(reserved));

@@ -12,12 +12,12 @@ import java.util.Set;
 /**
  * The parsed path of a client request.
  *
- * @param kind which place it is
- * @param key the key in it, or an empty text
+ * @param kind the resource
+ * @param key the key in the path, or an empty string
  */
 public record Route(Kind kind, String key) {
 
-    /** The places of the client API. */
+    /** The resources of the client API, with their HTTP methods. */
     enum Kind {
         STATS("GET"),
         HEALTH("GET"),
@@ -57,19 +57,19 @@ public record Route(Kind kind, String key) {
             Map.entry("/batch", Kind.BATCH),
             Map.entry("/flush", Kind.FLUSH));
 
-    /** Second names, by which monitors and scripts may look for these places. */
-    private static final Map<String, String> ALSO = Map.of(
+    /** Alternative paths that monitors and scripts may use. */
+    private static final Map<String, String> ALIASES = Map.of(
             "/cluster/status", "/stats",
             "/cluster/members", "/admin/members",
             "/snapshot", "/admin/snapshot");
 
     private static final String KEYS = "/kv/";
 
-    /** What may stand below a key. */
-    private static final Map<String, Kind> OF_A_KEY =
+    /** The path segments that may follow a key. */
+    private static final Map<String, Kind> KEY_SUFFIXES =
             Map.of("cas", Kind.CAS, "increment", Kind.INCREMENT, "expire", Kind.EXPIRE, "ttl", Kind.TTL);
 
-    /** The methods that this place knows, with commas between them. */
+    /** Returns the allowed methods, separated by commas. */
     String methods() {
         return String.join(", ", kind.methods);
     }
@@ -78,7 +78,7 @@ public record Route(Kind kind, String key) {
         return kind.methods.contains(method);
     }
 
-    /** The caller needs one of these rights; the probes need none. */
+    /** Returns the rights of which the caller needs one. The health probes need none. */
     Set<Right> rights(String method) {
         return switch (kind) {
             case LIVE, READY -> Set.of();
@@ -87,10 +87,10 @@ public record Route(Kind kind, String key) {
         };
     }
 
-    /** The path of a target, by its first name if it has two. */
+    /** Returns the target's path, with an alias replaced by the canonical path. */
     public static String pathOf(URI target) {
         String path = target.getRawPath() == null ? "" : target.getRawPath();
-        return ALSO.getOrDefault(path, path);
+        return ALIASES.getOrDefault(path, path);
     }
 
     public static Route of(URI target) {
@@ -108,7 +108,7 @@ public record Route(Kind kind, String key) {
         String rest = path.substring(KEYS.length());
         int slash = rest.indexOf('/');
         String segment = slash < 0 ? rest : rest.substring(0, slash);
-        Kind kind = slash < 0 ? Kind.KEY : OF_A_KEY.get(rest.substring(slash + 1));
+        Kind kind = slash < 0 ? Kind.KEY : KEY_SUFFIXES.get(rest.substring(slash + 1));
         if (kind == null) {
             throw new HttpProblem(400, "a '/' within a key must be written %2F");
         }

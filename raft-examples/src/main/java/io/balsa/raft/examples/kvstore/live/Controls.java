@@ -13,20 +13,20 @@ import tools.jackson.databind.JsonNode;
 public interface Controls {
 
     /**
-     * Does it, and returns when it is done.
+     * Performs an action, and returns when it is complete.
      *
-     * @param order a JSON object
-     * @return what the page is told of it
-     * @throws RefusedException if it cannot be done now, or was not understood
+     * @param order the action, as a JSON object
+     * @return the result for the page
+     * @throws RefusedException if the action is unknown or not possible now
      */
     Map<String, ?> carryOut(JsonNode order) throws RefusedException;
 
-    /** Why an order was not carried out, in a sentence for the one who gave it. */
+    /** A refused action, with a message for the user. */
     final class RefusedException extends Exception {
 
         private static final long serialVersionUID = 1L;
 
-        /** With this sentence. */
+        /** Creates a refusal with this message. */
         public RefusedException(String sentence) {
             super(sentence);
         }

@@ -20,7 +20,7 @@ public final class HttpUrls {
         }
     }
 
-    /** The segment of a path that stands for this key. */
+    /** Encodes a key as a path segment. */
     public static String encodeKey(String key) {
         StringBuilder out = new StringBuilder();
         for (byte b : Bytes.utf8(key).toArray()) {
@@ -28,25 +28,25 @@ public final class HttpUrls {
             boolean plain = c < 128 && (Character.isLetterOrDigit(c) || UNRESERVED.indexOf(c) >= 0);
             out.append(plain ? String.valueOf(c) : String.format("%%%02X", (int) c));
         }
-        // A path whose segment is "." or ".." may be folded away on its way, so these two are hidden.
+        // Clients and proxies may normalize away the segments "." and "..", so their dots are encoded.
         return out.toString().equals(".") || out.toString().equals("..")
                 ? out.toString().replace(".", "%2E")
                 : out.toString();
     }
 
     /**
-     * This key.
+     * Returns the key after validating it.
      *
-     * @throws IllegalArgumentException if it is none; the message says why
+     * @throws IllegalArgumentException if the key is invalid
      */
     public static String checkedKey(String key) {
         return decodeKey(encodeKey(key));
     }
 
     /**
-     * The key that a segment of a path stands for. A plus sign is a plus sign: this is a path, not a form.
+     * Decodes a path segment to a key. Unlike in a form, a plus sign does not stand for a space.
      *
-     * @throws IllegalArgumentException if it is no key; the message says why
+     * @throws IllegalArgumentException if the segment is not a valid key
      */
     public static String decodeKey(String segment) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();

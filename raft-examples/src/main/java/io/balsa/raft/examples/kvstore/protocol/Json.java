@@ -25,7 +25,9 @@ public final class Json {
         return node.isNull() ? Optional.empty() : Optional.of(Bytes.utf8(node.stringValue()));
     }
 
-    /** Names a value. JSON strings are text, so bytes that are not UTF-8 come in base 64 under another name. */
+    /**
+     * Adds a value to a JSON object. A value that is not UTF-8 is written in Base64, in the field {@code NAMEBase64}.
+     */
     public static void putValue(Map<String, @Nullable Object> json, String name, Optional<Bytes> value) {
         if (value.isPresent() && value.get().asText().isEmpty()) {
             json.put(

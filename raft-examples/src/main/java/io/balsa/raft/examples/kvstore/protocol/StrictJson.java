@@ -24,12 +24,12 @@ public final class StrictJson {
 
     private StrictJson() {}
 
-    /** The value as JSON in UTF-8. */
+    /** Returns the value as JSON in UTF-8. */
     public static byte[] write(Object value) {
         return MAPPER.writeValueAsBytes(value);
     }
 
-    /** The value as one line of text. */
+    /** Returns the value as one line of JSON. */
     public static String line(Object value) {
         return MAPPER.writeValueAsString(value);
     }
@@ -37,16 +37,16 @@ public final class StrictJson {
     /**
      * Reads an object.
      *
-     * @throws IllegalArgumentException if it is not one whole JSON object
+     * @throws IllegalArgumentException if the bytes are not exactly one JSON object
      */
     public static JsonNode readObject(byte[] json) {
         return parse(json, MAPPER::readTree);
     }
 
     /**
-     * Streams one JSON object through {@code reader}, which starts at its opening brace and stops at its closing one.
+     * Streams one JSON object through {@code reader}, which starts at the opening brace and stops at the closing one.
      *
-     * @throws IllegalArgumentException if it is not one whole JSON object
+     * @throws IllegalArgumentException if the bytes are not exactly one JSON object
      */
     public static <T> T parse(byte[] json, Function<JsonParser, T> reader) {
         try (JsonParser parser = MAPPER.createParser(json)) {
@@ -92,7 +92,7 @@ public final class StrictJson {
         return json.length == 0 ? JsonNodeFactory.instance.objectNode() : object(json, names);
     }
 
-    /** This object, if it has no other fields than these. */
+    /** Returns the object after checking that it has only these fields. */
     public static JsonNode only(JsonNode object, Set<String> names) {
         object.propertyNames().forEach(name -> requireKnown(name, names));
         return object;
@@ -105,7 +105,7 @@ public final class StrictJson {
         }
     }
 
-    /** A 64-bit integer field; empty if it is absent or null. */
+    /** Returns a 64-bit integer field, or empty if the field is absent or null. */
     public static OptionalLong number(JsonNode object, String name) {
         JsonNode node = object.get(name);
         if (node == null || node.isNull()) {
@@ -117,7 +117,7 @@ public final class StrictJson {
         return OptionalLong.of(node.longValue());
     }
 
-    /** A required string field. */
+    /** Returns a required string field. */
     public static String text(JsonNode object, String name) {
         return Optional.ofNullable(object.get(name))
                 .filter(JsonNode::isString)

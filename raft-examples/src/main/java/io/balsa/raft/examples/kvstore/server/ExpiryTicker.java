@@ -11,7 +11,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** Proposes a tick on the leader when a key is due, so that keys expire without client writes. */
+/** Proposes a tick on the leader when a key is due to expire, so that keys also expire while no client writes. */
 public final class ExpiryTicker implements AutoCloseable {
 
     private static final Duration INTERVAL = Duration.ofMillis(50);
@@ -20,7 +20,7 @@ public final class ExpiryTicker implements AutoCloseable {
     private final KvState state;
     private final LogClock clock;
     private final ScheduledExecutorService timer;
-    private final AtomicBoolean underWay = new AtomicBoolean();
+    private final AtomicBoolean tickPending = new AtomicBoolean();
 
     private ExpiryTicker(RaftNode node, KvState state) {
         this.node = node;
@@ -29,7 +29,7 @@ public final class ExpiryTicker implements AutoCloseable {
         this.timer = Executors.newSingleThreadScheduledExecutor(task -> new Thread(task, "kv-expiry"));
     }
 
-    /** Begins to watch the keys of this node. */
+    /** Starts checking this node's keys for expiry. */
     public static ExpiryTicker start(RaftNode node, KvState state) {
         ExpiryTicker ticker = new ExpiryTicker(node, state);
         var unused = ticker.timer.scheduleWithFixedDelay(
@@ -39,11 +39,11 @@ public final class ExpiryTicker implements AutoCloseable {
 
     private void tickIfDue() {
         long now = clock.now();
-        if (state.nextDue() > now || !node.status().isLeader() || !underWay.compareAndSet(false, true)) {
+        if (state.nextDue() > now || !node.status().isLeader() || !tickPending.compareAndSet(false, true)) {
             return;
         }
         byte[] tick = KvCodec.encode(new KvCommand.Stamped(now, new KvCommand.Tick()));
-        var unused = node.propose(tick).whenComplete((applied, failure) -> underWay.set(false));
+        var unused = node.propose(tick).whenComplete((applied, failure) -> tickPending.set(false));
     }
 
     @Override

@@ -41,15 +41,15 @@ public final class KvServer implements AutoCloseable {
     private final Optional<ServerPage> page;
 
     /**
-     * What a server is made of, besides its settings: where tests put other parts in.
+     * The parts of a server that tests and the demo replace.
      *
-     * @param state holds the data
-     * @param disk holds the files
-     * @param network what stands between the node and its transport
+     * @param state the state machine
+     * @param disk the disk for the log and the snapshots
+     * @param network wraps the node's transport
      */
     public record Parts(KvState state, Disk disk, UnaryOperator<Transport> network) {
 
-        /** With nothing between the node and its transport. */
+        /** Creates parts that leave the transport unwrapped. */
         public Parts(KvState state, Disk disk) {
             this(state, disk, UnaryOperator.identity());
         }
@@ -60,10 +60,11 @@ public final class KvServer implements AutoCloseable {
     }
 
     /**
-     * Takes the ports, then opens the directory, then joins the cluster: a taken port leaves the directory as it was.
+     * Binds the ports, opens the data directory and joins the cluster, in that order. If a port is taken, the directory
+     * stays unchanged.
      *
-     * @throws IOException if the port for clients is taken, or the snapshot to begin with is no good
-     * @throws io.balsa.raft.transport.TransportException if the port for servers is
+     * @throws IOException if the client port is taken, or the initial snapshot is unusable
+     * @throws io.balsa.raft.transport.TransportException if the peer port is taken
      */
     public static KvServer start(ServerSettings settings, Parts parts) throws IOException {
         if (!Files.exists(settings.data().resolve("identity"))) { // an existing store may no longer use these addresses
@@ -106,8 +107,8 @@ public final class KvServer implements AutoCloseable {
         NodeAssembly.Assembled assembled = NodeAssembly.assemble(settings, parts);
         node = assembled.node();
         AddressBook addresses = id -> addressOf(id, node, parts.state());
-        page = // before the start, not to miss the first election
-                settings.serving().page() ? Optional.of(ServerPage.start(node, 0, addresses)) : Optional.empty();
+        // The page starts before the node, so that it sees the first election.
+        page = settings.serving().page() ? Optional.of(ServerPage.start(node, 0, addresses)) : Optional.empty();
         try {
             node.start();
         } catch (RuntimeException e) {
@@ -115,7 +116,8 @@ public final class KvServer implements AutoCloseable {
             node.close();
             throw e;
         }
-        // A leader cut off from its majority gives up within two election timeouts, and says so better than a timeout.
+        // A leader without a quorum steps down within two election timeouts. Requests wait longer than that, so that
+        // clients get the node's error instead of a timeout.
         Duration deadline = settings.timing().electionTimeout().multipliedBy(2).plus(GRACE);
         clientAddress = settings.clientAddress(http.port());
         KvApi api = new KvApi(node, parts.state(), deadline, addresses, settings.data(), assembled.transport()::links);
@@ -125,7 +127,10 @@ public final class KvServer implements AutoCloseable {
         announcer = LeaderAnnouncer.start(node, clientAddress, http.tls());
     }
 
-    /** The replicated address is current for the leader, whatever its release, but may be stale for a former one. */
+    /**
+     * Returns a node's client address. For the leader, the replicated address is current, whichever release the leader
+     * runs. For other nodes it may be stale, so their announced address comes first.
+     */
     private static Optional<String> addressOf(NodeId id, RaftNode node, KvState state) {
         Optional<String> replicated = state.clientAddress(id.value());
         Optional<String> announced =
@@ -145,17 +150,17 @@ public final class KvServer implements AutoCloseable {
         }
     }
 
-    /** Where clients reach it. */
+    /** Returns the URL at which clients reach this server. */
     public URI clientAddress() {
         return clientAddress;
     }
 
-    /** Completes when the node has stopped, exceptionally if by a failure. */
+    /** Completes when the node has stopped, and completes exceptionally if the node failed. */
     public CompletableFuture<Void> terminated() {
         return node.terminated();
     }
 
-    /** Stops the node first, so that the requests under way get an answer, then the client API. */
+    /** Stops the node before the client API, so that the requests in progress get a response. */
     @Override
     public void close() {
         announcer.close();

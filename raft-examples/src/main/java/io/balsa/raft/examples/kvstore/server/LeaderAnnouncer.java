@@ -15,8 +15,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import javax.net.ssl.SSLContext;
 
 /**
- * Announces this node's client address to its peers. A leader also replicates it once per term, which is how followers of
- * every release learn where to redirect.
+ * Announces this node's client address to its peers. A leader also replicates the address once per term, so that
+ * followers of every release know where to redirect clients.
  */
 final class LeaderAnnouncer implements AutoCloseable {
 
@@ -25,7 +25,7 @@ final class LeaderAnnouncer implements AutoCloseable {
     private final RaftNode node;
     private final byte[] announcement;
     private final ScheduledExecutorService timer;
-    private final AtomicBoolean underWay = new AtomicBoolean();
+    private final AtomicBoolean proposalPending = new AtomicBoolean();
     private volatile long announcedTerm;
 
     private LeaderAnnouncer(RaftNode node, URI clientAddress) {
@@ -35,7 +35,7 @@ final class LeaderAnnouncer implements AutoCloseable {
         this.timer = Executors.newSingleThreadScheduledExecutor(task -> new Thread(task, "kv-announcer"));
     }
 
-    /** Begins to watch this node, and the renewal of the certificate that its clients see. */
+    /** Starts announcing the address. Also reports to the node if renewing the client TLS certificate fails. */
     static LeaderAnnouncer start(RaftNode node, URI clientAddress, Optional<SSLContext> tls) {
         LeaderAnnouncer announcer = new LeaderAnnouncer(node, clientAddress);
         var unused = announcer.timer.scheduleWithFixedDelay(
@@ -56,14 +56,14 @@ final class LeaderAnnouncer implements AutoCloseable {
     private void announceIfNew() {
         RaftStatus status = node.status();
         boolean due = status.isLeader() && status.term() != announcedTerm;
-        if (!due || !underWay.compareAndSet(false, true)) {
+        if (!due || !proposalPending.compareAndSet(false, true)) {
             return;
         }
         var unused = node.propose(announcement.clone()).whenComplete((applied, failure) -> {
             if (failure == null) {
                 announcedTerm = status.term();
             }
-            underWay.set(false); // after a failure the next round tries again, if this node still leads
+            proposalPending.set(false); // after a failure, the next check retries if this node still leads
         });
     }
 

@@ -15,10 +15,10 @@ final class NodeAssembly {
     private NodeAssembly() {}
 
     /**
-     * What a server is made of.
+     * A node and its transport.
      *
-     * @param node does nothing before it is started
-     * @param transport belongs to the node, and can tell how its links are doing
+     * @param node the node, which is not started yet
+     * @param transport the transport, which the node owns; it reports the status of the peer links
      */
     record Assembled(RaftNode node, HttpTransport transport) {}
 

@@ -38,9 +38,9 @@ public final class PeerSecurity {
     private boolean plain;
 
     /**
-     * Sets it on the transport.
+     * Configures the transport with these options.
      *
-     * @throws IllegalArgumentException if the options do not go together
+     * @throws IllegalArgumentException if the options conflict
      */
     HttpTransport.Builder applyTo(HttpTransport.Builder transport) {
         tls().ifPresent(transport::tls);

@@ -33,9 +33,9 @@ public record Peers(SortedMap<Long, URI> addresses, SortedMap<Long, URI> overrid
     }
 
     /**
-     * Reads {@code 1=http://HOST:PORT,2=http://HOST:PORT}.
+     * Parses {@code 1=http://HOST:PORT,2=http://HOST:PORT}.
      *
-     * @throws IllegalArgumentException if it is something else, or an id or address comes twice
+     * @throws IllegalArgumentException if the text is malformed, or repeats an id or an address
      */
     public static Peers parse(String text) {
         SortedMap<Long, URI> addresses = new TreeMap<>();
@@ -70,7 +70,7 @@ public record Peers(SortedMap<Long, URI> addresses, SortedMap<Long, URI> overrid
         return URI.create((address.isHttps() ? "https://" : "http://") + address.authority());
     }
 
-    /** Raft address of the peer with this id, which must be one. */
+    /** Returns the Raft address of a peer, which must be in the list. */
     URI addressOf(long id) {
         return Objects.requireNonNull(overrides.getOrDefault(id, addresses.get(id)), () -> "no peer has the id " + id);
     }

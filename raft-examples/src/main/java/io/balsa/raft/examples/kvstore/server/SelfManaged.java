@@ -8,8 +8,8 @@ import java.util.Optional;
 /**
  * The settings of a server with self-managed membership.
  *
- * @param address where its peers reach it
- * @param policy the policy that it applies while it leads
+ * @param address the address at which peers reach the server
+ * @param policy the policy that the server applies while it leads
  */
 public record SelfManaged(URI address, MembershipPolicy policy) implements StartMode {
 
@@ -39,7 +39,7 @@ public record SelfManaged(URI address, MembershipPolicy policy) implements Start
     }
 
     private static URI unlistedAddress(long id, Peers peers, Endpoint own) {
-        if (own.port() == 0 || ServerSettings.isEverywhere(own)) {
+        if (own.port() == 0 || ServerSettings.isWildcard(own)) {
             throw new IllegalArgumentException("server " + id + " is not in --peers, and its peers cannot connect to "
                     + own + "; give a reachable host and port in --advertise");
         }

@@ -13,16 +13,17 @@ import java.util.Optional;
 /**
  * A server's startup configuration.
  *
- * @param id its node id
- * @param cluster name of the cluster
- * @param peers the initial members, which include this server unless it is self-managed; or, if it joins, current members
- * @param startup what it does with an empty directory
- * @param ports where it listens, and for whom
- * @param data its directory
- * @param timing its timeouts
- * @param snapshots when it takes snapshots, and which one it begins with
- * @param serving how it serves clients
- * @param events how it logs events
+ * @param id the node id
+ * @param cluster the cluster's name
+ * @param peers the initial members, which include this server unless it is self-managed. A joining server lists the
+ *     current members instead.
+ * @param startup how a server with an empty directory starts
+ * @param ports the listen addresses and their security
+ * @param data the data directory
+ * @param timing the Raft timeouts
+ * @param snapshots the snapshot settings
+ * @param serving the features for clients
+ * @param events the event log's settings
  */
 public record ServerSettings(
         long id,
@@ -37,42 +38,42 @@ public record ServerSettings(
         EventLogConfig events) {
 
     /**
-     * What a server does with an empty directory.
+     * How a server with an empty directory starts.
      *
-     * @param mode whether it bootstraps, joins, or finds that out by itself
+     * @param mode whether the server bootstraps, joins, or decides by itself
      * @param explicitBootstrap whether a new cluster waits for an operator to bootstrap it
      */
     public record Startup(StartMode mode, boolean explicitBootstrap) {}
 
     /**
-     * Where it listens.
+     * The listen addresses and their security.
      *
-     * @param peers for its peers
-     * @param clients for clients
-     * @param security which peers are let in
-     * @param clientSecurity which clients are let in
+     * @param peers the listen address for Raft peers
+     * @param clients the listen address for clients
+     * @param security how peers are authenticated
+     * @param clientSecurity how clients are authenticated
      */
     public record Ports(Endpoint peers, Endpoint clients, PeerSecurity security, ClientSecurity clientSecurity) {}
 
     /**
-     * How clients are served.
+     * The features for clients.
      *
-     * @param leaseReads whether leaders may answer lease reads
-     * @param forward whether it passes writes on to the leader, instead of sending clients there
-     * @param page whether browsers are shown how the cluster is
+     * @param leaseReads whether the leader serves lease reads
+     * @param forward whether a follower forwards writes to the leader instead of redirecting the client
+     * @param page whether the live page is served
      */
     public record Serving(boolean leaseReads, boolean forward, boolean page) {}
 
-    /** How long a follower waits for a leader, and how often a leader shows that it lives. */
+    /** How long a follower waits for the leader before an election, and how often the leader sends heartbeats. */
     public record Timing(Duration electionTimeout, Duration heartbeat) {}
 
     /**
-     * When a snapshot is taken, and what of the log is kept then.
+     * When the server takes a snapshot, and how much of the log it keeps.
      *
-     * @param everyEntries after so many applied entries; 0 for never because of that
-     * @param everyBytes after so many bytes of them; 0 for never because of that
-     * @param trailingEntries how many entries that it covers are kept
-     * @param seed an exported snapshot that an empty directory is begun with
+     * @param everyEntries the number of applied entries between snapshots; 0 disables this trigger
+     * @param everyBytes the size of the applied entries between snapshots; 0 disables this trigger
+     * @param trailingEntries how many entries stay in the log although the snapshot covers them
+     * @param seed an exported snapshot that initializes an empty directory
      */
     public record SnapshotSettings(long everyEntries, long everyBytes, long trailingEntries, Optional<Path> seed) {}
 
@@ -91,22 +92,22 @@ public record ServerSettings(
             throw new IllegalArgumentException("a joining server must not be in its own peer list, which has "
                     + peers.addresses().keySet() + "; list only existing members");
         }
-        if (joins && isEverywhere(ports.peers) && isEverywhere(ports.clients)) {
+        if (joins && isWildcard(ports.peers) && isWildcard(ports.clients)) {
             throw new IllegalArgumentException("a joining server needs a reachable host in --listen or --http");
         }
     }
 
     /**
-     * Where clients are told to find this server: its client API on {@code port}. A host that means "all interfaces" is
-     * no place to go to, so then it is the host that the peers use.
+     * Returns the URL that this server announces to clients. Clients cannot connect to a wildcard address, so in that
+     * case the URL has the host that the peers use.
      */
     public URI clientAddress(int port) {
-        String host = isEverywhere(ports.clients) ? hostAmongPeers() : ports.clients.host();
+        String host = isWildcard(ports.clients) ? hostAmongPeers() : ports.clients.host();
         Endpoint.Scheme scheme = ports.clientSecurity.usesTls() ? Endpoint.Scheme.HTTPS : Endpoint.Scheme.HTTP;
         return URI.create(new Endpoint(scheme, host, port).toString());
     }
 
-    static boolean isEverywhere(Endpoint address) {
+    static boolean isWildcard(Endpoint address) {
         InetAddress bound = new InetSocketAddress(address.host(), 0).getAddress();
         return bound != null && bound.isAnyLocalAddress();
     }

@@ -18,17 +18,17 @@ public final class Bytes {
         this.content = content;
     }
 
-    /** A copy of these bytes. */
+    /** Copies the array. */
     public static Bytes copyOf(byte[] content) {
         return new Bytes(content.clone());
     }
 
-    /** These bytes, which nobody else may change from now on. */
+    /** Takes ownership of the array without copying it. The caller must not change the array afterwards. */
     public static Bytes owned(byte[] content) {
         return new Bytes(content);
     }
 
-    /** The next {@code length} bytes of the buffer, which moves on. */
+    /** Reads {@code length} bytes from the buffer, advancing its position. */
     static Bytes take(ByteBuffer in, int length) {
         byte[] content = new byte[length];
         in.get(content);
@@ -36,9 +36,9 @@ public final class Bytes {
     }
 
     /**
-     * This text in UTF-8.
+     * Encodes text as UTF-8.
      *
-     * @throws IllegalArgumentException if it holds half of a surrogate pair, which no encoding can carry
+     * @throws IllegalArgumentException if the text contains an unpaired surrogate
      */
     public static Bytes utf8(String text) {
         try {
@@ -49,7 +49,7 @@ public final class Bytes {
         }
     }
 
-    /** The text these bytes are in UTF-8; empty if they are not UTF-8. */
+    /** Decodes the bytes as UTF-8. Returns empty if they are not valid UTF-8. */
     public Optional<String> asText() {
         if (isAscii()) {
             return Optional.of(new String(content, StandardCharsets.ISO_8859_1));

@@ -21,13 +21,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class CapturableMap<V> {
 
-    private static final int CARRIED_PER_CHANGE = 8;
+    private static final int MERGED_PER_CHANGE = 8;
 
     private NavigableMap<String, V> base = new TreeMap<>();
     private final NavigableMap<String, Optional<V>> changes = new TreeMap<>(); // empty means removed
     private View<V> view = new View<>(Collections.emptySortedMap(), true);
 
-    /** The map as it was. Belongs to the thread it is given to, until it is closed. */
+    /** The map's contents at the time of a capture. One other thread may read the view until that thread closes it. */
     static final class View<V> implements AutoCloseable {
 
         private final SortedMap<String, V> frozen;
@@ -38,12 +38,12 @@ final class CapturableMap<V> {
             this.closed = closed;
         }
 
-        /** What it held. */
+        /** Returns the captured entries. */
         SortedMap<String, V> contents() {
             return frozen;
         }
 
-        /** Lets the map be changed again in place; the view must not be read any more. */
+        /** Lets the map change its base again. The view must not be read afterwards. */
         @Override
         public void close() {
             closed = true;
@@ -55,7 +55,7 @@ final class CapturableMap<V> {
         return changed != null ? changed : Optional.ofNullable(base.get(key));
     }
 
-    /** Sets or removes a key, and returns what it held. */
+    /** Sets or removes a key, and returns its previous value. */
     Optional<V> change(String key, Optional<V> value) {
         if (!view.closed) {
             Optional<V> before = get(key);
@@ -67,7 +67,7 @@ final class CapturableMap<V> {
             return stored;
         }
         Optional<V> changed = changes.remove(key);
-        carry(CARRIED_PER_CHANGE);
+        mergeOverlay(MERGED_PER_CHANGE);
         return changed != null ? changed : stored;
     }
 
@@ -75,7 +75,7 @@ final class CapturableMap<V> {
         return Optional.ofNullable(value.isPresent() ? base.put(key, value.get()) : base.remove(key));
     }
 
-    private void carry(int atMost) {
+    private void mergeOverlay(int atMost) {
         Iterator<Map.Entry<String, Optional<V>>> next = changes.entrySet().iterator();
         for (int i = 0; i < atMost && next.hasNext(); i++) {
             Map.Entry<String, Optional<V>> change = next.next();
@@ -85,34 +85,34 @@ final class CapturableMap<V> {
     }
 
     /**
-     * The map as it is now.
+     * Returns a view of the current contents, which later changes do not affect.
      *
-     * @throws IllegalStateException if the view before it has not been closed
+     * @throws IllegalStateException if the previous view is still open
      */
     View<V> capture() {
         if (!view.closed) {
             throw new IllegalStateException("the last view of this map is still being read");
         }
-        carry(changes.size()); // nothing, unless two captures follow each other closely
+        mergeOverlay(changes.size()); // the overlay is empty unless the previous capture was recent
         view = new View<>(base, false);
         return view;
     }
 
-    /** Forgets everything; a view that is out keeps what it has. */
+    /** Removes all entries. An open view keeps its contents. */
     void clear() {
         base = new TreeMap<>();
         changes.clear();
         view = new View<>(Collections.emptySortedMap(), true);
     }
 
-    /** What it holds from this key on, in order; good until the next change. */
+    /** Iterates in order, starting at this key. The iterator is valid until the next change. */
     Iterator<Map.Entry<String, V>> from(String key) {
         return new Merged<>(
                 base.tailMap(key, true).entrySet().iterator(),
                 changes.tailMap(key, true).entrySet().iterator());
     }
 
-    /** What lies below, as the changes above it have left it. */
+    /** Merges the base map with the overlay, whose entries take precedence. */
     private static final class Merged<V> implements Iterator<Map.Entry<String, V>> {
 
         private final Iterator<Map.Entry<String, V>> below;

@@ -19,11 +19,11 @@ public final class Glob {
     private static final int MAX_MASKS = 4096;
 
     private final List<IntPredicate> characters = new ArrayList<>();
-    private final BitSet loops = new BitSet(); // the places before which any text may stand
+    private final BitSet loops = new BitSet(); // the pattern positions that follow a *
     private final StringBuilder prefix = new StringBuilder();
     private boolean plain = true;
     private final long[] loopMask;
-    private final Map<Integer, long[]> masks = new HashMap<>(); // for a character, the places that take it
+    private final Map<Integer, long[]> masks = new HashMap<>(); // by character: the positions that accept it
 
     private Glob(int[] pattern) {
         int next = 0;
@@ -34,9 +34,9 @@ public final class Glob {
     }
 
     /**
-     * Reads a pattern.
+     * Parses a pattern.
      *
-     * @throws IllegalArgumentException if it is none; the message says why
+     * @throws IllegalArgumentException if the pattern is malformed
      */
     public static Glob of(String pattern) {
         return new Glob(pattern.codePoints().toArray());
@@ -60,37 +60,40 @@ public final class Glob {
             characters.add(any -> true);
             return at + 1;
         }
-        int place = pattern[at] == '\\' ? at + 1 : at;
-        if (place == pattern.length) {
+        int position = pattern[at] == '\\' ? at + 1 : at;
+        if (position == pattern.length) {
             throw new IllegalArgumentException("a pattern cannot end with a single backslash");
         }
-        int literal = pattern[place];
+        int literal = pattern[position];
         characters.add(character -> character == literal);
         if (plain) {
             prefix.appendCodePoint(literal);
         }
-        return place + 1;
+        return position + 1;
     }
 
-    /** What every text begins with that matches. */
+    /** Returns the literal prefix that every match begins with. */
     String prefix() {
         return prefix.toString();
     }
 
     boolean matches(String text) {
-        long[] places = new long[loopMask.length];
-        places[0] = 1;
-        text.codePoints().forEach(character -> step(places, maskOf(character)));
+        long[] positions = new long[loopMask.length];
+        positions[0] = 1;
+        text.codePoints().forEach(character -> step(positions, maskOf(character)));
         int end = characters.size();
-        return ((places[end / Long.SIZE] >>> end) & 1) == 1;
+        return ((positions[end / Long.SIZE] >>> end) & 1) == 1;
     }
 
-    /** Each place either takes the character and moves on, or stays if any text may stand there, or is lost. */
-    private void step(long[] places, long[] mask) {
+    /**
+     * Advances the NFA by one character. An active position moves on if it accepts the character. It also stays active
+     * if it follows a {@code *}.
+     */
+    private void step(long[] positions, long[] mask) {
         long carry = 0;
-        for (int i = 0; i < places.length; i++) {
-            long taken = places[i] & mask[i];
-            places[i] = (taken << 1) | carry | (places[i] & loopMask[i]);
+        for (int i = 0; i < positions.length; i++) {
+            long taken = positions[i] & mask[i];
+            positions[i] = (taken << 1) | carry | (positions[i] & loopMask[i]);
             carry = taken >>> (Long.SIZE - 1);
         }
     }
@@ -116,7 +119,7 @@ public final class Glob {
         return Arrays.copyOf(bits.toLongArray(), characters.size() / Long.SIZE + 1);
     }
 
-    /** The {@code [a-z]} of a {@link Glob}: characters and ranges of them, or, after a {@code !} or {@code ^}, all others. */
+    /** A character class such as {@code [a-z]}. A leading {@code !} or {@code ^} negates the class. */
     private static final class CharacterClass implements IntPredicate {
 
         private record Range(int first, int last) {}
@@ -131,7 +134,7 @@ public final class Glob {
             next = start;
             negated = at('!') || at('^');
             next += negated ? 1 : 0;
-            do { // a ']' that comes first is a character like any other
+            do { // a leading ']' is a literal
                 int first = literal();
                 boolean range = at('-') && next + 1 < pattern.length && pattern[next + 1] != ']';
                 next += range ? 1 : 0;
@@ -156,7 +159,7 @@ public final class Glob {
             return pattern[next++];
         }
 
-        /** Where the pattern goes on. */
+        /** Returns the index in the pattern after the closing bracket. */
         int end() {
             return next;
         }

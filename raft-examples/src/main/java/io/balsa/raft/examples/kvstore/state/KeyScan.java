@@ -7,33 +7,33 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A scan in key order, paged so that it holds the apply thread only briefly.
+ * A scan in key order. It is paged, so that it occupies the apply thread only briefly.
  *
- * @param match which keys to tell
- * @param after where to go on: after this key; an empty text is before all of them
- * @param limits how much to do at once
+ * @param match the pattern that keys must match
+ * @param after the scan starts after this key; an empty string starts at the first key
+ * @param limits the size of a page
  */
 public record KeyScan(Glob match, String after, Limits limits) {
 
     /**
-     * Where a page ends.
+     * A page ends when it reaches one of these limits.
      *
-     * @param keys after so many keys that match
-     * @param bytes after so many characters of keys and bytes of values, or the one key with which they are exceeded
-     * @param looks after so many keys, whether they match or not
+     * @param keys the number of matching keys
+     * @param bytes the total length of keys and values; the last entry may exceed it
+     * @param looks the number of keys examined, whether or not they match
      */
     public record Limits(int keys, long bytes, long looks) {}
 
     /**
-     * What was found.
+     * One page of results.
      *
-     * @param entries those that match and have not expired, in the order of {@link String#compareTo}
-     * @param next what to go on after; empty if there is nothing more
-     * @param now the time of the log when that was so
+     * @param entries the matching, unexpired entries, in the order of {@link String#compareTo}
+     * @param next the cursor for the next page; empty at the end
+     * @param now the log time of the scan
      */
     public record Page(List<Map.Entry<String, KvEntry>> entries, Optional<String> next, long now) {}
 
-    /** To be called where {@link KvState#from} may be. */
+    /** Reads one page. Call it inside {@link io.balsa.raft.RaftNode#read}. */
     public Page of(KvState state) {
         String prefix = match.prefix();
         String start = after.compareTo(prefix) < 0 ? prefix : after;

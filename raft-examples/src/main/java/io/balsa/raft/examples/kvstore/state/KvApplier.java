@@ -14,7 +14,7 @@ record KvApplier(KvTable table, Consumer<KvCommand.Announce> announcements) impl
 
     @Override
     public KvResult onStamped(KvCommand.Stamped command) {
-        table.passTo(command.atMillis());
+        table.advanceTo(command.atMillis());
         return command.command().dispatch(this);
     }
 
@@ -76,7 +76,7 @@ record KvApplier(KvTable table, Consumer<KvCommand.Announce> announcements) impl
         return KvResult.of(Status.DONE, value);
     }
 
-    /** Stricter than the JDK's parser, which knows digits of all scripts. */
+    /** Parses the value as a number. Unlike {@link Long#parseLong} alone, this accepts only ASCII digits. */
     private static long numberIn(KvEntry entry) {
         String text = entry.value().length() > 20 ? "" : entry.value().asText().orElse("");
         if (!WHOLE_NUMBER.matcher(text).matches()) {
@@ -110,22 +110,23 @@ record KvApplier(KvTable table, Consumer<KvCommand.Announce> announcements) impl
         return refusal.map(KvApplier::refused).orElseGet(() -> KvResult.of(Status.DONE, KvCodec.encodeAll(results)));
     }
 
-    /** Does them in turn until one is refused, or the results are longer than a value may be. */
+    /** Applies the commands in order, until one is refused or the results exceed the size limit of a value. */
     private Optional<String> firstRefusal(List<KvCommand> commands, List<KvResult> results) {
         int length = 0;
         for (KvCommand command : commands) {
             KvResult result = command.dispatch(this);
             results.add(result);
             length += KvCodec.sizeOf(result);
-            String place = "nothing was changed, because of command " + results.size() + " of the batch: ";
+            String prefix = "nothing was changed, because of command " + results.size() + " of the batch: ";
             if (result.status() == Status.MISMATCH) {
-                return Optional.of(place + "the key does not hold what is expected");
+                return Optional.of(prefix + "the key does not hold what is expected");
             }
             if (result.status() == Status.REFUSED) {
-                return Optional.of(place + result.value().flatMap(Bytes::asText).orElse(""));
+                return Optional.of(
+                        prefix + result.value().flatMap(Bytes::asText).orElse(""));
             }
             if (length > KvCodec.MAX_VALUE_BYTES) {
-                return Optional.of(place + "the results are too long together");
+                return Optional.of(prefix + "the results are too long together");
             }
         }
         return Optional.empty();

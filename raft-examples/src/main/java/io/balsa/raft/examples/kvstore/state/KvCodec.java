@@ -15,35 +15,35 @@ import java.util.Optional;
  *     2 get              key
  *     3 delete           key
  *     4 compare-and-set  key, expected value or absent, new value or absent
- *     5 announce         u64 node id, client address (coded like a key)
+ *     5 announce         u64 node id, client address (encoded like a key)
  *     6 put, expiring    key, duration, value
- *     7 increment        key, i64 by how much
+ *     7 increment        key, i64 amount
  *     8 expire           key, duration, or 0 for never
  *     9 flush
- *    10 batch            u16 how many, then each without its version: of the kinds 1 to 4 and 6 to 8
+ *    10 batch            u16 count, then each command without its version; only kinds 1 to 4 and 6 to 8
  *    11 tick
  *    12 stamped          time, then a command of another kind without its version
  *   result   u8 version (1)   u8 status   value or absent
- *   results  of a batch, as its value: for each   u8 status   value or absent
- *   duration u64 milliseconds, and time u64 milliseconds since 1970: less than 2^53
+ *   results  the value of a batch's result; for each command:   u8 status   value or absent
+ *   duration u64 milliseconds; a time is u64 milliseconds since 1970; both are below 2^53
  *   key      u16 length (1 to 1024)   UTF-8
  *   value    u32 length (at most 1 MiB; -1 for absent)   bytes
  * </pre>
  */
 public final class KvCodec {
 
-    /** The longest key, in bytes of UTF-8. */
+    /** The maximum length of a key, in bytes of UTF-8. */
     public static final int MAX_KEY_BYTES = 1024;
 
-    /** The longest value, in bytes. */
+    /** The maximum length of a value, in bytes. */
     public static final int MAX_VALUE_BYTES = 1 << 20;
 
-    /** The longest duration, and the last moment, in milliseconds. */
+    /** The maximum duration and timestamp, in milliseconds. */
     public static final long MAX_MILLIS = (1L << 53) - 1;
 
     /**
-     * The longest command: a compare-and-set and a batch come as one JSON body of at most {@link #MAX_VALUE_BYTES}, so
-     * all their values together are never longer than the value of a put.
+     * The maximum length of a command. A compare-and-set or a batch arrives as one JSON body of at most
+     * {@link #MAX_VALUE_BYTES}, so its values together are no longer than the value of a put.
      */
     public static final int MAX_COMMAND_BYTES = MAX_VALUE_BYTES + MAX_KEY_BYTES + 64;
 
@@ -70,9 +70,9 @@ public final class KvCodec {
     }
 
     /**
-     * The command that {@link #encode(KvCommand)} made these bytes of.
+     * Decodes the output of {@link #encode(KvCommand)}.
      *
-     * @throws IllegalArgumentException if they are no command; the message says why
+     * @throws IllegalArgumentException if the bytes are not a valid command
      */
     static KvCommand decodeCommand(ByteBuffer in) {
         try {
@@ -137,7 +137,7 @@ public final class KvCodec {
         return out.array();
     }
 
-    /** The results of a batch, as the value of one result. */
+    /** Encodes the results of a batch as one value. */
     static Bytes encodeAll(List<KvResult> results) {
         ByteBuffer out =
                 ByteBuffer.allocate(results.stream().mapToInt(KvCodec::sizeOf).sum());
@@ -146,9 +146,9 @@ public final class KvCodec {
     }
 
     /**
-     * The results that {@link #encodeAll} made these bytes of.
+     * Decodes the output of {@link #encodeAll}.
      *
-     * @throws IllegalArgumentException if they are no results
+     * @throws IllegalArgumentException if the bytes are not valid results
      */
     public static List<KvResult> decodeAll(Bytes bytes) {
         ByteBuffer in = ByteBuffer.wrap(bytes.toArray());
@@ -163,7 +163,7 @@ public final class KvCodec {
         return results;
     }
 
-    /** How long a result of a batch is among the others. */
+    /** Returns the encoded size of one result within a batch. */
     static int sizeOf(KvResult result) {
         return 1 + sizeOf(result.value());
     }
@@ -178,9 +178,9 @@ public final class KvCodec {
     }
 
     /**
-     * The result that {@link #encode(KvResult)} made these bytes of.
+     * Decodes the output of {@link #encode(KvResult)}.
      *
-     * @throws IllegalArgumentException if they are no result
+     * @throws IllegalArgumentException if the bytes are not a valid result
      */
     public static KvResult decodeResult(byte[] bytes) {
         try {
@@ -244,7 +244,7 @@ public final class KvCodec {
     }
 
     /** Writes each kind of command. */
-    @SuppressWarnings("ByteBufferBackingArray") // begin() allocates it to the exact size
+    @SuppressWarnings("ByteBufferBackingArray") // begin() allocates a buffer of the exact size
     private static final class Encoder implements KvCommand.Handler<byte[]> {
 
         @Override

@@ -6,7 +6,7 @@ import java.util.Optional;
 /** A replicated command. It carries all its inputs, including the time, so applying it is deterministic. */
 public sealed interface KvCommand {
 
-    /** Gives {@code key} the value {@code value}, whatever it held, for ever. */
+    /** Sets a key without an expiry. */
     record Put(String key, Bytes value) implements KvCommand {
         @Override
         public <R> R dispatch(Handler<R> handler) {
@@ -14,7 +14,7 @@ public sealed interface KvCommand {
         }
     }
 
-    /** Reads {@code key} through the log. The server reads without it; it is here for clients that want a place in it. */
+    /** Reads a key through the log, as a batch does. Ordinary reads bypass the log. */
     record Get(String key) implements KvCommand {
         @Override
         public <R> R dispatch(Handler<R> handler) {
@@ -22,7 +22,7 @@ public sealed interface KvCommand {
         }
     }
 
-    /** Makes {@code key} absent. */
+    /** Deletes a key. */
     record Delete(String key) implements KvCommand {
         @Override
         public <R> R dispatch(Handler<R> handler) {
@@ -30,7 +30,7 @@ public sealed interface KvCommand {
         }
     }
 
-    /** Makes {@code key} hold {@code value} if it holds {@code expect} now; empty means absent, for either of them. */
+    /** Sets a key to {@code value} if its current value is {@code expect}. For both, empty means absent. */
     record CompareAndSet(String key, Optional<Bytes> expect, Optional<Bytes> value) implements KvCommand {
         @Override
         public <R> R dispatch(Handler<R> handler) {
@@ -38,7 +38,7 @@ public sealed interface KvCommand {
         }
     }
 
-    /** Says where clients reach the node {@code nodeId}; a new leader announces itself with it. */
+    /** Records a node's client address. Each new leader proposes this command for itself. */
     record Announce(long nodeId, String clientAddress) implements KvCommand {
         @Override
         public <R> R dispatch(Handler<R> handler) {
@@ -46,7 +46,7 @@ public sealed interface KvCommand {
         }
     }
 
-    /** Gives {@code key} the value {@code value}, whatever it held, for so many milliseconds. */
+    /** Sets a key that expires after {@code ttlMillis}. */
     record PutExpiring(String key, long ttlMillis, Bytes value) implements KvCommand {
         @Override
         public <R> R dispatch(Handler<R> handler) {
@@ -54,7 +54,7 @@ public sealed interface KvCommand {
         }
     }
 
-    /** Adds {@code by} to the whole number that {@code key} holds as text; absent is 0. When it expires stays the same. */
+    /** Adds {@code by} to the integer that a key holds as text. An absent key counts as 0. The expiry is unchanged. */
     record Increment(String key, long by) implements KvCommand {
         @Override
         public <R> R dispatch(Handler<R> handler) {
@@ -62,7 +62,7 @@ public sealed interface KvCommand {
         }
     }
 
-    /** Lets {@code key} expire after so many milliseconds, whatever was said before; 0 is never. */
+    /** Sets a key's time to live, replacing any earlier one. 0 means that the key never expires. */
     record Expire(String key, long ttlMillis) implements KvCommand {
         @Override
         public <R> R dispatch(Handler<R> handler) {
@@ -78,7 +78,7 @@ public sealed interface KvCommand {
         }
     }
 
-    /** Does all of these in turn, or nothing at all if one is refused. Not all kinds can be in it: see {@link KvCodec}. */
+    /** Applies the commands in order, or none of them if one is refused. {@link KvCodec} lists the allowed kinds. */
     record Batch(List<KvCommand> commands) implements KvCommand {
 
         public Batch {
@@ -91,7 +91,7 @@ public sealed interface KvCommand {
         }
     }
 
-    /** Does nothing but let the time pass that it is stamped with. */
+    /** Changes no key. A stamped tick only advances the log time. */
     record Tick() implements KvCommand {
         @Override
         public <R> R dispatch(Handler<R> handler) {
@@ -100,8 +100,8 @@ public sealed interface KvCommand {
     }
 
     /**
-     * Does what {@code command} says at the time that the leader stamped it with, in milliseconds since 1970: what has
-     * expired by then is gone before.
+     * A command with the leader's timestamp, in milliseconds since 1970. The log time advances first, so the command
+     * does not see keys that have expired by then.
      */
     record Stamped(long atMillis, KvCommand command) implements KvCommand {
         @Override
@@ -110,10 +110,10 @@ public sealed interface KvCommand {
         }
     }
 
-    /** Calls the one method of {@code handler} that is meant for this kind of command. */
+    /** Calls the handler's method for this kind of command. */
     <R> R dispatch(Handler<R> handler);
 
-    /** One method for each kind, so that a new kind does not compile until everybody has an answer to it. */
+    /** A visitor with one method for each kind. A new kind does not compile until every handler supports it. */
     interface Handler<R> {
         R onPut(Put command);
 

@@ -6,7 +6,7 @@ import java.util.OptionalLong;
  * A stored value and its expiry.
  *
  * @param value the value
- * @param expiresAt when it expires, by the time of the log, in milliseconds since 1970; {@link #NEVER} if it does not
+ * @param expiresAt the log time at which the entry expires, in milliseconds since 1970, or {@link #NEVER}
  */
 public record KvEntry(Bytes value, long expiresAt) {
 
@@ -20,7 +20,7 @@ public record KvEntry(Bytes value, long expiresAt) {
         return expiresAt <= millis;
     }
 
-    /** How long it still lives; empty if for ever. */
+    /** Returns the remaining time to live, or empty if the entry never expires. */
     public OptionalLong ttlMillis(long now) {
         return expiresAt == NEVER ? OptionalLong.empty() : OptionalLong.of(expiresAt - now);
     }

@@ -5,23 +5,23 @@ import java.util.Optional;
 /**
  * The result of applying a command.
  *
- * @param status how it went
- * @param value the value that was read or counted, the actual value after a mismatch, the results of a batch as
- *     {@link KvCodec} writes them, or why a command was invalid or refused, as text
+ * @param status the outcome
+ * @param value depends on the command and the status: the value that was read or incremented, the actual value after a
+ *     mismatch, the encoded results of a batch, or an error message
  */
 public record KvResult(Status status, Optional<Bytes> value) {
 
-    /** How a command went. */
+    /** The outcome of a command. */
     public enum Status {
-        /** It did what it says. */
+        /** The command succeeded. */
         DONE(0),
-        /** The key to read or delete was not there. */
+        /** The key does not exist. */
         ABSENT(1),
-        /** A compare-and-set found another value than expected and changed nothing. */
+        /** A compare-and-set found an unexpected value and changed nothing. */
         MISMATCH(2),
-        /** The bytes were no command of this version, and changed nothing. */
+        /** This version cannot decode the command. Nothing changed. */
         INVALID(3),
-        /** It cannot be done to what the store holds, and changed nothing. */
+        /** The command is not possible with the stored data, such as an increment of text. Nothing changed. */
         REFUSED(4);
 
         private final byte code;
@@ -30,15 +30,15 @@ public record KvResult(Status status, Optional<Bytes> value) {
             this.code = (byte) code;
         }
 
-        /** What stands for it in the encoding. */
+        /** Returns the status's byte in the encoding. */
         byte code() {
             return code;
         }
 
         /**
-         * The status with this code.
+         * Returns the status with this code.
          *
-         * @throws IllegalArgumentException if there is none
+         * @throws IllegalArgumentException if the code is unknown
          */
         static Status ofCode(byte code) {
             for (Status status : values()) {

@@ -12,21 +12,21 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
 /**
- * The whole store as bytes. All numbers are big-endian:
+ * The snapshot format. All numbers are big-endian:
  *
  * <pre>
  *   version    u8 (2)
- *   addresses  u32 how many, then for each, by node id:   u64 node id, client address (coded like a key)
- *   time       u64 the time of the log, in milliseconds since 1970
- *   keys       u32 how many, then for each, in the order of {@link String#compareTo}:   key, expiry, u32 length of the value, value
+ *   addresses  u32 count, then for each, by node id:   u64 node id, client address (encoded like a key)
+ *   time       u64 the log time, in milliseconds since 1970
+ *   keys       u32 count, then for each, in the order of {@link String#compareTo}:   key, expiry, u32 length of the value, value
  *   key        u16 length   UTF-8
- *   expiry     u64 when it expires, in milliseconds since 1970; 2^63 - 1 for never
+ *   expiry     u64 the expiry time, in milliseconds since 1970; 2^63 - 1 for never
  * </pre>
  *
  * <p>Version 1, which is still read, has neither time nor expiry: its keys never expire.
  *
- * <p>Because of the order, servers that hold the same write the same bytes, whatever way they came to hold it. Both
- * sides go value by value.
+ * <p>The entries are sorted, so servers with the same state write the same bytes. Writing and reading both
+ * stream one entry at a time.
  */
 final class KvSnapshot {
 
@@ -37,10 +37,10 @@ final class KvSnapshot {
     private KvSnapshot() {}
 
     /**
-     * What a snapshot holds besides keys.
+     * The contents of a snapshot other than the keys.
      *
-     * @param addresses where clients reach the nodes, by their ids
-     * @param timeMillis the time of the log
+     * @param addresses the nodes' client addresses, by id
+     * @param timeMillis the log time
      */
     record Head(SortedMap<Long, String> addresses, long timeMillis) {}
 
@@ -64,10 +64,10 @@ final class KvSnapshot {
     }
 
     /**
-     * Hands the keys that were written to {@code onEntry}, one by one.
+     * Passes each stored entry to {@code onEntry}.
      *
-     * @return what else there is
-     * @throws IOException if the bytes end too soon or mean nothing
+     * @return the rest of the snapshot's contents
+     * @throws IOException if the snapshot is truncated or malformed
      */
     static Head read(InputStream in, BiConsumer<String, KvEntry> onEntry) throws IOException {
         DataInputStream data = new DataInputStream(in);

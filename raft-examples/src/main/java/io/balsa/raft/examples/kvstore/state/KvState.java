@@ -11,31 +11,31 @@ import java.util.Optional;
  */
 public interface KvState extends StateMachine {
 
-    /** What {@code key} holds, unless it has expired. */
+    /** Returns a key's entry, unless it has expired. */
     Optional<KvEntry> entry(String key);
 
-    /** The value of {@code key}. */
+    /** Returns a key's value, unless it has expired. */
     default Optional<Bytes> value(String key) {
         return entry(key).map(KvEntry::value);
     }
 
-    /** What there is from this key on, in the order of {@link String#compareTo}, maybe with some that have expired. */
+    /** Iterates from this key on, in the order of {@link String#compareTo}. May include expired entries. */
     Iterator<Map.Entry<String, KvEntry>> from(String key);
 
-    /** How much there is. */
+    /** Returns the key and byte counts. */
     KvSummary summary();
 
-    /** An upper bound on the length of the stored values. May be called by any thread. */
+    /** Returns an upper bound on the length of a stored value. Thread-safe. */
     default int maxValueBytes() {
         return KvCodec.MAX_VALUE_BYTES;
     }
 
-    /** The time of the log, in milliseconds since 1970. May be called by any thread. */
+    /** Returns the log time: the latest timestamp of an applied command, in milliseconds since 1970. Thread-safe. */
     long now();
 
-    /** When, by the time of the log, the next key expires, or {@link KvEntry#NEVER}. May be called by any thread. */
+    /** Returns the log time at which the next key expires, or {@link KvEntry#NEVER}. Thread-safe. */
     long nextDue();
 
-    /** Where clients reach the node with this id, if it ever led and said so. May be called by any thread. */
+    /** Returns the client address that a node announced while it was the leader. Thread-safe. */
     Optional<String> clientAddress(long nodeId);
 }

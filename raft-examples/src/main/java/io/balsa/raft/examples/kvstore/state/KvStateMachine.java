@@ -70,7 +70,8 @@ public final class KvStateMachine implements KvState {
         try {
             decoded = KvCodec.decodeCommand(command.buffer());
         } catch (IllegalArgumentException e) {
-            // Deterministic, as all servers see the same bytes; an exception would stop every one of them.
+            // An exception would stop every server. This result is deterministic, because all servers see the same
+            // bytes.
             return KvResult.of(Status.INVALID, Bytes.utf8(Objects.requireNonNullElse(e.getMessage(), "invalid")));
         }
         return decoded.dispatch(applier);
@@ -82,7 +83,7 @@ public final class KvStateMachine implements KvState {
         clientAddresses = Collections.unmodifiableSortedMap(next);
     }
 
-    /** Costs nothing now; what is changed while it is written is kept apart: see {@link CapturableMap}. */
+    /** Captures the state without copying it. {@link CapturableMap} keeps later changes out of the snapshot. */
     @Override
     public Optional<SnapshotWriter> snapshot() {
         return Optional.of(new Writer(new KvSnapshot.Head(clientAddresses, table.now()), table.capture()));

@@ -16,10 +16,10 @@ import java.util.function.Supplier;
  */
 final class KvTable {
 
-    /** How many expired keys go with one command, so that none waits for all that expire together. */
+    /** The most expired keys that one command removes, so that a mass expiry does not delay a single command. */
     static final int REMOVED_AT_ONCE = 1000;
 
-    /** A key that expires, in the order in which they do. */
+    /** A key with an expiry, ordered by expiry time. */
     private record Due(long at, String key) implements Comparable<Due> {
         @Override
         public int compareTo(Due other) {
@@ -27,7 +27,7 @@ final class KvTable {
         }
     }
 
-    /** What a key held before a change. */
+    /** A key's entry before a change, for the undo log. */
     private record Before(String key, Optional<KvEntry> entry) {}
 
     private final CapturableMap<KvEntry> entries = new CapturableMap<>();
@@ -40,18 +40,20 @@ final class KvTable {
     private volatile long now;
     private volatile long nextDue = KvEntry.NEVER;
 
-    /** The time of the log, in milliseconds since 1970; 0 before a command has told any. */
+    /** Returns the log time, in milliseconds since 1970; 0 before the first stamped command. */
     long now() {
         return now;
     }
 
-    /** When the next key expires, or {@link KvEntry#NEVER}. In the past if there are some to remove. */
+    /**
+     * Returns the earliest expiry time, or {@link KvEntry#NEVER}. It is in the past while expired keys await removal.
+     */
     long nextDue() {
         return nextDue;
     }
 
-    /** Lets the time of the log pass, if this is later, and removes some of what has expired. */
-    void passTo(long millis) {
+    /** Advances the log time, unless it is already later, and removes some expired keys. */
+    void advanceTo(long millis) {
         now = Math.max(now, millis);
         for (int i = 0; i < REMOVED_AT_ONCE && nextDue <= now; i++) {
             replace(due.first().key(), Optional.empty());
@@ -62,7 +64,7 @@ final class KvTable {
         return entries.get(key).filter(entry -> !entry.isExpiredAt(now));
     }
 
-    /** The length of the longest value that was ever put. */
+    /** Returns the length of the longest value that was ever stored. */
     int maxValueBytes() {
         return maxValueBytes;
     }
@@ -74,7 +76,7 @@ final class KvTable {
         replace(key, Optional.of(entry));
     }
 
-    /** Whether there was such a key. */
+    /** Removes a key, and returns whether it existed. */
     boolean remove(String key) {
         boolean existed = get(key).isPresent();
         if (existed) {
@@ -83,12 +85,12 @@ final class KvTable {
         return existed;
     }
 
-    /** What it holds from this key on, in order; good until the next change. May hold what has expired. */
+    /** Iterates in order from this key on, including expired entries. The iterator is valid until the next change. */
     Iterator<Map.Entry<String, KvEntry>> from(String key) {
         return entries.from(key);
     }
 
-    /** Makes changes, and takes all of them back if there is a reason to: what they answer, and this does, too. */
+    /** Runs the changes. If they return a reason for a refusal, undoes all of them and returns that reason. */
     Optional<String> allOrNothing(Supplier<Optional<String>> changes) {
         undoable = true;
         Optional<String> refusal = changes.get();
@@ -120,7 +122,7 @@ final class KvTable {
         }
     }
 
-    /** How much there is of everything that has not expired. */
+    /** Counts the entries that have not expired. */
     KvSummary summary() {
         long expired = 0;
         long expiredBytes = 0;
@@ -132,12 +134,12 @@ final class KvTable {
         return new KvSummary(count - expired, due.size() - expired, valueBytes - expiredBytes, now);
     }
 
-    /** Everything as it is now, for a snapshot: see {@link CapturableMap}. */
+    /** Returns a view of the current entries for a snapshot; see {@link CapturableMap}. */
     CapturableMap.View<KvEntry> capture() {
         return entries.capture();
     }
 
-    /** Removes every key; time stays what it is. */
+    /** Removes every key, and keeps the log time. */
     void clear() {
         entries.clear();
         due.clear();
@@ -146,7 +148,7 @@ final class KvTable {
         valueBytes = 0;
     }
 
-    /** Makes it this time, earlier or later: that of the snapshot whose keys it has been given. */
+    /** Sets the log time to that of a restored snapshot, even if that is earlier. */
     void continueAt(long millis) {
         now = millis;
     }

@@ -4,32 +4,32 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 /**
- * The leader's source of command timestamps. If an earlier leader left the log ahead of the local clock, time advances
- * from there at the normal rate. Thread-safe.
+ * The leader's source of command timestamps. If a former leader's timestamps are ahead of the local clock, time
+ * advances from the latest of them at the normal rate. Thread-safe.
  */
 public final class LogClock {
 
     private final LongSupplier logMillis;
     private final LongSupplier wallMillis;
-    private final LongSupplier steadyMillis;
-    private final AtomicLong logLead = new AtomicLong(Long.MIN_VALUE); // of the log over the steady clock
+    private final LongSupplier monotonicMillis;
+    private final AtomicLong logLead = new AtomicLong(Long.MIN_VALUE); // log time minus monotonic time
 
-    /** A clock for the leader of the log that has reached this time. */
+    /** Creates a clock. {@code logMillis} supplies the log's latest timestamp. */
     public LogClock(LongSupplier logMillis) {
         this(logMillis, System::currentTimeMillis, () -> System.nanoTime() / 1_000_000);
     }
 
-    /** For tests: a clock of other clocks. */
-    public LogClock(LongSupplier logMillis, LongSupplier wallMillis, LongSupplier steadyMillis) {
+    /** For tests: also takes the wall clock and the monotonic clock. */
+    public LogClock(LongSupplier logMillis, LongSupplier wallMillis, LongSupplier monotonicMillis) {
         this.logMillis = logMillis;
         this.wallMillis = wallMillis;
-        this.steadyMillis = steadyMillis;
+        this.monotonicMillis = monotonicMillis;
     }
 
-    /** Milliseconds since 1970. */
+    /** Returns the current time in milliseconds since 1970. */
     public long now() {
-        long steady = steadyMillis.getAsLong();
-        long lead = logLead.accumulateAndGet(logMillis.getAsLong() - steady, Math::max);
-        return Math.max(wallMillis.getAsLong(), steady + lead);
+        long monotonic = monotonicMillis.getAsLong();
+        long lead = logLead.accumulateAndGet(logMillis.getAsLong() - monotonic, Math::max);
+        return Math.max(wallMillis.getAsLong(), monotonic + lead);
     }
 }
