@@ -22,8 +22,8 @@ class HttpListenerTest {
 
     @Test
     @EnabledOnOs(OS.LINUX)
-    @DisplayName("leaks no descriptors after a failed bind, or when closed before its start")
-    void leaksNothing() throws IOException {
+    @DisplayName("leaks no file descriptors after a failed bind, or when closed before its start")
+    void leaksNoDescriptors() throws IOException {
         UnixOperatingSystemMXBean system = (UnixOperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
         long before = system.getOpenFileDescriptorCount();
 

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
-/** A page of the documentation, whose code has to be what the build compiles. */
+/** A documentation page, whose code samples must match the compiled sources. */
 public final class Page {
 
     private static final Pattern CODE = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
@@ -19,12 +19,12 @@ public final class Page {
         this.text = text;
     }
 
-    /** A file in {@code docs}. */
+    /** Reads a file in {@code docs}. */
     public static Page read(String name) {
         return new Page(read(Path.of("..", "docs", name)));
     }
 
-    /** Its blocks of Java, in their order, each as {@link #words}. */
+    /** Returns the page's Java blocks in order, each normalized by {@link #words}. */
     public List<String> code() {
         return CODE.matcher(text)
                 .results()
@@ -37,13 +37,13 @@ public final class Page {
         return words(block.substring("```java".length(), block.length() - "```".length()));
     }
 
-    /** The source of a class in or below this package; {@code tree} is "main" or "test". */
+    /** Returns the source of a class in or below this package; {@code tree} is "main" or "test". */
     public static String source(String tree, String file) {
         return read(
                 Path.of("src", tree, "java", "io", "balsa", "raft", "examples").resolve(file));
     }
 
-    /** Code without its package and the way it is folded. */
+    /** Removes the package declaration and all whitespace, so that formatting does not affect a comparison. */
     public static String words(String code) {
         return code.replaceAll("(?m)^package .*;$", "").replaceAll("\\s+", "");
     }

@@ -31,7 +31,7 @@ final class LedgerDemoTest {
     }
 
     @Test
-    void theManualQuotesTheSources() throws IOException {
+    void theDocsQuoteTheSources() throws IOException {
         Path sources = Path.of("src/main/java/io/balsa/raft/ledger");
         String code =
                 Files.readString(sources.resolve("Ledger.java")) + Files.readString(sources.resolve("LedgerDemo.java"));

@@ -11,15 +11,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("long")
-@DisplayName("The example of advanced features")
+@DisplayName("The advanced features example")
 class AdvancedFeaturesTest {
 
     @TempDir
     private Path folder;
 
     @Test
-    @DisplayName("shows that each of them holds, and ends with the code 0")
-    void allHold() throws Exception {
+    @DisplayName("passes the check of every feature, and exits with code 0")
+    void passesAllChecks() throws Exception {
         try (ChildProcess process = Examples.start(folder, AdvancedFeatures.class.getName())) {
             assertThat(process.exitCode()).as(process.log()).isZero();
 

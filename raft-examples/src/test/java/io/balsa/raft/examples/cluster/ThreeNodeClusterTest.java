@@ -15,15 +15,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("long")
-@DisplayName("The example of three servers in one process")
+@DisplayName("The three-node cluster example")
 class ThreeNodeClusterTest {
 
     @TempDir
     private Path folder;
 
     @Test
-    @DisplayName("passes its own test, which ends with the code 0")
-    void passesItsTest() throws Exception {
+    @DisplayName("passes its self-test, and exits with code 0")
+    void passesItsSelfTest() throws Exception {
         try (ChildProcess process = Examples.start(folder, ThreeNodeCluster.class.getName())) {
             assertThat(process.exitCode()).as(process.log()).isZero();
             assertThat(process.output())
@@ -37,8 +37,8 @@ class ThreeNodeClusterTest {
     }
 
     @Test
-    @DisplayName("notices in its test that one of the servers has something else than the others")
-    void noticesDifference() throws Exception {
+    @DisplayName("fails its self-test if one server's state differs from the others'")
+    void detectsDivergence() throws Exception {
         try (Cluster<Texts> cluster = new Cluster<>()) {
             ThreeNodeCluster.start(cluster, folder);
             Server<Texts> leader = cluster.leader();
@@ -52,8 +52,8 @@ class ThreeNodeClusterTest {
     }
 
     @Test
-    @DisplayName("writes what is typed if it shall not test itself")
-    void writesWhatIsTyped() throws Exception {
+    @DisplayName("writes the lines of standard input with --no-self-test")
+    void writesInputLines() throws Exception {
         try (ChildProcess process = Examples.start(folder, ThreeNodeCluster.class.getName(), "--no-self-test")) {
             process.send("greeting=good morning");
 

@@ -33,15 +33,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-@DisplayName("The coordination page")
+@DisplayName("docs/coordination.md")
 class CoordinationPageTest {
 
     /** The soak builds and runs this program as a project of its own. */
     private static final Path REGISTRY = Path.of("../verification/packaging/applications/Registry.java");
 
     @Test
-    @DisplayName("shows only code that is compiled")
-    void showsWhatIsCompiled() throws IOException {
+    @DisplayName("shows only code that the build compiles")
+    void showsOnlyCompiledCode() throws IOException {
         List<String> blocks = Page.read("coordination.md").code();
         String here = Page.words(Page.source("test", "coordination/CoordinationPageTest.java"));
         String fence = Page.words(Page.source("test", "coordination/Fence.java"));
@@ -75,7 +75,7 @@ class CoordinationPageTest {
     }
 
     @Nested
-    @DisplayName("has code that")
+    @DisplayName("has working snippets")
     class Snippets {
 
         @RegisterExtension
@@ -110,7 +110,7 @@ class CoordinationPageTest {
         }
 
         @Test
-        void registers() {
+        void registersAService() {
             AtomicReference<List<KeyValue>> instances = new AtomicReference<>(List.of());
 
             Lease lease = coordinator.lease(Duration.ofSeconds(10)).join();
@@ -143,7 +143,7 @@ class CoordinationPageTest {
         }
 
         @Test
-        void locks() {
+        void acquiresALock() {
             Lease lease = coordinator.lease(Duration.ofSeconds(10)).join();
             Fence fence = new Fence();
             List<String> invoices = new ArrayList<>();

@@ -16,13 +16,13 @@ class CounterTest {
     private Path directory;
 
     @Test
-    @DisplayName("goes on counting where the run before it ended")
-    void counts() throws Exception {
+    @DisplayName("continues from the sum of the previous run")
+    void keepsItsSumAcrossRuns() throws Exception {
         assertThat(run()).isEqualTo("The sum is 10");
         assertThat(run()).isEqualTo("The sum is 20");
     }
 
-    /** As a user would, in a process of its own. */
+    /** Runs the example in its own process, and returns its last line of output. */
     private String run() throws Exception {
         try (ChildProcess counter = Examples.start(
                 directory, Counter.class.getName(), directory.resolve("data").toString(), "127.0.0.1:0")) {

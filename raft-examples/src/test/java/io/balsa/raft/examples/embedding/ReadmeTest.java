@@ -17,8 +17,8 @@ class ReadmeTest {
             Path.of("src", "main", "java", "io", "balsa", "raft", "examples", "embedding", "Counter.java");
 
     @Test
-    @DisplayName("shows the embedding example as it is compiled, but for the way it is folded")
-    void showsWhatIsCompiled() throws IOException {
+    @DisplayName("shows the embedding example's source, apart from line breaks")
+    void matchesTheSource() throws IOException {
         String source = Files.readString(SOURCE);
         String compiled = between(source, "// README: begin\n", "// README: end");
         String shown = between(Files.readString(README), "```java\n", "```");
@@ -42,7 +42,7 @@ class ReadmeTest {
         return text.substring(from, text.indexOf(end, from));
     }
 
-    /** The formatter folds chains of calls line by line; the README does not. */
+    /** The formatter puts each chained call on its own line; the README does not. */
     private static String words(String code) {
         return code.replaceAll("\\s+", "").trim();
     }

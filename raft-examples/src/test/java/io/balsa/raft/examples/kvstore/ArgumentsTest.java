@@ -108,8 +108,8 @@ class ArgumentsTest {
                 "force-membership --data DIR --id 0 --address http://a:1 --yes | positive",
                 "force-membership --data DIR --id 1 --address http://a:1 | may lose acknowledged writes",
             })
-    @DisplayName("that is wrong gets one sentence and exit code 2")
-    void wrongUsage(String line, String sentence) {
+    @DisplayName("reports a usage error in one sentence, with exit code 2")
+    void reportsUsageErrors(String line, String sentence) {
         int exitCode = execute(line.replace("DIR", directory.resolve("data").toString()));
 
         assertThat(err.toString()).startsWith("kvstore: ").contains(sentence).hasLineCount(1);
@@ -118,8 +118,8 @@ class ArgumentsTest {
     }
 
     @Test
-    @DisplayName("refuses a file that cannot be read, a key that is none, and servers that are not there")
-    void failures() throws Exception {
+    @DisplayName("reports an unreadable file, an invalid key and unreachable servers")
+    void reportsFailures() throws Exception {
         URI nobody = LocalCluster.freeAddresses(1).get(0);
         String cluster = " --timeout 100ms --cluster " + nobody;
 
@@ -139,8 +139,8 @@ class ArgumentsTest {
 
     @ParameterizedTest(name = "{0}")
     @CsvSource({"--listen", "--http"})
-    @DisplayName("leaves the directory alone when a port is taken")
-    void takenPort(String option) throws Exception {
+    @DisplayName("leaves the data directory unchanged when a port is taken")
+    void takenPortChangesNothing(String option) throws Exception {
         try (ServerSocket taken = new ServerSocket(0)) {
             String line =
                     "server --id 1 --listen 127.0.0.1:0 --http 127.0.0.1:0 --data " + directory.resolve("data") + PEERS;
@@ -159,14 +159,14 @@ class ArgumentsTest {
 
     @ParameterizedTest(name = "{0}")
     @CsvSource({"100ms, PT0.1S", "1s, PT1S", "1.5s, PT1.5S", "2m, PT2M", "1d, PT24H", "1h30m, PT90M", "PT30S, PT30S"})
-    @DisplayName("reads durations")
-    void durations(String text, Duration duration) {
+    @DisplayName("parses durations")
+    void parsesDurations(String text, Duration duration) {
         assertThat(parsed(SERVER + PEERS + " --data d", "--heartbeat", text)).isEqualTo(duration);
     }
 
     @Test
-    @DisplayName("reads sizes, numbers, addresses and lists in their ordinary spellings")
-    void spellings() {
+    @DisplayName("parses the common spellings of sizes, numbers, addresses and lists")
+    void parsesCommonSpellings() {
         String server = SERVER + PEERS + " --data d";
 
         assertThat(parsed(server, "--snapshot-bytes", "64MiB")).isEqualTo(64L << 20);
@@ -185,8 +185,8 @@ class ArgumentsTest {
     }
 
     @Test
-    @DisplayName("explains every command")
-    void help() {
+    @DisplayName("has help for every command")
+    void hasHelpForEveryCommand() {
         for (String command : new String[] {
             "server",
             "put",
@@ -215,8 +215,8 @@ class ArgumentsTest {
     }
 
     @Test
-    @DisplayName("tells clients of a server on all interfaces to use the host that its peers use")
-    void clientAddress() {
+    @DisplayName("announces the peers' host to clients when the server listens on all interfaces")
+    void announcesThePeerHostForAWildcard() {
         Peers peers = Peers.parse("1=http://example.org:7001");
 
         assertThat(settings(false, peers, "0.0.0.0:7001", "0.0.0.0:8081").clientAddress(8081))
@@ -235,8 +235,8 @@ class ArgumentsTest {
         "4, 0.0.0.0:7001, https://127.0.0.4:7004, https://127.0.0.4:7004, http://127.0.0.4:8081",
         "4, [::1]:7004, , http://[::1]:7004, http://[::1]:8081"
     })
-    @DisplayName("finds a self-managed server's address, and sends clients to that host")
-    void selfManagedAddress(long id, String listen, String advertised, URI forPeers, URI forClients) {
+    @DisplayName("finds a self-managed server's address, and announces that host to clients")
+    void findsASelfManagedAddress(long id, String listen, String advertised, URI forPeers, URI forClients) {
         Peers peers = Peers.parse("1=https://a.test:7001,2=https://b.test:7001,3=https://c.test:7001");
 
         SelfManaged own = SelfManaged.of(

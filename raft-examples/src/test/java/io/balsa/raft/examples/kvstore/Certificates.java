@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 
-/** Certificates for servers on this machine, made by the JDK's keytool, as PEM files in one directory. */
+/** Creates PEM certificates for loopback servers in one directory, with the JDK's keytool. */
 public final class Certificates {
 
     private static final String PASSWORD = "changeit";
@@ -21,7 +21,7 @@ public final class Certificates {
     private final Path directory;
     private final Path store;
 
-    /** With an authority of their own. */
+    /** Creates a new certificate authority. */
     public Certificates(Path directory) throws IOException {
         this.directory = directory;
         this.store = directory.resolve("keys.p12");
@@ -39,12 +39,12 @@ public final class Certificates {
         Files.write(authorities(), keytool(new byte[0], "-exportcert", "-rfc", "-alias", "authority"));
     }
 
-    /** The certificate of the authority. */
+    /** Returns the file with the authority's certificate. */
     public Path authorities() {
         return directory.resolve("authorities.pem");
     }
 
-    /** Makes a key and a certificate for a server of this cluster: {@code n1.pem} and {@code n1.key}. */
+    /** Creates a key and a certificate for a server of this cluster, such as {@code n1.key} and {@code n1.pem}. */
     public void make(String cluster, long id) throws IOException, GeneralSecurityException {
         keytool(new byte[0], "-genkeypair", "-alias", "n" + id, "-keyalg", "EC", "-dname", "CN=n" + id);
         renew(cluster, id);
@@ -59,7 +59,7 @@ public final class Certificates {
                 "-----BEGIN PRIVATE KEY-----\n" + text + "\n-----END PRIVATE KEY-----\n");
     }
 
-    /** Puts a new certificate in the place of the one that this server has. */
+    /** Replaces a server's certificate with a new one. */
     public void renew(String cluster, long id) throws IOException {
         byte[] request = keytool(new byte[0], "-certreq", "-alias", "n" + id);
         String names = "SAN=uri:raft://" + cluster + "/" + id + ",ip:127.0.0.1";

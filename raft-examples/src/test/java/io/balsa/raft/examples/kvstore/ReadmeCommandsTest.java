@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("The commands in the README and in the other pages")
+@DisplayName("The commands in the README and the docs")
 class ReadmeCommandsTest {
 
     private static final Path ROOT = Path.of("..");
@@ -27,13 +27,13 @@ class ReadmeCommandsTest {
     private static final Pattern METHOD = Pattern.compile(" -X ([A-Z]+) ");
     private static final Pattern ADDRESS = Pattern.compile("http://127\\.0\\.0\\.1:800\\d(/[^ ']*)");
 
-    /** What stands for the dots, where a command ends with some. */
+    /** The required options that stand in for the ellipsis at the end of a command. */
     private static final Map<String, String> REST = Map.of(
             "--id", "1", "--listen", "a:1", "--http", "a:2", "--peers", "1=http://a:1,2=http://b:1", "--data", "data");
 
     @Test
-    @DisplayName("are understood by kvstore.jar and balsa.jar")
-    void commands() throws IOException {
+    @DisplayName("are valid commands of kvstore.jar and balsa.jar")
+    void commandsParse() throws IOException {
         List<String> commands = linesThatBeginWith(JAR);
         commands.addAll(linesThatBeginWith(BALSA));
 
@@ -46,7 +46,7 @@ class ReadmeCommandsTest {
                     .replace("'good morning'", "morning")
                     .replace("'good night'", "night");
             (command.startsWith(JAR) ? KvStoreMain.commandLine() : BalsaMain.commandLine())
-                    .parseArgs(whole(line).split(" +")); // throws if it is wrong
+                    .parseArgs(whole(line).split(" +")); // throws if the command is invalid
         }
     }
 
@@ -60,8 +60,8 @@ class ReadmeCommandsTest {
     }
 
     @Test
-    @DisplayName("go to places that the server has")
-    void requests() throws Exception {
+    @DisplayName("use only HTTP routes that the server has")
+    void requestsUseExistingRoutes() throws Exception {
         List<String> requests = linesThatBeginWith("curl ");
 
         assertThat(requests).hasSizeGreaterThan(8);
@@ -77,7 +77,7 @@ class ReadmeCommandsTest {
         }
     }
 
-    /** Of all pages; what is in a list is indented. */
+    /** Searches all pages. Lines inside a list are indented. */
     private static List<String> linesThatBeginWith(String words) throws IOException {
         List<String> lines = new ArrayList<>();
         try (Stream<Path> docs = Files.walk(ROOT.resolve("docs"))) {

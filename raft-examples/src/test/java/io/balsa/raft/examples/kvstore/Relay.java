@@ -14,8 +14,8 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Stands between a server and those who connect to it, and can be cut: then it takes everything and passes nothing on, as a
- * network does that loses each packet. Nobody is told.
+ * A TCP relay in front of a server, which can simulate a partition. While the relay is cut, its connections stay open
+ * but no data passes, as on a network that drops every packet.
  */
 public final class Relay implements AutoCloseable {
 
@@ -25,10 +25,10 @@ public final class Relay implements AutoCloseable {
     private final ServerSocket listener;
     private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
     private final ReentrantLock lock = new ReentrantLock();
-    private final Condition mended = lock.newCondition();
+    private final Condition healed = lock.newCondition();
     private boolean cut;
 
-    /** To this server, which need not be there yet. */
+    /** Listens on a free port. The target server need not be running yet. */
     public Relay(URI target) throws IOException {
         this(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), target);
     }
@@ -48,7 +48,7 @@ public final class Relay implements AutoCloseable {
         set(true);
     }
 
-    public void mend() {
+    public void heal() {
         set(false);
     }
 
@@ -56,17 +56,17 @@ public final class Relay implements AutoCloseable {
         lock.lock();
         try {
             cut = isCut;
-            mended.signalAll();
+            healed.signalAll();
         } finally {
             lock.unlock();
         }
     }
 
-    private void awaitMended() {
+    private void awaitHealed() {
         lock.lock();
         try {
             while (cut) {
-                mended.awaitUninterruptibly();
+                healed.awaitUninterruptibly();
             }
         } finally {
             lock.unlock();
@@ -82,7 +82,7 @@ public final class Relay implements AutoCloseable {
     }
 
     private void connect(Socket from) throws IOException {
-        awaitMended();
+        awaitHealed();
         try {
             Socket to = new Socket(target.getHost(), target.getPort());
             sockets.add(to);
@@ -91,7 +91,7 @@ public final class Relay implements AutoCloseable {
             start(() -> copy(from, to));
             copy(to, from);
         } catch (IOException e) {
-            from.close(); // nobody listens there now
+            from.close(); // the target is not listening
         }
     }
 
@@ -102,10 +102,10 @@ public final class Relay implements AutoCloseable {
             OutputStream out = to.getOutputStream();
             byte[] buffer = new byte[BUFFER_BYTES];
             for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
-                awaitMended();
+                awaitHealed();
                 out.write(buffer, 0, count);
             }
-            awaitMended(); // the end is a packet, too
+            awaitHealed(); // a partition also delays the end of the stream
         } finally {
             sockets.remove(from);
             sockets.remove(to);
@@ -136,6 +136,6 @@ public final class Relay implements AutoCloseable {
         for (Socket socket : sockets) {
             socket.close();
         }
-        mend();
+        heal();
     }
 }

@@ -12,7 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** A disk whose syncs do not come back as long as there is a certain file. */
+/** A disk whose syncs block for as long as the switch file exists. */
 public record StallingDisk(Disk disk, Path switchFile) implements Disk {
 
     private static final Duration FOREVER = Duration.ofMinutes(5);

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-@DisplayName("A log that monitors a node")
+@DisplayName("The performance analysis")
 @Timeout(60)
 class PerformanceAnalysisTest {
 
@@ -23,8 +23,8 @@ class PerformanceAnalysisTest {
     private Path directory;
 
     @Test
-    @DisplayName("says how much was committed since it was last asked")
-    void tells() throws Exception {
+    @DisplayName("reports how many entries were committed since its last report")
+    void reportsCommitsPerInterval() throws Exception {
         Path log = directory.resolve("monitor.log");
         try (LocalNetwork network = new LocalNetwork(1);
                 RaftNode node = RaftNode.builder()

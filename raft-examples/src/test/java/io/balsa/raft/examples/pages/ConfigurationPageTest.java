@@ -30,13 +30,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Compares each row of the page with the builder that takes the setting. */
-@DisplayName("The page about settings")
+@DisplayName("docs/configuration.md")
 class ConfigurationPageTest {
 
     private static final Path PAGE = Path.of("..", "docs", "configuration.md");
     private static final Set<Class<?>> MEASURED = Set.of(Duration.class, int.class, long.class, double.class);
 
-    /** A heading of the page, and what it tells of. */
+    /** A section of the page, and the builder that it describes. */
     @SuppressWarnings("ImmutableEnumChecker") // the builders' factories have no state
     enum Section {
         RAFT_CONFIG("RaftConfig", RaftConfig::builder) {
@@ -59,7 +59,7 @@ class ConfigurationPageTest {
             this.builder = builder;
         }
 
-        /** What a new builder has in the field that is called like the setting; null if it has none. */
+        /** Returns the value of a new builder's field that is named like the setting, or null. */
         @Nullable
         Object defaultOf(String setting) throws ReflectiveOperationException {
             Object fresh = builder.get();
@@ -72,7 +72,7 @@ class ConfigurationPageTest {
             return null;
         }
 
-        /** All but those that end a builder. */
+        /** Returns the builder's setters. */
         List<Method> setters() {
             Class<?> type = builder.get().getClass();
             return Arrays.stream(type.getMethods())
@@ -80,7 +80,7 @@ class ConfigurationPageTest {
                     .toList();
         }
 
-        /** What it is refused with; empty if it is taken. */
+        /** Returns the message with which the builder refuses a value, or an empty string if it accepts the value. */
         String refusalOf(Method setter, Quantity value) throws ReflectiveOperationException {
             Object fresh = builder.get();
             try {
@@ -94,7 +94,7 @@ class ConfigurationPageTest {
             }
         }
 
-        /** Its table: the cells of each row, by the name of the setting. */
+        /** Returns the section's table: the cells of each row, by setting name. */
         Map<String, List<String>> rows() throws IOException {
             String page = Files.readString(PAGE);
             String begin = "## `" + heading + "`\n";
@@ -110,7 +110,7 @@ class ConfigurationPageTest {
 
     @ParameterizedTest(name = "{0}")
     @EnumSource
-    @DisplayName("has a row for each, and no other")
+    @DisplayName("has exactly one row for each setting")
     void isComplete(Section section) throws IOException {
         assertThat(section.rows().keySet())
                 .containsExactlyInAnyOrderElementsOf(
@@ -119,8 +119,8 @@ class ConfigurationPageTest {
 
     @ParameterizedTest(name = "{0}")
     @EnumSource
-    @DisplayName("tells what each is unless set")
-    void tellsDefaults(Section section) throws IOException, ReflectiveOperationException {
+    @DisplayName("states each setting's default")
+    void statesDefaults(Section section) throws IOException, ReflectiveOperationException {
         for (var row : section.rows().entrySet()) {
             String told = row.getValue().get(2);
             Object setting = section.defaultOf(currentName(row.getKey()));
@@ -135,7 +135,7 @@ class ConfigurationPageTest {
         }
     }
 
-    /** The numbers and times in a default, the smallest first. */
+    /** Returns the numbers and durations in a default value, smallest first. */
     private static Stream<Quantity> quantitiesOf(@Nullable Object setting) throws ReflectiveOperationException {
         if (setting instanceof Number || setting instanceof Duration) {
             return Stream.of(Quantity.of(setting));
@@ -157,8 +157,8 @@ class ConfigurationPageTest {
 
     @ParameterizedTest(name = "{0}")
     @EnumSource
-    @DisplayName("tells within which range each may be set")
-    void tellsRanges(Section section) throws IOException, ReflectiveOperationException {
+    @DisplayName("states each setting's valid range")
+    void statesRanges(Section section) throws IOException, ReflectiveOperationException {
         Map<String, List<String>> rows = section.rows();
         for (Method setter : section.setters()) {
             Class<?>[] types = setter.getParameterTypes();
@@ -168,23 +168,23 @@ class ConfigurationPageTest {
                 double step = types[0] == double.class ? 0.01 : 1;
                 assertThat(told).as(setter.getName()).isNotEmpty();
                 for (Quantity least : Quantity.in(ends[0])) {
-                    holdsEnd(section, setter, least, -step);
+                    assertRangeEnd(section, setter, least, -step);
                 }
                 for (Quantity most : Quantity.in(ends[1])) {
-                    holdsEnd(section, setter, most, step);
+                    assertRangeEnd(section, setter, most, step);
                 }
             }
         }
     }
 
-    /** A former name shares the field and the error message of the current one. */
+    /** A deprecated setter shares the field and the error message of its replacement. */
     private static String currentName(String setting) {
         return Map.of("pieceBytes", "chunkBytes", "mendFromPeers", "repairFromPeers")
                 .getOrDefault(setting, setting);
     }
 
-    /** An end of a range is taken, and what is one step beyond it is refused by name. */
-    private static void holdsEnd(Section section, Method setter, Quantity end, double step)
+    /** Checks that the end of a range is accepted, and that the next value is refused with the setting's name. */
+    private static void assertRangeEnd(Section section, Method setter, Quantity end, double step)
             throws ReflectiveOperationException {
         String name = currentName(setter.getName()) + " ";
         Quantity beyond = new Quantity(end.value() + step);

@@ -7,7 +7,7 @@ import java.util.Objects;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
-/** A number as pages write it, with its unit: times count in milliseconds, sizes in bytes. */
+/** A number with a unit, as the docs write it. Durations are in milliseconds, and sizes in bytes. */
 record Quantity(double value) {
 
     private static final Map<String, Double> UNITS = Map.ofEntries(
@@ -25,7 +25,7 @@ record Quantity(double value) {
     private static final Pattern WRITTEN =
             Pattern.compile("(?<![\\w.])(\\d[\\d,]*(?:\\.\\d+)?)(?: (ms|s|min|hour|day|byte|KiB|MiB|GiB)s?\\b)?");
 
-    /** All that stand in a text, in their order. */
+    /** Returns all quantities in a text, in order. */
     static List<Quantity> in(String text) {
         return WRITTEN.matcher(text).results().map(Quantity::of).toList();
     }
@@ -36,12 +36,12 @@ record Quantity(double value) {
                 number * Objects.requireNonNull(UNITS.get(written.group(2) == null ? "" : written.group(2))));
     }
 
-    /** A number or a time. */
+    /** Converts a number or a duration. */
     static Quantity of(Object setting) {
         return new Quantity(setting instanceof Duration time ? time.toNanos() / 1e6 : ((Number) setting).doubleValue());
     }
 
-    /** As a setting of this type. */
+    /** Converts this quantity to a setter's parameter type. */
     Object as(Class<?> type) {
         if (type == Duration.class) {
             return Duration.ofNanos((long) (value * 1e6));

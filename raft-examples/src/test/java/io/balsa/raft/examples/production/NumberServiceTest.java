@@ -31,7 +31,7 @@ import tools.jackson.databind.json.JsonMapper;
 @DisplayName("The production example")
 class NumberServiceTest {
 
-    /** As it is shown to users; ports and certificates are put in. */
+    /** The sample configuration. The tests substitute the ports and certificates. */
     private static final Path CONFIG = Path.of("src", "main", "config", "server.jsonc");
 
     private static final List<Integer> ALL = List.of(1, 2, 3);
@@ -54,9 +54,8 @@ class NumberServiceTest {
     }
 
     @Test
-    @DisplayName(
-            "gives each number once over mutual TLS, also when its leader is asked to stop, which ends in good order")
-    void stopsInOrder() throws Exception {
+    @DisplayName("issues each number once over mutual TLS, and its leader shuts down gracefully on SIGTERM")
+    void shutsDownGracefully() throws Exception {
         Certificates certificates = new Certificates(folder);
         for (int id : ALL) {
             certificates.make("invoices", id);
@@ -86,7 +85,7 @@ class NumberServiceTest {
 
     @Test
     @DisplayName("runs with a shared secret instead of certificates")
-    void sharesSecret() throws Exception {
+    void runsWithASharedSecret() throws Exception {
         Files.writeString(folder.resolve("raft.secret"), "one secret for all the servers of this test");
         for (int id : ALL) {
             String config = configOf(id)
@@ -106,15 +105,15 @@ class NumberServiceTest {
     }
 
     @Test
-    @DisplayName("ends and says why if it cannot start")
-    void saysWhy() throws Exception {
+    @DisplayName("exits and logs the reason if it cannot start")
+    void reportsAFailedStart() throws Exception {
         start(1, configOf(1)); // there are no certificates
 
         assertThat(servers.get(0).exitCode()).isEqualTo(1);
         assertThat(servers.get(0).log()).contains("n1.key: the file cannot be read");
     }
 
-    /** The file as it is, for this server and these ports. */
+    /** Returns the sample configuration with this server's id and the test's ports. */
     private String configOf(int id) throws IOException {
         String config = Files.readString(CONFIG)
                 .replace("\"id\": 1,", "\"id\": " + id + ",")
@@ -138,7 +137,7 @@ class NumberServiceTest {
         return ports.get(ALL.size() + id - 1);
     }
 
-    /** Asks again until there is a leader; a number that nobody got is no harm. */
+    /** Requests a number, and retries until there is a leader. A retry may skip a number, which is harmless. */
     private long number(int id) {
         HttpRequest request = HttpRequest.newBuilder(uri(id, "/numbers"))
                 .POST(BodyPublishers.noBody())
@@ -159,7 +158,7 @@ class NumberServiceTest {
         return URI.create("http://127.0.0.1:" + httpPort(id) + path);
     }
 
-    /** Whom the first server took for the leader last. */
+    /** Returns the last leader that server 1 has seen. */
     private int leader() throws IOException {
         return eventsOf(1).stream()
                 .filter(event -> event.path("event_type").asString("").equals("leader_elected"))

@@ -27,22 +27,22 @@ class ServiceConfigTest {
 
     @ParameterizedTest(name = "{0}")
     @ValueSource(strings = {"\"1500ms\"", "\"PT1.5S\"", "1.5"})
-    @DisplayName("takes a duration in its ordinary spellings")
-    void durations(String json) throws IOException {
+    @DisplayName("accepts the common spellings of a duration")
+    void parsesDurations(String json) throws IOException {
         assertThat(readWith("\"1s\"", json).electionTimeout()).hasMillis(1500);
     }
 
     @ParameterizedTest(name = "{1}")
     @CsvSource({"electionTimeout, electionTimout, electionTimout", "http, listen, Duplicate"})
     @DisplayName("refuses a setting that it would ignore")
-    void ignored(String name, String replacement, String error) {
+    void refusesIgnoredSettings(String name, String replacement, String error) {
         assertThatThrownBy(() -> readWith('"' + name + '"', '"' + replacement + '"'))
                 .hasMessageContaining(error);
     }
 
     @Test
     @DisplayName("accepts a secret beside certificate paths, with a warning")
-    void secretAndCertificates() throws IOException {
+    void warnsOfSecretAndCertificates() throws IOException {
         Logger logger = (Logger) LoggerFactory.getLogger(ServiceConfig.class);
         ListAppender<ILoggingEvent> log = new ListAppender<>();
         log.start();
@@ -62,7 +62,7 @@ class ServiceConfigTest {
 
     @Test
     @DisplayName("refuses incomplete credentials")
-    void incomplete() {
+    void refusesIncompleteCredentials() {
         Optional<Path> file = Optional.of(directory);
 
         assertThatThrownBy(() -> new ServiceConfig.Security(file, file, Optional.empty(), Optional.empty()))

@@ -82,7 +82,7 @@ class ClusterBackupTest {
     }
 
     @Test
-    void refusesToPassOffOldDataOrToOverwriteAnything() {
+    void refusesStaleDataAndNeverOverwrites() {
         hosts.start(1);
         assertThat(backup(1, hosts.cluster(1)).err()).contains("have no groups");
         hosts.createRange(0, 1, 1);

@@ -71,7 +71,7 @@ class ClusterUpgradeTest {
 
     @Test
     @Tag("long")
-    void aGroupCreatedAtALevelRunsOnABuildThatDropsTheOneBefore() {
+    void aGroupCreatedAtALevelRunsOnABuildWithoutTheEarlierLevel() {
         start(1, 1, 2);
         start(2, 1, 2);
         Membership both = Membership.ofVoters(hosts.memberList(1, 2));

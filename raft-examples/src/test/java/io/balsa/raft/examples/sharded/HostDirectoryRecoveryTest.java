@@ -52,7 +52,7 @@ class HostDirectoryRecoveryTest {
     }
 
     @Test
-    void thatRunsAsACopyIsReportedAndGivesWayToTheOriginal() throws IOException {
+    void aRunningCopyIsReportedAndTheOriginalWins() throws IOException {
         try (ShardCluster elsewhere = new ShardCluster(directory.resolve("copies"), ShardCluster.quick())) {
             cluster.stop(3);
             copy(cluster.data(3), elsewhere.data(3));

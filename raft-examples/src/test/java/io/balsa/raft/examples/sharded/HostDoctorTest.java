@@ -19,7 +19,7 @@ class HostDoctorTest {
     private final ShardCluster cluster = new ShardCluster();
 
     @Test
-    void holdsARollingRestartBackWhileASnapshotIsOnItsWay() {
+    void blocksARollingRestartDuringASnapshotTransfer() {
         cluster.config.snapshots(SnapshotConfig.builder()
                 .trailingEntries(0)
                 .chunkBytes(1 << 10)
@@ -79,7 +79,7 @@ class HostDoctorTest {
     }
 
     @Test
-    void tellsAWrongAddressFromAPartition() {
+    void distinguishesAWrongAddressFromAPartition() {
         cluster.start(1, 2, 3);
         cluster.create(1, 1);
         cluster.stop(3);

@@ -82,7 +82,7 @@ class HostOperationsTest {
 
     @Test
     @Tag("long")
-    void everyPathTellsUnknownFromDeleted() {
+    void everyCommandDistinguishesUnknownGroupsFromDeletedOnes() {
         cluster.start(1, 2);
         cluster.balsa(0, "group create 6 --hosts " + cluster.members(1), 1);
         cluster.balsa(0, "group destroy 6 --host 1 --yes", 1);
@@ -159,7 +159,7 @@ class HostOperationsTest {
 
     @Test
     @Tag("long")
-    void aRemovedLeaderPassesChangesOnAndARestartEndsTheLiveStream() throws Exception {
+    void aRemovedLeaderForwardsChangesAndARestartEndsTheLiveStream() throws Exception {
         cluster.start(1, 2, 3);
         cluster.create(1, 1, 2, 3);
         int leader = (int) cluster.host(1).group(0).awaitLeader().join().id().value();

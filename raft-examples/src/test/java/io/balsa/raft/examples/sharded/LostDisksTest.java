@@ -62,7 +62,7 @@ class LostDisksTest {
     }
 
     @Test
-    void oneHostReturnsByOneCommandAndHoldsTheNextStopBackUntilThen() {
+    void aWipedHostRejoinsWithOneCommandAndNoOtherMayStopUntilThen() {
         cluster.wipe(3);
 
         cluster.eventually(22, "doctor", "run 'host rejoin 3'");
@@ -101,7 +101,7 @@ class LostDisksTest {
     }
 
     @Test
-    void aLocalBackupSaysThatTheSurvivorsLogHasMore(@TempDir Path directory) throws Exception {
+    void aLocalBackupWarnsThatTheSurvivorsLogHasLaterEntries(@TempDir Path directory) throws Exception {
         for (int group = 1; group < GROUPS; group++) {
             cluster.write(group, "early");
             cluster.host(1)

@@ -21,7 +21,7 @@ class SpreadTest {
     private final ShardCluster cluster = new ShardCluster();
 
     @Test
-    void fillsANewHostAndEmptiesALiveAndADeadOne() {
+    void fillsANewHostAndEmptiesARunningAndADeadHost() {
         cluster.start(1, 2, 3, 4, 5);
         cluster.create(GROUPS, 1, 2, 3);
         cluster.balsa(0, "prioritize 1 7 --group 0");
@@ -47,7 +47,7 @@ class SpreadTest {
     }
 
     @Test
-    void replicatesSoleVotersAndFinishesWhatAnInterruptionLeft() {
+    void replicatesSoleVotersAndFinishesAnInterruptedRun() {
         cluster.start(1, 2, 3, 4);
         cluster.create(GROUPS, 1);
         cluster.balsa(0, "group join 0-1 --host 2");
@@ -61,7 +61,7 @@ class SpreadTest {
     }
 
     @Test
-    void refusesWhatWouldCostAVoterAndWithdrawsAMistypedAddress() {
+    void refusesToLoseAVoterAndWithdrawsAMistypedAddress() {
         cluster.start(1, 2, 3, 4, 5);
         cluster.create(2, 1, 2, 3);
         cluster.stop(5);

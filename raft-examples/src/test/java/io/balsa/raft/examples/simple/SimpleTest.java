@@ -29,8 +29,8 @@ class SimpleTest {
     }
 
     @Test
-    @DisplayName("gives the other ports the ids that are left, in their order")
-    void numbersPeers() {
+    @DisplayName("assigns the remaining ids to the peers' ports, in order")
+    void assignsPeerIds() {
         assertThat(Simple.portsById("1", "8001", "8002", "8003")).isEqualTo(Map.of(1L, "8001", 2L, "8002", 3L, "8003"));
         assertThat(Simple.portsById("2", "8002", "8001", "8003"))
                 .isEqualTo(Simple.portsById("1", "8001", "8002", "8003"));
@@ -39,7 +39,7 @@ class SimpleTest {
     }
 
     @Test
-    @DisplayName("leads alone if it has no peers, and applies ten keys")
+    @DisplayName("becomes the leader if it has no peers, and applies ten keys")
     void runsAlone() throws Exception {
         ChildProcess single = start("1", Examples.freePorts(1).get(0));
 
@@ -50,8 +50,8 @@ class SimpleTest {
 
     @Tag("long")
     @Test
-    @DisplayName("goes on when the leader of three is killed, which catches up when it is started again")
-    void survivesKill() throws Exception {
+    @DisplayName("elects a new leader after a kill, and the killed server catches up after its restart")
+    void survivesALeaderKill() throws Exception {
         List<String> ports = Examples.freePorts(3);
         List<ChildProcess> servers = new ArrayList<>();
         for (int id = 1; id <= 3; id++) {
@@ -68,8 +68,8 @@ class SimpleTest {
     }
 
     @Test
-    @DisplayName("says what arguments it wants")
-    void explainsArguments() throws Exception {
+    @DisplayName("prints its usage if the arguments are invalid")
+    void printsUsage() throws Exception {
         ChildProcess wrong = start("3", "8003", "8001");
 
         assertThat(wrong.exitCode()).isEqualTo(2);

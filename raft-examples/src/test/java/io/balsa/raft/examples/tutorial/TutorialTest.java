@@ -32,8 +32,8 @@ class TutorialTest {
     }
 
     @Test
-    @DisplayName("shows the programs and the test as they are compiled")
-    void showsWhatIsCompiled() {
+    @DisplayName("shows the sources of the programs and the test")
+    void matchesTheSources() {
         assertThat(PAGE.code())
                 .satisfiesExactly(
                         block -> assertThat(block).isEqualTo(source("main", "Stock")),
@@ -50,8 +50,8 @@ class TutorialTest {
 
     @Tag("long")
     @Test
-    @DisplayName("runs three servers that serve a remote client, also after one is killed")
-    void runs() throws Exception {
+    @DisplayName("runs three servers that serve a remote client, even after one is killed")
+    void servesARemoteClient() throws Exception {
         List<String> ports = Examples.freePorts(3);
         for (int id = 1; id <= 3; id++) {
             servers.add(Examples.start(
@@ -80,8 +80,8 @@ class TutorialTest {
 
     @Tag("long")
     @Test
-    @DisplayName("simulates clusters that pass")
-    void simulates() {
+    @DisplayName("has a simulation that passes")
+    void simulationPasses() {
         assertThatCode(() -> StockSimulation.main(new String[0])).doesNotThrowAnyException();
     }
 }

@@ -108,7 +108,7 @@ final class DatabaseCorruptionTest {
         start(LAGGING);
 
         requireRecovery(situation);
-        nodes.remove(VICTIM).close(); // it may have served the rows from its cache
+        nodes.remove(VICTIM).close(); // the node may have served the rows from its cache
         start(VICTIM);
         requireRecovery(situation + ", after a restart");
     }
@@ -253,7 +253,7 @@ final class DatabaseCorruptionTest {
     private String corrupt(String pattern, Damage drawn) throws IOException {
         List<Path> files = matching(pattern);
         Path file = files.get(random.nextInt(files.size()));
-        // Truncating a mapped file kills the process, as a failure of its memory would.
+        // Truncating a memory-mapped file would kill the process, like a hardware memory error.
         Damage damage = drawn == Damage.TRUNCATION && pattern.endsWith("-shm") ? Damage.ZEROS : drawn;
         long length = Files.size(file);
         long offset = random.nextLong(length / PAGE_BYTES + 1) * PAGE_BYTES % Math.max(1, length);

@@ -137,7 +137,10 @@ final class DatabaseCrashTest {
         return List.of(id);
     }
 
-    /** A file size limit stands in for a full disk, without privileges. Log segments stay below it; database files do not. */
+    /**
+     * A file size limit simulates a full disk without privileges. Log segments stay below the limit, but database files
+     * exceed it.
+     */
     private List<Integer> failDatabaseWrites() throws IOException, InterruptedException {
         for (int id : ALL) {
             cluster.limitFileSize(id, 2 * LedgerServer.SEGMENT_BYTES);

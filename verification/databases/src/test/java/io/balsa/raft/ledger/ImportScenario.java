@@ -21,7 +21,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** The procedure of {@code docs/import.md} on the database in {@code source}, with all three nodes in this process. */
+/**
+ * Runs the procedure of {@code docs/import.md} on the database in {@code source}, with all three nodes in this process.
+ */
 final class ImportScenario implements AutoCloseable {
 
     static final int CRASHED = 9;

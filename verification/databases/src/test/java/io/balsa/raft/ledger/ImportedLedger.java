@@ -25,7 +25,10 @@ import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
-/** A ledger from before Balsa, on each database. Ann owns 100, and the journal has entries of 1 KiB that do not compress. */
+/**
+ * A ledger that existed before it was replicated, on each database. Ann owns 100. The journal has incompressible
+ * entries of 1 KiB.
+ */
 enum ImportedLedger {
     SQLITE {
         @Override

@@ -44,7 +44,7 @@ final class LedgerCluster implements AutoCloseable {
     static int freePort() throws IOException {
         try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 Socket client = new Socket(server.getInetAddress(), server.getLocalPort())) {
-            server.accept().close(); // TIME_WAIT keeps the port from other requests for a free one
+            server.accept().close(); // TIME_WAIT stops the kernel from assigning this port to a bind to port 0
             return client.getPort();
         }
     }
@@ -57,7 +57,7 @@ final class LedgerCluster implements AutoCloseable {
                     .mainClass(LedgerServer.class, database.name(), pause.name(), Integer.toString(id))
                     .with(ports)
                     .workingDirectory(home)
-                    .environment(Map.of("ROCKSDB_SHAREDLIB_DIR", home.toString())); // one copy, however many kills
+                    .environment(Map.of("ROCKSDB_SHAREDLIB_DIR", home.toString())); // restarts reuse one library copy
             children.put(id, new Child(launcher, directory, "node-" + id));
         }
     }
@@ -79,7 +79,7 @@ final class LedgerCluster implements AutoCloseable {
                 .succeeded();
     }
 
-    /** The line that the node's current process sends unasked under this id. */
+    /** Completes with the line that the node's current process sends under this id without a request. */
     CompletableFuture<String> notice(int id, String name) {
         return children.get(id).reply(name);
     }

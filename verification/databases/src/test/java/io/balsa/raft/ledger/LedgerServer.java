@@ -38,7 +38,7 @@ final class LedgerServer {
     static final int SEGMENT_BYTES = 64 << 10;
     static final int SNAPSHOT_ENTRIES = 100;
 
-    /** Ids of the lines that the server sends unasked. */
+    /** The ids of the lines that the server sends without a request. */
     static final String PAUSED = "paused";
 
     static final String STOPPED = "stopped";
@@ -48,14 +48,14 @@ final class LedgerServer {
         ROCKSDB
     }
 
-    /** Where the installation of a peer's snapshot stops for good, so that a kill cannot miss it. */
+    /** The point at which installing a peer's snapshot blocks forever, so that a kill is sure to hit that point. */
     enum Pause {
         NEVER,
         /** After some chunks, before the snapshot is published. */
         RECEIVING,
-        /** Announced when the adapter's restore begins; stops before the records are committed. */
+        /** Reported when the adapter's restore begins. The server blocks before the records are committed. */
         RESTORING,
-        /** Announced when the adapter's restore has ended; stops likewise. */
+        /** Reported when the adapter's restore has ended. The server also blocks before the records are committed. */
         RESTORED
     }
 

@@ -58,7 +58,7 @@ class VerifyTest {
     }
 
     @Test
-    void namesTheReplicaAndTableThatWereEditedBehindItsBack() throws Exception {
+    void namesTheReplicaAndTableThatWereEditedDirectly() throws Exception {
         start(id -> sqlite("node-" + id));
         assertThat(cluster.verify().out()).startsWith("EQUAL").contains("node 3  agrees");
 
@@ -173,7 +173,7 @@ class VerifyTest {
 
     @Test
     @Tag("soak")
-    void commitsWritesWhileItHashesAndReleasesTheViewsAtTheDeadline() throws Exception {
+    void commitsWritesDuringHashingAndReleasesTheViewsAtTheDeadline() throws Exception {
         AtomicInteger open = new AtomicInteger();
         start(id -> showing(endless(open)));
         CompletableFuture<Void> written = CompletableFuture.runAsync(() -> {

@@ -47,7 +47,7 @@ class AdminCommandsTest {
 
     @Test
     @DisplayName("gets every acknowledged write in a backup from any server, and a local backup without a quorum")
-    void backups() {
+    void backsUp() {
         for (URI server : cluster.clients()) {
             client.admin().http().sendTo(server, "POST", "/admin/snapshot");
             String key = "later-" + server.getPort();
@@ -71,8 +71,8 @@ class AdminCommandsTest {
     }
 
     @Test
-    @DisplayName("moves all servers at once with overrides, and then stores the new addresses")
-    void moves() throws Exception {
+    @DisplayName("moves all servers at once with address overrides, and then stores the new addresses")
+    void movesAllServers() throws Exception {
         cluster.move();
         cluster.startAll();
 
@@ -91,7 +91,7 @@ class AdminCommandsTest {
 
     @Test
     @DisplayName("sees and activates feature levels, and cannot lower them")
-    void features() {
+    void activatesFeatureLevels() {
         String latest = "active: library level " + Levels.LATEST_LIBRARY;
 
         await().atMost(PATIENCE)

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 import tools.jackson.databind.JsonNode;
 
-@DisplayName("The commands of clients")
+@DisplayName("The client commands")
 @Tag("long")
 class ClientCommandsTest extends FakeServerFixture {
 
@@ -39,8 +39,8 @@ class ClientCommandsTest extends FakeServerFixture {
     }
 
     @Test
-    @DisplayName("print for people what the store answers")
-    void text() throws IOException {
+    @DisplayName("print the store's replies as text")
+    void printText() throws IOException {
         Path batch = Files.writeString(directory.resolve("batch.json"), """
                 {"commands": [{"op": "get", "key": "n"}, {"op": "delete", "key": "none"}]}""");
 
@@ -93,8 +93,8 @@ class ClientCommandsTest extends FakeServerFixture {
                 "add 4 http://d:1",
                 "remove 3",
             })
-    @DisplayName("print one JSON object for programs, and nothing else")
-    void json(String line) throws IOException {
+    @DisplayName("print exactly one JSON object with --json")
+    void printJson(String line) throws IOException {
         run("put", "n", "1");
         Path batch = Files.writeString(
                 directory.resolve("batch.json"), "{\"commands\": [{\"op\": \"get\", \"key\": \"n\"}]}");
@@ -107,8 +107,8 @@ class ClientCommandsTest extends FakeServerFixture {
     }
 
     @Test
-    @DisplayName("exit with 1 when the answer is no, and say why")
-    void failures() {
+    @DisplayName("exit with code 1 and the reason when they fail")
+    void exitWith1OnFailure() {
         run("put", "text", "12abc");
 
         assertThat(run("exists", "none")).isEqualTo(new Result(ExitCode.FAILED, lines("no"), ""));
@@ -122,8 +122,8 @@ class ClientCommandsTest extends FakeServerFixture {
     }
 
     @Test
-    @DisplayName("exit with 2 when they are not understood, and do nothing")
-    void usage() {
+    @DisplayName("exit with code 2 on a usage error, and change nothing")
+    void exitWith2OnUsageError() {
         run("put", "a", "1");
 
         for (String line : List.of("flush", "expire a", "expire a 1s --never", "expire a soon", "increment a --by x")) {
@@ -135,8 +135,8 @@ class ClientCommandsTest extends FakeServerFixture {
 
     @ParameterizedTest(name = "{0}")
     @ValueSource(strings = {"put a 1", "delete a", "increment a", "cas a --expect-absent 1", "flush --yes"})
-    @DisplayName("exit with 3 when nobody knows whether it happened")
-    void outcomeUnknown(String line) {
+    @DisplayName("exit with code 3 when the outcome is unknown")
+    void exitWith3OnUnknownOutcome(String line) {
         node.failWith(new OutcomeUnknownException("lost its office"));
 
         Result run = run(line.split(" ", -1));
@@ -146,8 +146,8 @@ class ClientCommandsTest extends FakeServerFixture {
     }
 
     @Test
-    @DisplayName("explain themselves, each of them, with their exit codes")
-    void help() {
+    @DisplayName("each have help that lists the exit codes")
+    void haveHelp() {
         List<CommandLine> all = new ArrayList<>();
         addAll(KvStoreMain.commandLine(), all);
 
@@ -167,12 +167,13 @@ class ClientCommandsTest extends FakeServerFixture {
     private static void addAll(CommandLine command, List<CommandLine> all) {
         command.setOut(new PrintWriter(new StringWriter()));
         all.add(command);
-        new LinkedHashSet<>(command.getSubcommands().values()).forEach(one -> addAll(one, all)); // some have two names
+        // Some commands have an alias.
+        new LinkedHashSet<>(command.getSubcommands().values()).forEach(one -> addAll(one, all));
     }
 
     @Test
-    @DisplayName("say on a terminal that they still work when that takes longer than a second")
-    void progress() {
+    @DisplayName("print progress on a terminal when they take longer than a second")
+    void printProgress() {
         StringWriter err = new StringWriter();
 
         try (StillWorking working = StillWorking.on("kvstore", new PrintWriter(err, true))) {
@@ -185,8 +186,8 @@ class ClientCommandsTest extends FakeServerFixture {
     }
 
     @Test
-    @DisplayName("take keys and values that begin with @ as typed")
-    void atValues() throws IOException {
+    @DisplayName("take keys and values that begin with @ literally")
+    void keepLeadingAtSigns() throws IOException {
         String file = "@" + Files.writeString(directory.resolve("alice"), "contents");
 
         for (String text : List.of(file, "@@x", "@", "@" + directory)) {
@@ -198,7 +199,7 @@ class ClientCommandsTest extends FakeServerFixture {
 
     @Test
     @DisplayName("read options from argument files, except after --")
-    void argumentFiles() throws IOException {
+    void readArgumentFiles() throws IOException {
         String address = "127.0.0.1:" + server.port();
         String options = "@" + Files.writeString(directory.resolve("options"), "# comment\n--cluster " + address);
         String value = "@" + Files.writeString(directory.resolve("value"), address);
@@ -214,7 +215,7 @@ class ClientCommandsTest extends FakeServerFixture {
 
     @Test
     @DisplayName("refuse an argument that the locale could not decode")
-    void undecodable() {
+    void refuseUndecodableArguments() {
         Result run = run("put", "a", new String("grüß".getBytes(StandardCharsets.UTF_8), StandardCharsets.US_ASCII));
 
         assertThat(run.exitCode()).isEqualTo(ExitCode.USAGE);
@@ -224,7 +225,7 @@ class ClientCommandsTest extends FakeServerFixture {
 
     @Test
     @DisplayName("do not print a binary value as mangled text")
-    void binaryValue() throws IOException {
+    void refuseToPrintBinaryValues() throws IOException {
         run(
                 "put",
                 "a",
@@ -236,7 +237,7 @@ class ClientCommandsTest extends FakeServerFixture {
 
     @Test
     @DisplayName("quote stored control characters in listings, and cursors for the shell")
-    void controlCharacters() {
+    void quoteControlCharacters() {
         run("put", "a'\u001b[2J\n\\", "\u009b\t");
         run("put", "b'c\\", "plain");
         run("put", "z", "plain");
@@ -251,8 +252,8 @@ class ClientCommandsTest extends FakeServerFixture {
     }
 
     @Test
-    @DisplayName("take any key as a cursor, and print none that a shell would cut")
-    void cursors() {
+    @DisplayName("accept any key as a cursor, and print no cursor that a shell would truncate")
+    void acceptAnyCursor() {
         run("put", "a\0b", "one");
         run("put", "b", "two");
 

@@ -21,8 +21,8 @@ class CompletionCommandTest {
     private Path directory;
 
     @Test
-    @DisplayName("is understood by bash, and completes commands and options there")
-    void completes() throws Exception {
+    @DisplayName("is valid bash, and completes commands and options")
+    void completesInBash() throws Exception {
         StringWriter out = new StringWriter();
         int exitCode =
                 KvStoreMain.commandLine().setOut(new PrintWriter(out, true)).execute("completion", "bash");

@@ -45,8 +45,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
-/** Each time a real cluster is broken in one way, and {@code kvstore doctor} is asked. {@code KvFullDiskIT} has the full disk. */
-@DisplayName("The doctor")
+/**
+ * Each test breaks a real cluster in one way and runs {@code kvstore doctor}. {@code KvFullDiskIT} covers a full disk.
+ */
+@DisplayName("kvstore doctor")
 @Timeout(180)
 @Tag("long")
 class DoctorTest {
@@ -74,7 +76,7 @@ class DoctorTest {
         return KvStoreMain.commandLine().setOut(new PrintWriter(out, true)).execute(arguments.toArray(String[]::new));
     }
 
-    /** Asks until this is what he finds, for a cluster needs a moment to notice. */
+    /** Repeats the command until it reports this finding, because the cluster needs a moment to notice a fault. */
     private void awaitFinding(Finding finding, String words) {
         boolean found = LocalCluster.await(PATIENCE, () -> ask() == finding.exitCode());
         assertThat(found).as("%s, but was: %s", finding, out).isTrue();
@@ -82,8 +84,8 @@ class DoctorTest {
     }
 
     @Test
-    @DisplayName("finds nothing wrong with a healthy cluster, and says so to programs as well")
-    void healthy() throws Exception {
+    @DisplayName("reports a healthy cluster, as text and as JSON")
+    void reportsAHealthyCluster() throws Exception {
         cluster.startAll();
         awaitFinding(Finding.HEALTHY, "all 3 servers are healthy");
 
@@ -94,8 +96,8 @@ class DoctorTest {
     }
 
     @Test
-    @DisplayName("says who is missing where one server is down, where too few run, and where nobody answers")
-    void down() throws Exception {
+    @DisplayName("names the missing servers when one is down, when the quorum is lost, and when all are down")
+    void reportsServersThatAreDown() throws Exception {
         cluster.startAll();
         awaitFinding(Finding.HEALTHY, "");
 
@@ -108,8 +110,8 @@ class DoctorTest {
     }
 
     @Test
-    @DisplayName("says that servers run which do not reach each other, or one of which reaches the other")
-    void links() throws Exception {
+    @DisplayName("reports a one-way link and a partition")
+    void reportsBrokenLinks() throws Exception {
         cluster.startAll();
         awaitFinding(Finding.HEALTHY, "");
 
@@ -120,14 +122,14 @@ class DoctorTest {
         awaitFinding(Finding.PARTITION, "are running but cannot reach each other");
 
         for (long id = 1; id <= InProcessCluster.SIZE; id++) {
-            cluster.relay(id).mend();
+            cluster.relay(id).heal();
         }
         awaitFinding(Finding.HEALTHY, "");
     }
 
     @Test
-    @DisplayName("says that servers of different clusters were started together")
-    void wrongCluster() throws Exception {
+    @DisplayName("reports servers that belong to different clusters")
+    void reportsMixedClusters() throws Exception {
         for (long id = 1; id <= InProcessCluster.SIZE; id++) {
             cluster.start(id, id == 3 ? "other" : "balsa", new KvStateMachine(), disk -> disk);
         }
@@ -136,8 +138,8 @@ class DoctorTest {
     }
 
     @Test
-    @DisplayName("says whose disk does not answer")
-    void stalledDisk() throws Exception {
+    @DisplayName("names the server whose disk has stalled")
+    void reportsAStalledDisk() throws Exception {
         Path stall = directory.resolve("stall");
         for (long id = 1; id <= InProcessCluster.SIZE; id++) {
             boolean stalls = id == 3;
@@ -154,7 +156,7 @@ class DoctorTest {
         awaitFinding(Finding.HEALTHY, "");
     }
 
-    /** A state machine that stands still until it may go on. */
+    /** A state machine that blocks until the test releases it. */
     private static final class SlowState implements KvState {
 
         private final KvStateMachine state = new KvStateMachine();
@@ -212,8 +214,8 @@ class DoctorTest {
     }
 
     @Test
-    @DisplayName("says who lags behind")
-    void lags() throws Exception {
+    @DisplayName("names a lagging server")
+    void reportsALaggingServer() throws Exception {
         SlowState slow = new SlowState();
         cluster.start(1, "balsa", new KvStateMachine(), disk -> disk);
         cluster.start(2, "balsa", new KvStateMachine(), disk -> disk);
@@ -242,8 +244,8 @@ class DoctorTest {
     }
 
     @Test
-    @DisplayName("is helped by what each server tells monitors")
-    void monitors() throws Exception {
+    @DisplayName("is complemented by each server's health and metrics routes")
+    void serversExposeHealthAndMetrics() throws Exception {
         cluster.startAll();
         awaitFinding(Finding.HEALTHY, "");
         KvClient client = new KvClient(cluster.clients(), PATIENCE, KvClient.UnknownOutcome.RETRY);

@@ -41,7 +41,9 @@ class EventsCommandTest {
         return KvStoreMain.commandLine().setOut(new PrintWriter(out, true)).execute(arguments);
     }
 
-    /** What two real nodes have written, each a cluster of its own; one log was cut short, the other put aside. */
+    /**
+     * Returns the event logs of two real single-node clusters. One log is truncated, and the other has been rotated.
+     */
     private List<Path> logs() throws Exception {
         for (long id = 1; id <= 2; id++) {
             try (LocalNetwork network = new LocalNetwork(id);
@@ -69,8 +71,8 @@ class EventsCommandTest {
     }
 
     @Test
-    @DisplayName("counts events, merges the timelines of several servers, and skips what is none")
-    void analyses() throws Exception {
+    @DisplayName("counts events, merges the timelines of several servers, and skips lines that are not events")
+    void summarizesLogs() throws Exception {
         List<Path> logs = logs();
 
         assertThat(execute("events", logs.get(0).toString(), logs.get(1).toString()))
@@ -86,7 +88,7 @@ class EventsCommandTest {
     }
 
     @Test
-    @DisplayName("says the same to programs")
+    @DisplayName("prints the same summary as JSON")
     void writesJson() throws Exception {
         assertThat(execute("events", "--json", logs().get(0).toString())).isZero();
 
@@ -97,8 +99,8 @@ class EventsCommandTest {
     }
 
     @Test
-    @DisplayName("fails in a sentence if there is no such file")
-    void needsAFile() throws IOException {
+    @DisplayName("reports a missing file in one sentence")
+    void reportsAMissingFile() throws IOException {
         assertThat(execute("events", directory.resolve("none").toString())).isEqualTo(1);
     }
 }

@@ -47,7 +47,7 @@ class KvClientTest {
     }
 
     @Test
-    @DisplayName("follows a redirect, and goes to the leader directly from then on")
+    @DisplayName("follows a redirect, and sends later requests directly to the leader")
     void followsRedirects() throws Exception {
         Scripted leader = serve("200", "200");
         Scripted follower = serve("307 " + leader.uri);
@@ -61,8 +61,8 @@ class KvClientTest {
     }
 
     @Test
-    @DisplayName("tries anything again after 503 and after a refused connection, on the next server")
-    void triesAgainWhatDidNotHappen() throws Exception {
+    @DisplayName("retries any request on the next server after 503 or a refused connection")
+    void retriesRequestsWithoutEffect() throws Exception {
         Scripted busy = serve("503", "503");
         Scripted fine = serve("503", "200");
         List<URI> cluster = List.of(LocalCluster.freeAddresses(1).get(0), busy.uri, fine.uri);
@@ -75,8 +75,8 @@ class KvClientTest {
     }
 
     @Test
-    @DisplayName("gives up at its deadline and says that nothing was done")
-    void givesUp() throws Exception {
+    @DisplayName("gives up at its deadline, and reports that the request had no effect")
+    void givesUpAtItsDeadline() throws Exception {
         List<URI> cluster = LocalCluster.freeAddresses(2);
         KvClient client = new KvClient(cluster, Duration.ofMillis(300), UnknownOutcome.FAIL);
 
@@ -85,8 +85,8 @@ class KvClientTest {
     }
 
     @Test
-    @DisplayName("does not run in circles when two servers each name the other")
-    void redirectsInCircles() throws Exception {
+    @DisplayName("does not loop when two servers redirect to each other")
+    void survivesARedirectLoop() throws Exception {
         Scripted first = serve();
         Scripted second = serve();
         first.fallback = "307 " + second.uri;
@@ -100,8 +100,8 @@ class KvClientTest {
 
     @ParameterizedTest(name = "{0}")
     @ValueSource(strings = {"504", "502 <html>", "break"})
-    @DisplayName("does not repeat a write whose outcome is unknown")
-    void doesNotRepeatUnknownWrites(String answer) throws Exception {
+    @DisplayName("does not retry a write whose outcome is unknown")
+    void doesNotRetryUnknownWrites(String answer) throws Exception {
         Scripted server = serve(answer, answer, answer);
         KvClient client = new KvClient(List.of(server.uri), LONG, UnknownOutcome.FAIL);
 
@@ -114,8 +114,8 @@ class KvClientTest {
 
     @ParameterizedTest(name = "{0}")
     @ValueSource(strings = {"504", "break"})
-    @DisplayName("repeats an unknown put or delete when told to, but never a compare-and-set")
-    void repeatsWhenTold(String answer) throws Exception {
+    @DisplayName("retries a put or delete with an unknown outcome if configured to, but never a compare-and-set")
+    void retriesUnknownWritesOnRequest(String answer) throws Exception {
         Scripted server = serve(answer, "200", answer, "200", answer);
         KvClient client = new KvClient(List.of(server.uri), LONG, UnknownOutcome.RETRY);
 
@@ -128,7 +128,7 @@ class KvClientTest {
     }
 
     @Test
-    @DisplayName("remembers that an earlier attempt may have happened when it gives up")
+    @DisplayName("reports an unknown outcome when it gives up after an attempt that may have been applied")
     void remembersUnknownAttempts() throws Exception {
         Scripted server = serve("504");
         server.fallback = "503";
@@ -139,8 +139,8 @@ class KvClientTest {
 
     @ParameterizedTest(name = "{0}")
     @ValueSource(strings = {"504", "503", "break"})
-    @DisplayName("always repeats a read")
-    void repeatsReads(String answer) throws Exception {
+    @DisplayName("always retries a read")
+    void retriesReads(String answer) throws Exception {
         Scripted server = serve(answer, "200 v", answer, "404 {\"error\":\"there is no such key\"}");
         KvClient client = new KvClient(List.of(server.uri), LONG, UnknownOutcome.FAIL);
 
@@ -150,8 +150,8 @@ class KvClientTest {
     }
 
     @Test
-    @DisplayName("tells other answers as they are, without trying again")
-    void tellsOtherAnswers() throws Exception {
+    @DisplayName("reports other errors without retrying")
+    void reportsOtherErrors() throws Exception {
         Scripted server = serve("413", "409 {\"actual\":\"x\"}");
         KvClient client = new KvClient(List.of(server.uri), LONG, UnknownOutcome.RETRY);
 
@@ -164,8 +164,8 @@ class KvClientTest {
 
     @ParameterizedTest(name = "{0}")
     @ValueSource(strings = {"404 <html>", "200 <html>", "404 {\"error\":\"no such route\"}"})
-    @DisplayName("does not take another server's answer for a value or an absent key")
-    void foreignServer(String answer) throws Exception {
+    @DisplayName("does not mistake an unrelated HTTP server's response for a value or an absent key")
+    void detectsAForeignServer(String answer) throws Exception {
         Scripted server = serve();
         server.fallback = answer;
 
@@ -194,7 +194,9 @@ class KvClientTest {
         return server;
     }
 
-    /** Answers each request by the next line of its script: a status, or "break", and what goes with it. */
+    /**
+     * A server that responds to each request with the next line of its script: a status or "break", and its argument.
+     */
     private static final class Scripted {
 
         private final HttpServer server =

@@ -14,12 +14,14 @@ import org.junit.jupiter.api.condition.OS;
 @DisplayName("Free ports")
 class FreePortsTest {
 
-    /** Without their being kept, one of these would get one of fifty ports nearly always. */
+    /**
+     * With this many binds to port 0, one would almost certainly get one of the fifty ports if they were not reserved.
+     */
     private static final int OTHERS = 3_000;
 
     @Test
-    @DisplayName("are different, and can be listened at")
-    void canBeUsed() throws IOException {
+    @DisplayName("are distinct, and can be bound")
+    void canBeBound() throws IOException {
         List<Integer> ports = FreePorts.take(10);
 
         assertThat(ports).hasSize(10).doesNotHaveDuplicates();
@@ -30,8 +32,8 @@ class FreePortsTest {
 
     @Test
     @EnabledOnOs(value = OS.LINUX, disabledReason = "other systems do not keep them: see FreePorts")
-    @DisplayName("are given to no other program that asks for any port")
-    void areKept() throws IOException {
+    @DisplayName("are not assigned to another socket that binds to port 0")
+    void areReserved() throws IOException {
         List<Integer> ports = FreePorts.take(50);
 
         for (int i = 0; i < OTHERS; i++) {

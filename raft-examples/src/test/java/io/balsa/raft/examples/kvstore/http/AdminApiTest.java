@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@DisplayName("The HTTP API of operators")
+@DisplayName("The admin API")
 class AdminApiTest extends FakeServerFixture {
 
     private static final MembershipChange NO_CHANGE = MembershipChange.begin();
@@ -37,8 +37,8 @@ class AdminApiTest extends FakeServerFixture {
     }
 
     @Test
-    @DisplayName("lists the members and how they are")
-    void members() throws Exception {
+    @DisplayName("lists the members and their status")
+    void listsMembers() throws Exception {
         assertThat(text(send("GET", "/admin/members", "")))
                 .isEqualTo("{\"id\":1,\"cluster\":\"test\",\"historyId\":null,"
                         + "\"role\":\"leader\",\"term\":3,\"leaderId\":1,\"index\":0,\"joint\":false,"
@@ -47,8 +47,8 @@ class AdminApiTest extends FakeServerFixture {
     }
 
     @Test
-    @DisplayName("adds, as a voter unless a learner is asked for, and replaces")
-    void adds() throws Exception {
+    @DisplayName("adds a voter or, on request, a learner, and replaces a member")
+    void addsAndReplacesMembers() throws Exception {
         Member four = Member.of(4, "http://d:1");
 
         HttpResponse<byte[]> added = send("POST", "/admin/members", "{\"id\":4,\"address\":\"http://d:1\"}");
@@ -65,8 +65,8 @@ class AdminApiTest extends FakeServerFixture {
     }
 
     @Test
-    @DisplayName("removes, promotes and demotes, if asked for on a condition")
-    void changes() throws Exception {
+    @DisplayName("removes, promotes and demotes members, optionally only at a given membership index")
+    void removesPromotesAndDemotes() throws Exception {
         NodeId two = NodeId.of(2);
 
         send("DELETE", "/admin/members/2", "");
@@ -78,8 +78,8 @@ class AdminApiTest extends FakeServerFixture {
     }
 
     @Test
-    @DisplayName("changes an address or a priority and leaves the rest of the member as it is")
-    void alters() throws Exception {
+    @DisplayName("changes a member's address or priority, and keeps its other fields")
+    void changesAddressAndPriority() throws Exception {
         send("POST", "/admin/members/2/address", "{\"address\":\"http://new:1\"}");
         assertThat(node.lastChange())
                 .contains(NO_CHANGE
@@ -91,8 +91,8 @@ class AdminApiTest extends FakeServerFixture {
     }
 
     @Test
-    @DisplayName("never alters a member on a condition that it did not see hold")
-    void altersOnlyWhatItSees() throws Exception {
+    @DisplayName("does not alter a member if ifIndex differs from the membership that it has read")
+    void checksTheIndexBeforeAlteringAMember() throws Exception {
         send("POST", "/admin/members/2/priority?ifIndex=4", "{\"priority\":1}");
 
         assertThat(node.lastChange().orElseThrow().expectedIndex().orElseThrow())
@@ -100,15 +100,15 @@ class AdminApiTest extends FakeServerFixture {
     }
 
     @Test
-    @DisplayName("hands the leadership over, to whom it is told or to anybody")
-    void transfers() throws Exception {
+    @DisplayName("transfers leadership to a given voter, or to any voter")
+    void transfersLeadership() throws Exception {
         assertThat(text(send("POST", "/admin/transfer", "{\"target\":3}"))).isEqualTo("{\"leaderId\":3}");
         assertThat(text(send("POST", "/admin/transfer", ""))).isEqualTo("{\"leaderId\":2}");
     }
 
     @Test
-    @DisplayName("takes a snapshot, tells the newest, and lets it be fetched")
-    void snapshots() throws Exception {
+    @DisplayName("takes a snapshot, reports the latest one, and exports it")
+    void takesAndExportsSnapshots() throws Exception {
         assertThat(send("GET", "/admin/snapshot", "").statusCode()).isEqualTo(404);
         assertThat(json(send("GET", "/admin/snapshot/export?consistency=local", ""))
                         .path("reason")
@@ -124,14 +124,14 @@ class AdminApiTest extends FakeServerFixture {
         assertThat(exported.body()).isEqualTo(FakeSnapshots.EXPORTED);
         assertThat(exported.headers().firstValue("Content-Disposition"))
                 .contains("attachment; filename=\"snapshot-5\"");
-        // The client has all of it a moment before the server has done with it.
+        // The client receives the whole export shortly before the server deletes its file.
         await().untilAsserted(
                         () -> assertThat(directory.resolve("data.downloads")).isEmptyDirectory());
     }
 
     @Test
-    @DisplayName("answers by the second names of places as by their first")
-    void secondNames() throws Exception {
+    @DisplayName("serves an alias like its canonical route")
+    void servesAliases() throws Exception {
         String taken = text(send("POST", "/snapshot", ""));
 
         assertThat(text(send("GET", "/admin/snapshot", ""))).isEqualTo(taken).contains("\"index\":5");
@@ -145,8 +145,8 @@ class AdminApiTest extends FakeServerFixture {
 
     @ParameterizedTest(name = "{0}")
     @EnumSource
-    @DisplayName("answers 409 with the reason and a sentence when something is refused")
-    void refusals(ChangeRefusal reason) throws Exception {
+    @DisplayName("replies 409 with a reason code and a message when a change is refused")
+    void reportsRefusals(ChangeRefusal reason) throws Exception {
         node.failWith(new ChangeRefusedException(reason));
 
         for (HttpResponse<byte[]> response : java.util.List.of(
@@ -167,8 +167,8 @@ class AdminApiTest extends FakeServerFixture {
     }
 
     @Test
-    @DisplayName("says what made a snapshot fail")
-    void namesTheCause() throws Exception {
+    @DisplayName("reports why a snapshot failed")
+    void reportsWhyASnapshotFailed() throws Exception {
         node.failWith(new ChangeRefusedException(ChangeRefusal.SNAPSHOT_FAILED, new IOException("the disk is full")));
 
         assertThat(json(send("POST", "/admin/snapshot", "")).path("error").asString())
@@ -176,8 +176,8 @@ class AdminApiTest extends FakeServerFixture {
     }
 
     @Test
-    @DisplayName("sends on to the leader, or says that nothing was done, or that nobody knows")
-    void otherFailures() throws Exception {
+    @DisplayName("redirects to the leader, or reports that a change had no effect or has an unknown outcome")
+    void reportsOtherFailures() throws Exception {
         node.failWith(new NotLeaderException(Optional.of(FakeNode.LEADER)));
         assertThat(send("DELETE", "/admin/members/2", "").statusCode()).isEqualTo(503);
         node.succeed();
@@ -238,7 +238,7 @@ class AdminApiTest extends FakeServerFixture {
                 "POST   | /admin/members/2/address       | {\"address\":7} | 400 | 'address', a string",
                 "POST   | /admin/members/2/promote       | {\"id\":2}      | 400 | unknown field 'id'",
             })
-    @DisplayName("says in a sentence what is wrong with a request, and changes nothing")
+    @DisplayName("refuses a bad request with a message, and changes nothing")
     void refusesBadRequests(String method, String path, String body, int status, String sentence) throws Exception {
         HttpResponse<byte[]> response = send(method, path, body);
 
@@ -249,8 +249,8 @@ class AdminApiTest extends FakeServerFixture {
 
     @ParameterizedTest(name = "{0}")
     @ValueSource(strings = {"", "http:d:1", "d:0", "d:70000", "http://d:1/raft", "http://user@d:1", "d_1:1", "d :1"})
-    @DisplayName("answers 400 to a member address that cannot be used")
-    void badAddress(String address) throws Exception {
+    @DisplayName("replies 400 to an unusable member address")
+    void refusesAnUnusableAddress(String address) throws Exception {
         String field = "\"address\":\"" + address + "\"";
 
         assertThat(send("POST", "/admin/members", "{\"id\":4," + field + "}").statusCode())

@@ -8,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
-/** Remembers what it was asked for, and answers what it is told to. The server asks for changes in steps only. */
+/** Records the last change and returns a preset result. The server uses only {@link #change}. */
 final class FakeMembership implements MembershipAdmin {
 
     private final Supplier<CompletableFuture<Membership>> answer;

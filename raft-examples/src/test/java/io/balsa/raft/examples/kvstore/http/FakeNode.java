@@ -37,7 +37,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
-/** A node of a cluster of its own, node 1 of three, that applies at once, or fails or hangs as it is told. */
+/** Node 1 of a pretended three-node cluster. It applies commands at once, unless a test makes it fail or hang. */
 public final class FakeNode implements RaftNode {
 
     static final Member LEADER = Member.of(2, "http://raft-2:7002");
@@ -46,7 +46,7 @@ public final class FakeNode implements RaftNode {
     private static final Membership MEMBERSHIP =
             Membership.ofVoters(List.of(SELF, LEADER, Member.of(3, "http://raft-3:7003")));
 
-    /** Of a node that has applied nothing yet. */
+    /** The metrics of a node that has applied nothing yet. */
     private static final RaftMetrics METRICS = new RaftMetrics(
             Duration.ofSeconds(1),
             new RaftMetrics.Commands(
@@ -137,7 +137,7 @@ public final class FakeNode implements RaftNode {
 
     @Override
     public void start() {
-        // it always runs
+        // The fake is always running.
     }
 
     @Override
@@ -223,17 +223,17 @@ public final class FakeNode implements RaftNode {
 
     @Override
     public void preVote(boolean on) {
-        // it has no elections
+        // The fake has no elections.
     }
 
     @Override
     public void batching(BatchConfig config) {
-        // it has no log
+        // The fake has no log.
     }
 
     @Override
     public void pipelining(PipelineConfig config) {
-        // it has no followers
+        // The fake has no followers.
     }
 
     @Override
@@ -307,6 +307,6 @@ public final class FakeNode implements RaftNode {
 
     @Override
     public void close() {
-        // nothing to end
+        // The fake holds no resources.
     }
 }

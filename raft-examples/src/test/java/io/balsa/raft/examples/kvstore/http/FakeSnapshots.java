@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** Has the snapshot it was given, as soon as it is asked to take one. */
+/** Takes a snapshot instantly, with the contents that the test has given it. */
 final class FakeSnapshots implements SnapshotAdmin {
 
     static final byte[] EXPORTED = {1, 2, 3};
@@ -43,7 +43,7 @@ final class FakeSnapshots implements SnapshotAdmin {
 
     @Override
     public void thresholds(long everyEntries, long everyBytes, long trailingEntries) {
-        // it has no log
+        // The fake has no log.
     }
 
     @Override

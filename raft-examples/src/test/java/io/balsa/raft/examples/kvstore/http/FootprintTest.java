@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@DisplayName("The limits of a server's queues")
+@DisplayName("A server's queue limits")
 class FootprintTest {
 
     private static final long MIB = 1 << 20;
@@ -45,8 +45,8 @@ class FootprintTest {
     }
 
     @Test
-    @DisplayName("of a small heap, with two followers that take nothing, are not much more than a half of it together")
-    void areSmallTogether() {
+    @DisplayName("total little more than half of a small heap, even with two stalled followers")
+    void totalAboutHalfOfASmallHeap() {
         long heap = 64 * MIB;
         Footprint footprint = Footprint.ofHeap(heap);
         RaftConfig config = footprint

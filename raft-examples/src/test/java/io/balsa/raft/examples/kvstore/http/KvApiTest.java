@@ -40,7 +40,7 @@ class KvApiTest extends FakeServerFixture {
     }
 
     @Test
-    @DisplayName("puts any bytes and gets them back")
+    @DisplayName("stores and returns arbitrary bytes")
     void putsAndGets() throws Exception {
         byte[] value = {0, -1, 10, 13, 127, -128};
 
@@ -55,8 +55,8 @@ class KvApiTest extends FakeServerFixture {
     }
 
     @Test
-    @DisplayName("tells an empty value from an absent one")
-    void knowsEmptyValues() throws Exception {
+    @DisplayName("distinguishes an empty value from an absent key")
+    void distinguishesEmptyFromAbsent() throws Exception {
         send("PUT", "/kv/a", new byte[0]);
 
         assertThat(send("GET", "/kv/a").statusCode()).isEqualTo(200);
@@ -64,7 +64,7 @@ class KvApiTest extends FakeServerFixture {
     }
 
     @Test
-    @DisplayName("deletes, and says whether there was something to delete")
+    @DisplayName("deletes a key, and reports whether it existed")
     void deletes() throws Exception {
         send("PUT", "/kv/a", new byte[] {1});
 
@@ -74,7 +74,7 @@ class KvApiTest extends FakeServerFixture {
     }
 
     @Test
-    @DisplayName("compares and sets, or answers 409 with the actual value")
+    @DisplayName("compares and sets, or replies 409 with the actual value")
     void comparesAndSets() throws Exception {
         assertThat(cas("{\"expect\": null, \"value\": \"1\"}").statusCode()).isEqualTo(200);
         assertThat(cas("{\"expect\": \"1\", \"value\": \"ä\"}").statusCode()).isEqualTo(200);
@@ -88,8 +88,8 @@ class KvApiTest extends FakeServerFixture {
     }
 
     @Test
-    @DisplayName("tells an actual value that is no text in base 64")
-    void tellsBinaryValues() throws Exception {
+    @DisplayName("returns a binary actual value in Base64")
+    void returnsBinaryValuesInBase64() throws Exception {
         send("PUT", "/kv/a", new byte[] {-1});
 
         assertThat(text(cas("{\"expect\": null, \"value\": \"1\"}"))).isEqualTo("{\"actualBase64\":\"/w==\"}");
@@ -104,8 +104,8 @@ class KvApiTest extends FakeServerFixture {
         "?consistency=local&minIndex=17&x=, LOCAL,        17",
         "?minIndex=0003,                    LINEARIZABLE, 3",
     })
-    @DisplayName("reads as freshly as the client asks for")
-    void readsAsAsked(String query, ReadPolicy policy, long minIndex) throws Exception {
+    @DisplayName("reads with the consistency that the client requests")
+    void readsWithTheRequestedConsistency(String query, ReadPolicy policy, long minIndex) throws Exception {
         send("PUT", "/kv/a", new byte[] {1});
 
         assertThat(send("GET", "/kv/a" + query).body()).containsExactly(1);
@@ -128,7 +128,7 @@ class KvApiTest extends FakeServerFixture {
     }
 
     @Test
-    @DisplayName("keeps keys apart that need percent-encoding")
+    @DisplayName("distinguishes keys that need percent-encoding")
     void decodesKeys() throws Exception {
         send("PUT", "/kv/a%2Fb%20%C3%A4+", new byte[] {7});
 
@@ -138,8 +138,8 @@ class KvApiTest extends FakeServerFixture {
     }
 
     @Test
-    @DisplayName("shows one look at the node, with exactly these keys")
-    void showsStats() throws Exception {
+    @DisplayName("reports the node's status with exactly these fields")
+    void reportsStatus() throws Exception {
         node.become(RaftRole.PRE_CANDIDATE, 4);
 
         assertThat(text(send("GET", "/stats")))
@@ -160,8 +160,8 @@ class KvApiTest extends FakeServerFixture {
 
     @ParameterizedTest(name = "{0} {1}")
     @CsvSource({"PUT, /kv/a%20b?ttlMillis=1", "DELETE, /kv/a", "POST, /kv/a/cas"})
-    @DisplayName("sends a write on to the leader, to the same path there")
-    void redirects(String method, String path) throws Exception {
+    @DisplayName("redirects a write to the same path on the leader")
+    void redirectsWrites(String method, String path) throws Exception {
         announce(new KvCommand.Announce(2, "http://127.0.0.1:8082"));
         node.failWith(new NotLeaderException(Optional.of(FakeNode.LEADER)));
 
@@ -175,7 +175,7 @@ class KvApiTest extends FakeServerFixture {
     static Stream<RuntimeException> notApplied() {
         return Stream.of(
                 new NotLeaderException(Optional.empty()),
-                new NotLeaderException(Optional.of(FakeNode.LEADER)), // who did not announce itself yet
+                new NotLeaderException(Optional.of(FakeNode.LEADER)), // has not announced its address yet
                 new NotLeaderException(Optional.of(Member.of(1, "http://raft-1:7001"))), // this server itself
                 new ProposalRefusedException(Reason.OVERLOADED, "too much waits"),
                 new ProposalRefusedException(Reason.TIMED_OUT, "not confirmed"),
@@ -184,8 +184,8 @@ class KvApiTest extends FakeServerFixture {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("notApplied")
-    @DisplayName("answers 503 with Retry-After when a request certainly had no effect")
-    void unavailable(RuntimeException failure) throws Exception {
+    @DisplayName("replies 503 with Retry-After when a request certainly had no effect")
+    void replies503WithoutEffect(RuntimeException failure) throws Exception {
         announce(new KvCommand.Announce(1, "http://127.0.0.1:8081"));
         node.failWith(failure);
 
@@ -197,8 +197,8 @@ class KvApiTest extends FakeServerFixture {
     }
 
     @Test
-    @DisplayName("answers 504 when a write may have taken effect")
-    void outcomeUnknown() throws Exception {
+    @DisplayName("replies 504 when a write may have taken effect")
+    void replies504OnUnknownOutcome() throws Exception {
         node.failWith(new OutcomeUnknownException("lost its office"));
         HttpResponse<byte[]> response = send("PUT", "/kv/a", new byte[] {1});
 
@@ -210,8 +210,8 @@ class KvApiTest extends FakeServerFixture {
     }
 
     @Test
-    @DisplayName("waits no longer than its deadline: 504 for a write, 503 for a read")
-    void deadlines() throws Exception {
+    @DisplayName("stops waiting at its deadline, with 504 for a write and 503 for a read")
+    void enforcesItsDeadline() throws Exception {
         node.hang();
 
         assertThat(text(send("PUT", "/kv/a", new byte[] {1}))).isEqualTo("{\"outcome\":\"unknown\"}");
@@ -235,7 +235,7 @@ class KvApiTest extends FakeServerFixture {
         "PUT,    /kv/a/cas,                405, allowed methods: POST",
         "DELETE, /stats,                   405, allowed methods: GET",
     })
-    @DisplayName("says in a sentence what is wrong with a request")
+    @DisplayName("refuses a bad request with a message")
     void refusesBadRequests(String method, String path, int status, String sentence) throws Exception {
         HttpResponse<byte[]> response = send(method, path, new byte[] {1});
 
@@ -259,7 +259,7 @@ class KvApiTest extends FakeServerFixture {
                 "{\"expect\":null,\"value\":\"x\",\"other\":1}",
                 "{\"expect\":null,\"value\":\"\\ud800\"}"
             })
-    @DisplayName("answers 400 to a compare-and-set that is not well formed")
+    @DisplayName("replies 400 to a malformed compare-and-set")
     void refusesMalformedCompareAndSet(String body) throws Exception {
         HttpResponse<byte[]> response = cas(body);
 
@@ -269,8 +269,8 @@ class KvApiTest extends FakeServerFixture {
     }
 
     @Test
-    @DisplayName("takes a value of the longest length, and answers 413 to a longer one and to a longer key 400")
-    void refusesWhatIsTooLarge() throws Exception {
+    @DisplayName("accepts a value of the maximum length; replies 413 to a longer value and 400 to an overlong key")
+    void enforcesSizeLimits() throws Exception {
         assertThat(send("PUT", "/kv/a", new byte[KvCodec.MAX_VALUE_BYTES]).statusCode())
                 .isEqualTo(200);
 
@@ -284,8 +284,8 @@ class KvApiTest extends FakeServerFixture {
     }
 
     @Test
-    @DisplayName("writes nothing of a body that broke off")
-    void ignoresHalfARequest() throws Exception {
+    @DisplayName("writes nothing if the request body is truncated")
+    void ignoresATruncatedRequest() throws Exception {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), server.port())) {
             socket.getOutputStream()
                     .write("PUT /kv/a HTTP/1.1\r\nHost: x\r\nContent-Length: 10\r\n\r\nhalf"

@@ -36,7 +36,7 @@ class KvCommandsApiTest extends FakeServerFixture {
     }
 
     @Test
-    @DisplayName("increment by one or by what is said, and answer 409 where there is no number")
+    @DisplayName("increment by 1 or by a given amount, and reply 409 if the value is not a number")
     void increments() throws Exception {
         assertThat(ok("POST", "/kv/n/increment", "").path("value").asLong()).isEqualTo(1);
         assertThat(ok("POST", "/kv/n/increment", "{\"by\": -5}").path("value").asLong())
@@ -50,8 +50,8 @@ class KvCommandsApiTest extends FakeServerFixture {
     }
 
     @Test
-    @DisplayName("let keys expire, tell how long they live, and let them stay after all")
-    void expires() throws Exception {
+    @DisplayName("set, report and clear a key's time to live")
+    void setAndClearExpiry() throws Exception {
         send("PUT", "/kv/a?ttlMillis=600000", "1");
         send("PUT", "/kv/b", "1");
 
@@ -77,8 +77,8 @@ class KvCommandsApiTest extends FakeServerFixture {
     }
 
     @Test
-    @DisplayName("take a value within JSON if format=json says so, and give it back in the same form")
-    void valuesWithinJson() throws Exception {
+    @DisplayName("accept and return a value inside a JSON object with format=json")
+    void wrapValuesInJson() throws Exception {
         ok("PUT", "/kv/a?format=json", "{\"value\": \"ä\", \"ttlMillis\": 600000}");
         ok("PUT", "/kv/b?format=json", "{\"valueBase64\": \"/w==\"}");
 
@@ -95,8 +95,8 @@ class KvCommandsApiTest extends FakeServerFixture {
     }
 
     @Test
-    @DisplayName("keep a JSON document as it is, also if the request names its type")
-    void documentsAreValues() throws Exception {
+    @DisplayName("store a JSON document unchanged, even with a JSON content type")
+    void storeJsonDocumentsUnchanged() throws Exception {
         String document = "{ \"value\": \"x\" }";
         HttpRequest put = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + server.port() + "/kv/a"))
                 .header("Content-Type", "application/json")
@@ -109,8 +109,8 @@ class KvCommandsApiTest extends FakeServerFixture {
     }
 
     @Test
-    @DisplayName("let keys expire although nobody writes any more, if the node leads")
-    void ticks() throws Exception {
+    @DisplayName("expire keys on the leader while no client writes")
+    void expireKeysWithoutWrites() throws Exception {
         node.become(RaftRole.LEADER, 4);
         send("PUT", "/kv/a?ttlMillis=1", "1");
 
@@ -123,8 +123,8 @@ class KvCommandsApiTest extends FakeServerFixture {
     }
 
     @Test
-    @DisplayName("leave the time to the leader: a follower that forwards sends clients on who need it")
-    void onlyTheLeaderKnowsTheTime() throws Exception {
+    @DisplayName("redirect a write with a time to live to the leader, even on a follower that forwards")
+    void onlyTheLeaderSetsExpiry() throws Exception {
         apply(new KvCommand.Announce(2, "http://127.0.0.1:1"));
         node.become(RaftRole.FOLLOWER, 4);
 
@@ -136,8 +136,8 @@ class KvCommandsApiTest extends FakeServerFixture {
     }
 
     @Test
-    @DisplayName("say whether a key exists, without its value")
-    void exists() throws Exception {
+    @DisplayName("report whether a key exists, without its value")
+    void reportExistence() throws Exception {
         send("PUT", "/kv/a", "1");
 
         assertThat(send("HEAD", "/kv/a", "").statusCode()).isEqualTo(200);
@@ -146,8 +146,8 @@ class KvCommandsApiTest extends FakeServerFixture {
     }
 
     @Test
-    @DisplayName("tell the keys that match, in order, and refuse to tell too many")
-    void keys() throws Exception {
+    @DisplayName("list the matching keys in order, and refuse if too many match")
+    void listKeys() throws Exception {
         for (String key : List.of("user:2", "user:1", "users", "other")) {
             send("PUT", "/kv/" + key, "1");
         }
@@ -165,7 +165,7 @@ class KvCommandsApiTest extends FakeServerFixture {
     }
 
     @Test
-    @DisplayName("scan page by page, with values and what is left of their time")
+    @DisplayName("scan page by page, with each key's value and remaining time to live")
     void scans() throws Exception {
         for (int i = 0; i < 25; i++) {
             send("PUT", String.format("/kv/k%02d", i), "v" + i);
@@ -188,7 +188,7 @@ class KvCommandsApiTest extends FakeServerFixture {
     }
 
     @Test
-    @DisplayName("end a page before it gets too long, or takes too long to find")
+    @DisplayName("end a page when it grows too large or has examined too many keys")
     void boundsPages() throws Exception {
         byte[] big = new byte[KvCodec.MAX_VALUE_BYTES];
         for (String key : List.of("a", "b")) {
@@ -208,7 +208,7 @@ class KvCommandsApiTest extends FakeServerFixture {
     }
 
     @Test
-    @DisplayName("do a batch at once, and tell what each command of it came to")
+    @DisplayName("apply a batch atomically, and return each command's result")
     void batches() throws Exception {
         JsonNode done = ok("POST", "/batch", """
                 {"commands": [
@@ -235,8 +235,8 @@ class KvCommandsApiTest extends FakeServerFixture {
     }
 
     @Test
-    @DisplayName("tell how much there is, and remove all of it")
-    void sizeAndFlush() throws Exception {
+    @DisplayName("report the store's size, and remove all keys")
+    void reportSizeAndFlush() throws Exception {
         send("PUT", "/kv/a?ttlMillis=600000", "123");
         send("PUT", "/kv/b", "4");
 
@@ -283,7 +283,7 @@ class KvCommandsApiTest extends FakeServerFixture {
                 "POST | /batch               | {\"commands\": [{\"op\": \"put\", \"key\": \"a\"}]}   | needs 'value' or",
                 "POST | /batch | {\"commands\": [{\"op\": \"get\", \"key\": \"a\", \"by\": 1}]} | unknown field 'by'",
             })
-    @DisplayName("say in a sentence what is wrong with a request, and do nothing")
+    @DisplayName("refuse a bad request with a message, and change nothing")
     void refusesBadRequests(String method, String path, String body, String sentence) throws Exception {
         HttpResponse<String> response = send(method, path, body);
 

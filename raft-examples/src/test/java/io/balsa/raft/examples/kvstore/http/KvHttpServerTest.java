@@ -26,7 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@DisplayName("The server of the client API")
+@DisplayName("The HTTP server")
 class KvHttpServerTest extends FakeServerFixture {
 
     private static final Duration PATIENCE = Duration.ofSeconds(30);
@@ -41,8 +41,8 @@ class KvHttpServerTest extends FakeServerFixture {
     }
 
     @Test
-    @DisplayName("serves others while many clients never finish their request")
-    void outlastsSlowClients() throws IOException {
+    @DisplayName("serves other clients while many clients never finish their requests")
+    void servesDespiteSlowClients() throws IOException {
         List<Socket> slow = new ArrayList<>();
         for (int i = 0; i < 150; i++) {
             slow.add(connect("PUT /kv/a HTTP/1.1\r\nHost: x\r\nContent-Length: 1000\r\n\r\nx"));
@@ -60,7 +60,7 @@ class KvHttpServerTest extends FakeServerFixture {
     }
 
     @Test
-    @DisplayName("turns bodies away that there is no room for, and takes them when there is room again")
+    @DisplayName("refuses request bodies while its memory budget is used up, and accepts them again afterwards")
     void boundsBodies() throws IOException {
         server.close();
         server = KvHttpServer.bind(Endpoint.parse("127.0.0.1:0"), new ClientSecurity(), PATIENCE, 1000);
@@ -131,8 +131,8 @@ class KvHttpServerTest extends FakeServerFixture {
     }
 
     @Test
-    @DisplayName("keeps nothing open for clients that left before their answer")
-    void keepsNothingOpen() throws Exception {
+    @DisplayName("keeps no connection open for a client that left before its response")
+    void leaksNoConnections() throws Exception {
         node.hang();
         long before = openFiles();
 
@@ -160,8 +160,8 @@ class KvHttpServerTest extends FakeServerFixture {
     }
 
     @Test
-    @DisplayName("answers pipelined requests in order, also after the client has closed its side")
-    void pipelines() throws IOException {
+    @DisplayName("responds to pipelined requests in order, even after the client has closed its side")
+    void servesPipelinedRequests() throws IOException {
         StringBuilder requests = new StringBuilder();
         List<String> expected = new ArrayList<>();
         for (int i = 100; i < 150; i++) {
@@ -175,8 +175,8 @@ class KvHttpServerTest extends FakeServerFixture {
     }
 
     @Test
-    @DisplayName("takes a chunked body after 100 Continue, and sends no body for HEAD")
-    void chunks() throws IOException {
+    @DisplayName("accepts a chunked body after 100 Continue, and sends no body for HEAD")
+    void acceptsChunkedBodies() throws IOException {
         String head = "PUT /kv/a HTTP/1.1\r\nExpect: 100-continue\r\nTransfer-Encoding: chunked\r\n\r\n";
 
         String responses = exchange(
@@ -195,7 +195,7 @@ class KvHttpServerTest extends FakeServerFixture {
                 "Content-Length: 2000000",
                 "Content-Length: 2000000\r\nExpect: 100-continue"
             })
-    @DisplayName("refuses a long body before it is sent")
+    @DisplayName("refuses an overlong body before the client sends it")
     void refusesEarly(String headers) throws IOException {
         try (Socket socket = connect("PUT /kv/a HTTP/1.1\r\n" + headers + "\r\n\r\n")) {
             socket.setSoTimeout((int) PATIENCE.toMillis());
@@ -205,8 +205,8 @@ class KvHttpServerTest extends FakeServerFixture {
     }
 
     @Test
-    @DisplayName("invites no body for a request that it refuses")
-    void invitesNothing() throws IOException {
+    @DisplayName("sends no 100 Continue for a request that it refuses")
+    void sendsNoContinueForARefusal() throws IOException {
         assertThat(exchange("PUT /nowhere HTTP/1.1\r\nExpect: 100-continue\r\nContent-Length: 1\r\n\r\n"))
                 .startsWith("HTTP/1.1 404");
     }
@@ -230,8 +230,9 @@ class KvHttpServerTest extends FakeServerFixture {
     }
 
     @Test
-    @DisplayName("keeps an early refusal for a client that sends first, and runs nothing in the refused body")
-    void drains() throws IOException {
+    @DisplayName(
+            "delivers an early refusal to a client that is still sending, and runs no request from the refused body")
+    void drainsARefusedBody() throws IOException {
         String body = "PUT /kv/b HTTP/1.1\r\nContent-Length: 1\r\n\r\nv".repeat(200_000);
 
         String response = exchange("PUT /kv/a HTTP/1.1\r\nContent-Length: " + body.length() + "\r\n\r\n" + body);
@@ -242,8 +243,8 @@ class KvHttpServerTest extends FakeServerFixture {
 
     @ParameterizedTest
     @ValueSource(strings = {"GET //x/admin/members", "POST //kv/flush", "GET ///size", "GET //"})
-    @DisplayName("does not drop the start of a path with two slashes")
-    void doubleSlash(String request) throws IOException {
+    @DisplayName("does not drop the first segment of a path that begins with two slashes")
+    void keepsALeadingDoubleSlash(String request) throws IOException {
         assertThat(exchange(request + " HTTP/1.0\r\n\r\n")).startsWith("HTTP/1.1 404");
     }
 
@@ -267,7 +268,7 @@ class KvHttpServerTest extends FakeServerFixture {
                 "Transfer-Encoding: gzip, chunked\r\n\r\n0\r\n\r\n",
                 "Transfer-Encoding: chunked\r\n\r\n1\r\nx\r\nzz\r\n"
             })
-    @DisplayName("refuses a body whose end is unclear, and whatever follows it")
+    @DisplayName("refuses a body with ambiguous framing, and everything after it")
     void refusesBadFraming(String rest) throws IOException {
         String responses = exchange("PUT /kv/a HTTP/1.1\r\n" + rest + "POST /flush HTTP/1.1\r\n\r\n");
 
@@ -278,7 +279,7 @@ class KvHttpServerTest extends FakeServerFixture {
     @ParameterizedTest
     @ValueSource(strings = {"GET /st", "PUT /kv/a HTTP/1.1\r\nContent-Length: 9\r\n\r\nx"})
     @DisplayName("disconnects a client that stalls")
-    void disconnects(String start) throws IOException {
+    void disconnectsStalledClients(String start) throws IOException {
         server.close();
         server = KvHttpServer.bind(Endpoint.parse("127.0.0.1:0"), new ClientSecurity(), Duration.ofMillis(100), 1000);
         serveOn(server);

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 class QueryTest {
 
     @Test
-    void unlikeTheRouterItAcceptsRepeatedNamesAndDecodesNothing() {
+    void acceptsRepeatedNamesAndDecodesNothingUnlikeTheRouter() {
         Query query = Query.of(URI.create("/kv?a=1&a=2&&%62=x+%20&c"));
 
         assertThat(query.parameters()).isEqualTo(Map.of("a", "2", "%62", "x+%20", "c", ""));

@@ -41,8 +41,8 @@ class RequestChecksTest extends FakeServerFixture {
             POST /kv/a/increment              | {"by":[[!          | must not be an object or an array
             POST /kv/a/increment              | {"by":1            | not JSON
             """)
-    @DisplayName("refuse a write at the first part of it that would not be honoured")
-    void parameters(String request, String body, String error) throws IOException {
+    @DisplayName("refuse a write with a parameter, field or body that the server would ignore")
+    void refuseUnsupportedParameters(String request, String body, String error) throws IOException {
         assertThat(send(request, body)).startsWith("HTTP/1.1 400").contains(error);
         assertThat(node.lastIndex()).isZero();
     }
@@ -50,7 +50,7 @@ class RequestChecksTest extends FakeServerFixture {
     @ParameterizedTest(name = "{0}")
     @ValueSource(strings = {"If-Match: \"1\"", "If-None-Match: *", "Content-Range: bytes 0-0/2"})
     @DisplayName("refuse a conditional or partial write")
-    void conditions(String header) throws IOException {
+    void refuseConditionalWrites(String header) throws IOException {
         assertThat(send("PUT /kv/a", "v", header)).startsWith("HTTP/1.1 400");
         assertThat(send("GET /kv/a", "", header)).startsWith("HTTP/1.1 404");
     }
@@ -63,8 +63,8 @@ class RequestChecksTest extends FakeServerFixture {
                 "Sec-Fetch-Site: cross-site",
                 "Sec-Fetch-Site: same-site"
             })
-    @DisplayName("let a page of another origin change nothing")
-    void crossOrigin(String header) throws IOException {
+    @DisplayName("refuse changes from a web page of another origin")
+    void refuseCrossOriginWrites(String header) throws IOException {
         for (String request : List.of(
                 "POST /flush",
                 "PUT /kv/a",
@@ -81,8 +81,8 @@ class RequestChecksTest extends FakeServerFixture {
     }
 
     @Test
-    @DisplayName("let a page of the same origin write, also through a proxy")
-    void sameOrigin() throws IOException {
+    @DisplayName("allow writes from a web page of the same origin, also through a proxy")
+    void allowSameOriginWrites() throws IOException {
         assertThat(send("PUT /kv/a", "v", "Origin: http://127.0.0.1:1")).startsWith("HTTP/1.1 200");
         assertThat(send("PUT /kv/a", "v", "Origin: https://kv.example", "Sec-Fetch-Site: same-origin"))
                 .startsWith("HTTP/1.1 200");
@@ -90,7 +90,7 @@ class RequestChecksTest extends FakeServerFixture {
 
     @Test
     @DisplayName("cancel reads and writes that time out")
-    void cancels() throws IOException {
+    void cancelRequestsThatTimeOut() throws IOException {
         node.hang();
 
         assertThat(send("GET /kv/a?minIndex=1000000", "")).startsWith("HTTP/1.1 503");
@@ -100,8 +100,8 @@ class RequestChecksTest extends FakeServerFixture {
     }
 
     @Test
-    @DisplayName("refuse a backup without a quorum, unless a stale one is asked for")
-    void backupWithoutQuorum() throws IOException {
+    @DisplayName("refuse a backup without a quorum, unless the request allows a stale one")
+    void refuseABackupWithoutQuorum() throws IOException {
         send("POST /admin/snapshot", "");
         node.failWith(new NotLeaderException(Optional.empty()));
 

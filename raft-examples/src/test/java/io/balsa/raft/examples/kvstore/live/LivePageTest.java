@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Timeout;
 
 @DisplayName("The live page")
 @Timeout(60)
-@SuppressWarnings("deprecation") // goes through the released names, so it covers them too
+@SuppressWarnings("deprecation") // the test uses the released names, to cover them too
 class LivePageTest {
 
     private final LiveStream stream = new LiveStream();
@@ -59,8 +59,8 @@ class LivePageTest {
     }
 
     @Test
-    @DisplayName("tells who comes late how things stand, what happened lately, and then what happens")
-    void tellsInOrder() throws Exception {
+    @DisplayName("sends a new browser the current state, then recent events, then live events")
+    void sendsStateThenEvents() throws Exception {
         stream.show("a", Map.of("value", 1));
         stream.show("a", Map.of("value", 2));
         stream.show("b", Map.of("value", 3));
@@ -77,11 +77,11 @@ class LivePageTest {
     }
 
     @Test
-    @DisplayName("drops what a slow browser does not take, and tells it how much")
-    void dropsAndTells() throws Exception {
+    @DisplayName("drops the events that a slow browser does not read, and reports how many")
+    void dropsEventsForASlowBrowser() throws Exception {
         String long64k = "x".repeat(64 << 10);
         try (Watcher slow = watch()) {
-            for (int i = 0; i < 3000; i++) { // 190 MB: more than any socket and the queue hold
+            for (int i = 0; i < 3000; i++) { // 190 MB: more than the socket and the queue can buffer
                 stream.tell(Map.of("type", "event", "text", long64k));
             }
 
@@ -94,8 +94,8 @@ class LivePageTest {
     }
 
     @Test
-    @DisplayName("notices that a browser has gone, and has room for a few only")
-    void bounded() throws Exception {
+    @DisplayName("limits the number of browsers, and notices when one disconnects")
+    void limitsBrowsers() throws Exception {
         List<Watcher> all = new ArrayList<>();
         Watcher last = watch();
         while (last.status() == 200) {
@@ -113,8 +113,8 @@ class LivePageTest {
     }
 
     @Test
-    @DisplayName("ends its answers when it is closed")
-    void closes() throws Exception {
+    @DisplayName("ends its streams when it is closed")
+    void endsStreamsOnClose() throws Exception {
         try (Watcher watcher = watch()) {
             stream.close();
 
@@ -123,8 +123,8 @@ class LivePageTest {
     }
 
     @Test
-    @DisplayName("has all files that it names, asks for nothing from elsewhere, and forbids it")
-    void files() throws Exception {
+    @DisplayName("serves every file that it references, and forbids resources from other origins")
+    void servesItsOwnFiles() throws Exception {
         String page = ask("GET /ui/ HTTP/1.1\r\nHost: 127.0.0.1\r\n", "");
 
         assertThat(page).contains("200 OK", "default-src 'none'").doesNotContain("//cdn", "src=\"http");
@@ -142,8 +142,8 @@ class LivePageTest {
     }
 
     @Test
-    @DisplayName("takes orders from itself only, called by an address, and none at all if it only shows")
-    void guardsOrders() throws Exception {
+    @DisplayName("accepts actions only from its own origin at an IP address, and none if it is read-only")
+    void guardsActions() throws Exception {
         String kill = "{\"do\":\"kill\"}";
         String json = "Content-Type: application/json\r\n";
 
@@ -154,7 +154,7 @@ class LivePageTest {
         assertThat(post("/demo/", "127.0.0.1:1", json + "Origin: http://evil.example\r\n", kill))
                 .startsWith("HTTP/1.1 403");
         assertThat(post("/demo/", "evil.example", json + "Origin: http://evil.example\r\n", kill))
-                .as("a name that its owner lets lead here")
+                .as("a DNS name that was rebound to this server")
                 .startsWith("HTTP/1.1 403");
         assertThat(post("/demo/", "127.0.0.1:1", json, kill)).startsWith("HTTP/1.1 403");
         assertThat(post("/demo/", "127.0.0.1:1", "Content-Type: text/plain\r\nOrigin: http://127.0.0.1:1\r\n", kill))

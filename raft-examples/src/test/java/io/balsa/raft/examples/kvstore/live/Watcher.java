@@ -12,7 +12,7 @@ import java.util.function.Predicate;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** A browser that watches a stream, and takes the next event when it is asked to. */
+/** Reads a live page's event stream as a browser would, one event at a time. */
 public final class Watcher implements AutoCloseable {
 
     private static final String DATA = "data: ";
@@ -21,7 +21,7 @@ public final class Watcher implements AutoCloseable {
     private final HttpResponse<InputStream> response;
     private final Scanner lines;
 
-    /** Begins to watch. */
+    /** Connects to the stream. */
     public Watcher(URI stream) throws IOException, InterruptedException {
         HttpRequest request = HttpRequest.newBuilder(stream).build();
         response = HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofInputStream());
@@ -32,7 +32,7 @@ public final class Watcher implements AutoCloseable {
         return response.statusCode();
     }
 
-    /** Takes events until one is like this. Throws if the stream ends before. */
+    /** Skips events until one matches, and returns that event. Throws if the stream ends first. */
     public JsonNode next(Predicate<JsonNode> wanted) {
         while (true) {
             String line = lines.nextLine();

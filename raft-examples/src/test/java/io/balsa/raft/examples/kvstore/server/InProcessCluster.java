@@ -19,7 +19,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
-/** Three whole servers in this process, whose links can be cut, and whose parts can be others. */
+/** Three complete kvstore servers in this process. A test can cut their links and replace their parts. */
 public final class InProcessCluster implements AutoCloseable {
 
     public static final int SIZE = 3;
@@ -80,7 +80,10 @@ public final class InProcessCluster implements AutoCloseable {
         }
     }
 
-    /** Stops all servers and cuts their stored addresses. They restart with overrides that bypass the relays. */
+    /**
+     * Stops all servers and makes their stored addresses unreachable. They restart with overrides that bypass the
+     * relays.
+     */
     public void move() throws IOException {
         for (long id = 1; id <= SIZE; id++) {
             stop(id);
@@ -101,7 +104,7 @@ public final class InProcessCluster implements AutoCloseable {
         return clients;
     }
 
-    /** As {@code --cluster} wants it. */
+    /** Returns the client addresses in the format of {@code --cluster}. */
     public String addresses() {
         return String.join(",", clients.stream().map(URI::toString).toList());
     }

@@ -12,15 +12,15 @@ import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("A leader announces where clients reach it")
+@DisplayName("A node replicates its client address")
 class LeaderAnnouncerTest {
 
     private final KvStateMachine machine = new KvStateMachine();
     private final FakeNode node = new FakeNode(machine);
 
     @Test
-    @DisplayName("once in each term it leads, and not while it follows")
-    void onceInEachTerm() {
+    @DisplayName("once in each term that it leads, and never as a follower")
+    void oncePerTerm() {
         node.become(RaftRole.FOLLOWER, 3);
         try (LeaderAnnouncer announcer =
                 LeaderAnnouncer.start(node, URI.create("http://127.0.0.1:8081"), Optional.empty())) {
@@ -37,8 +37,8 @@ class LeaderAnnouncerTest {
     }
 
     @Test
-    @DisplayName("again until it succeeds")
-    void triesAgain() {
+    @DisplayName("again after a failed attempt")
+    void retriesAfterAFailure() {
         node.failWith(new NotLeaderException(Optional.empty()));
         try (LeaderAnnouncer announcer =
                 LeaderAnnouncer.start(node, URI.create("http://127.0.0.1:8081"), Optional.empty())) {

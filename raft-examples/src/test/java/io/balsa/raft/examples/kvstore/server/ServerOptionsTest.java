@@ -34,7 +34,7 @@ import picocli.CommandLine;
 @Timeout(60)
 class ServerOptionsTest {
 
-    private static final String PEERS = "1=http://127.0.0.1:1"; // a sole member dials no one
+    private static final String PEERS = "1=http://127.0.0.1:1"; // a sole member has no peer to connect to
     private static final String SECRET = "-0123456789abcdef";
 
     private final HttpClient http = HttpClient.newHttpClient();
@@ -44,7 +44,8 @@ class ServerOptionsTest {
 
     @Test
     @Tag("long")
-    @DisplayName("with --http-access serves each route only with its right, and the probes to all")
+    @DisplayName(
+            "with --http-access requires the matching right for each route, and serves the health probes to anyone")
     void checksRights() throws Exception {
         Path grants = Files.write(
                 directory.resolve("access"),
@@ -138,7 +139,7 @@ class ServerOptionsTest {
     }
 
     @Test
-    @DisplayName("does not start unprotected when its security options are unusable")
+    @DisplayName("refuses to start if its security options are unusable")
     void failsClosed() throws IOException {
         Path empty = Files.createFile(directory.resolve("empty"));
 
@@ -150,8 +151,8 @@ class ServerOptionsTest {
     }
 
     @Test
-    @DisplayName("refuses an underscore in --peers for a new store only")
-    void underscores() throws Exception {
+    @DisplayName("refuses a host name with an underscore in --peers, but only for a new store")
+    void refusesUnderscoresForANewStore() throws Exception {
         String undialable = "1=http://kv_1:7001";
         assertThatThrownBy(() -> start(undialable)).hasMessageContaining("underscores");
         assertThat(directory).isEmptyDirectory();

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
-@DisplayName("The page of a server")
+@DisplayName("A server's live page")
 @Timeout(120)
 class ServerPageTest {
 
@@ -27,7 +27,7 @@ class ServerPageTest {
     private Path directory;
 
     @Test
-    @DisplayName("shows the server itself, who leads, a write, and what is known of the others; and takes no orders")
+    @DisplayName("shows the server, the leader, a write and the peers, and accepts no actions")
     void showsTheCluster() throws Exception {
         try (InProcessCluster cluster = new InProcessCluster(directory).startAll()) {
             KvClient client = new KvClient(cluster.clients(), Duration.ofSeconds(60), KvClient.UnknownOutcome.FAIL);
@@ -45,7 +45,7 @@ class ServerPageTest {
                 JsonNode other = watcher.next(json -> isNode(json, leader == 1 ? 2 : leader)
                         && !json.path("source").asString().equals("silent"));
                 assertThat(other.path("role").asString()).isEqualTo(leader == 1 ? "follower" : "leader");
-                if (leader != 1) { // it has said where clients reach it, so it can be asked
+                if (leader != 1) { // the leader has announced its client address, so the page can poll it
                     watcher.next(
                             json -> isNode(json, leader) && json.path("commit").asLong(0) >= index);
                 }

@@ -14,14 +14,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@DisplayName("A map that can be captured")
+@DisplayName("A CapturableMap")
 class CapturableMapTest {
 
     private final CapturableMap<Integer> map = new CapturableMap<>();
 
     @Test
-    @DisplayName("shows changes at once, and to no view that was taken before")
-    void viewsStayAsTheyWere() {
+    @DisplayName("shows changes at once, but not in a view that was captured earlier")
+    void viewsAreUnaffectedByChanges() {
         map.change("kept", Optional.of(1));
         map.change("changed", Optional.of(1));
         map.change("removed", Optional.of(1));
@@ -41,8 +41,8 @@ class CapturableMapTest {
     }
 
     @Test
-    @DisplayName("has one view at a time")
-    void hasOneView() {
+    @DisplayName("allows only one open view at a time")
+    void allowsOneOpenView() {
         CapturableMap.View<Integer> first = map.capture();
 
         assertThatThrownBy(map::capture).isInstanceOf(IllegalStateException.class);
@@ -51,8 +51,8 @@ class CapturableMapTest {
     }
 
     @Test
-    @DisplayName("can be cleared under a view")
-    void clears() {
+    @DisplayName("can be cleared while a view is open")
+    void clearsWhileAViewIsOpen() {
         map.change("a", Optional.of(1));
         CapturableMap.View<Integer> view = map.capture();
 
@@ -66,7 +66,7 @@ class CapturableMapTest {
 
     @ParameterizedTest(name = "seed {0}")
     @ValueSource(longs = {1, 2, 3, 4, 5})
-    @DisplayName("is a map like any other, whenever views come and go")
+    @DisplayName("behaves like an ordinary map while views are opened and closed")
     void behavesLikeAMap(long seed) {
         Random random = new Random(seed);
         TreeMap<String, Integer> model = new TreeMap<>();

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-@DisplayName("A pattern for keys")
+@DisplayName("A glob pattern")
 class GlobTest {
 
     @ParameterizedTest(name = "{0} {1} {2}")
@@ -47,15 +47,15 @@ class GlobTest {
                 "\\\\,       \\,        true",
                 "user:*:[0-9], user:x:y:7, true",
             })
-    @DisplayName("knows *, ?, sets, ranges and the backslash")
+    @DisplayName("supports *, ?, character classes, ranges and backslash escapes")
     void matches(String pattern, String text, boolean expected) {
         assertThat(Glob.of(pattern).matches(text)).isEqualTo(expected);
     }
 
     @ParameterizedTest(name = "{0}")
     @CsvSource({"[a, needs a ']'", "[, needs a ']'", "[], needs a ']'", "a\\, backslash", "[z-a], must ascend"})
-    @DisplayName("is refused with a reason when it is none")
-    void refusesWhatIsNone(String pattern, String reason) {
+    @DisplayName("is refused with a reason if it is malformed")
+    void refusesMalformedPatterns(String pattern, String reason) {
         assertThatThrownBy(() -> Glob.of(pattern))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining(reason);
@@ -63,20 +63,21 @@ class GlobTest {
 
     @ParameterizedTest(name = "{0}")
     @CsvSource({"user:*, user:", "us\\*er?, us*er", "*a, ''", "[a]b, ''", "abc, abc"})
-    @DisplayName("knows what all that matches begins with")
-    void knowsItsPrefix(String pattern, String prefix) {
+    @DisplayName("finds the literal prefix of all its matches")
+    void findsItsLiteralPrefix(String pattern, String prefix) {
         assertThat(Glob.of(pattern).prefix()).isEqualTo(prefix);
     }
 
     @Test
-    @DisplayName("of any length means the same as the regular expression for it")
+    @DisplayName("of any length matches the same texts as the equivalent regular expression")
     void agreesWithRegularExpressions() {
         SplittableRandom random = new SplittableRandom(11);
         for (int i = 0; i < 3_000; i++) {
             String pattern = text(random, "ab*?", random.nextInt(i % 10 == 0 ? 150 : 8));
             String text = text(random, "ab", random.nextInt(i % 10 == 0 ? 200 : 10));
             String regex = pattern.replaceAll("\\*+", "*").replace("*", ".*").replace('?', '.');
-            if (regex.chars().filter(c -> c == '*').count() < 5) { // with more, the expression may take for ever
+            // With more stars, the regular expression may run for too long.
+            if (regex.chars().filter(c -> c == '*').count() < 5) {
                 assertThat(Glob.of(pattern).matches(text))
                         .as("%s on %s", pattern, text)
                         .isEqualTo(Pattern.matches(regex, text));
@@ -93,8 +94,8 @@ class GlobTest {
     }
 
     @Test
-    @DisplayName("made to try many ways does not: this one would take a regular expression longer than there is time")
-    void doesNotBlowUp() {
+    @DisplayName("stays fast on a pattern that would make a regular expression backtrack exponentially")
+    void doesNotBacktrack() {
         Glob glob = Glob.of("*a".repeat(500) + "b");
 
         assertThat(glob.matches("a".repeat(1_024))).isFalse();

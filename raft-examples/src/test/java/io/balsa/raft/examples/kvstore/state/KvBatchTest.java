@@ -18,7 +18,7 @@ class KvBatchTest {
     private final Replica replica = new Replica();
 
     @Test
-    @DisplayName("count up and down from nothing, to the ends of 64 bits")
+    @DisplayName("count up and down from an absent key, to the limits of 64 bits")
     void increments() {
         assertThat(increment(5)).isEqualTo(KvResult.of(Status.DONE, Bytes.utf8("5")));
         assertThat(increment(-7)).isEqualTo(KvResult.of(Status.DONE, Bytes.utf8("-2")));
@@ -38,7 +38,7 @@ class KvBatchTest {
         "9223372036854775807,  1, would not fit",
         "-9223372036854775808, -1, would not fit",
     })
-    @DisplayName("refuse to count what is no number, or too far, and leave it as it was")
+    @DisplayName("refuse to increment a non-number or to overflow, and keep the value")
     void refusesToIncrement(String value, long by, String reason) {
         replica.apply(new KvCommand.Put("n", Bytes.utf8(value)));
 
@@ -51,7 +51,7 @@ class KvBatchTest {
     }
 
     @Test
-    @DisplayName("do all commands of a batch in turn, each of which sees what those before it did")
+    @DisplayName("apply a batch's commands in order, so that each sees the effects of the earlier ones")
     void batches() {
         KvResult result = replica.apply(new KvCommand.Batch(List.of(
                 new KvCommand.Put("n", Bytes.utf8("1")),
@@ -70,7 +70,7 @@ class KvBatchTest {
     }
 
     @Test
-    @DisplayName("leave no trace of a batch of which one command is refused, whatever came before it")
+    @DisplayName("undo a whole batch if one of its commands is refused")
     void allOrNothing() throws IOException {
         SplittableRandom random = new SplittableRandom(3);
         for (int i = 0; i < 300; i++) {
@@ -98,7 +98,7 @@ class KvBatchTest {
     }
 
     @Test
-    @DisplayName("refuse a batch whose results are longer than a value may be")
+    @DisplayName("refuse a batch whose results exceed the size limit of a value")
     void boundsResults() {
         replica.apply(new KvCommand.Put("k", Bytes.copyOf(new byte[KvCodec.MAX_VALUE_BYTES / 2])));
 
@@ -110,7 +110,7 @@ class KvBatchTest {
     }
 
     @Test
-    @DisplayName("empty the store, but know the time and the addresses")
+    @DisplayName("remove all keys, but keep the log time and the client addresses")
     void flushes() {
         replica.applyAt(1_000, new KvCommand.Announce(1, "http://a:1"));
         replica.applyAt(1_000, new KvCommand.PutExpiring("k", 5, Bytes.utf8("1")));

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-@DisplayName("The bytes of commands and results")
+@DisplayName("The codec")
 class KvCodecTest {
 
     private static final HexFormat HEX = HexFormat.ofDelimiter(" ");
@@ -51,7 +51,7 @@ class KvCodecTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("commands")
-    @DisplayName("are those that logs on disk hold")
+    @DisplayName("encodes commands as existing logs store them")
     void goldenCommands(KvCommand command, String golden) {
         byte[] bytes = KvCodec.encode(command);
 
@@ -71,7 +71,7 @@ class KvCodecTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("results")
-    @DisplayName("are told back as they were said")
+    @DisplayName("encodes and decodes results in the released format")
     void goldenResults(KvResult result, String golden) {
         byte[] bytes = KvCodec.encode(result);
 
@@ -100,7 +100,7 @@ class KvCodecTest {
         "01 0a 00 01 09, cannot be within another",
         "01 0c 00 00 00 00 00 00 00 00 0c, cannot be within another",
     })
-    @DisplayName("are refused with a reason when they are no command")
+    @DisplayName("refuses a malformed command with a reason")
     void refusesMalformedCommands(String hex, String reason) {
         ByteBuffer bytes = ByteBuffer.wrap(HEX.parseHex(hex));
 
@@ -110,8 +110,8 @@ class KvCodecTest {
     }
 
     @Test
-    @DisplayName("never lead to anything but a refusal, however they were damaged")
-    void damagedBytesAreRefusedOrReadAsACommand() {
+    @DisplayName("either refuses corrupt bytes or decodes them as a command")
+    void corruptBytesAreRefusedOrDecoded() {
         SplittableRandom random = new SplittableRandom(7);
         byte[] whole = KvCodec.encode(
                 new KvCommand.CompareAndSet("key", Optional.of(Bytes.utf8("old")), Optional.of(Bytes.utf8("new"))));
@@ -134,7 +134,7 @@ class KvCodecTest {
     }
 
     @Test
-    @DisplayName("of the longest command fit into the limit of a command")
+    @DisplayName("fits the longest command into the command size limit")
     void longestCommandFits() {
         Bytes value = Bytes.copyOf(new byte[KvCodec.MAX_VALUE_BYTES]);
 

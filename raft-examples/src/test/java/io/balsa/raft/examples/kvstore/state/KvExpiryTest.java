@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@DisplayName("A key that expires")
+@DisplayName("A key with a time to live")
 class KvExpiryTest {
 
     private static final Bytes VALUE = Bytes.utf8("1");
@@ -22,8 +22,8 @@ class KvExpiryTest {
     private final Replica replica = new Replica();
 
     @Test
-    @DisplayName("is there until the log says that its time is over, whatever any clock shows")
-    void expiresByTheLog() {
+    @DisplayName("expires by the log's time, regardless of any local clock")
+    void expiresByLogTime() {
         replica.applyAt(1_000, new KvCommand.PutExpiring("k", 500, VALUE));
 
         replica.tickAt(1_499);
@@ -36,7 +36,7 @@ class KvExpiryTest {
     }
 
     @Test
-    @DisplayName("lives no longer because a new leader's clock is behind: time never goes back")
+    @DisplayName("does not live longer because a new leader's clock is behind")
     void timeNeverGoesBack() {
         replica.applyAt(10_000, new KvCommand.PutExpiring("old", 100, VALUE));
         replica.tickAt(10_100);
@@ -49,8 +49,8 @@ class KvExpiryTest {
     }
 
     @Test
-    @DisplayName("is gone for every command that is stamped with its end")
-    void commandsDoNotSeeIt() {
+    @DisplayName("is absent for every command that is stamped with its expiry time")
+    void isAbsentAtItsExpiryTime() {
         replica.applyAt(0, new KvCommand.PutExpiring("k", 10, VALUE));
 
         assertThat(replica.applyAt(10, new KvCommand.Delete("k"))).isEqualTo(KvResult.of(Status.ABSENT));
@@ -63,8 +63,8 @@ class KvExpiryTest {
     }
 
     @Test
-    @DisplayName("stays for good once it is put or swapped without a time to live, or told to")
-    void anotherPutClearsIt() {
+    @DisplayName("loses its expiry after a plain put, a compare-and-set, or an expire command with 0")
+    void losesItsExpiryWhenOverwritten() {
         for (String key : List.of("put", "swapped", "told")) {
             replica.applyAt(0, new KvCommand.PutExpiring(key, 10, VALUE));
         }
@@ -79,8 +79,8 @@ class KvExpiryTest {
     }
 
     @Test
-    @DisplayName("keeps its end when it is incremented, and gets a new one when it is told to expire")
-    void incrementKeepsTheEnd() {
+    @DisplayName("keeps its expiry when it is incremented, and gets a new one from an expire command")
+    void incrementKeepsTheExpiry() {
         replica.applyAt(0, new KvCommand.PutExpiring("k", 10, VALUE));
 
         replica.applyAt(5, new KvCommand.Increment("k", 1));
@@ -92,8 +92,8 @@ class KvExpiryTest {
     }
 
     @Test
-    @DisplayName("is removed from memory, a thousand at once, and is not seen while it waits for that")
-    void removesALittleAtATime() {
+    @DisplayName("is hidden once it has expired, and is removed from memory in batches of 1,000")
+    void isRemovedIncrementally() {
         int all = 2 * KvTable.REMOVED_AT_ONCE + 500;
         for (int i = 0; i < all; i++) {
             replica.applyAt(0, new KvCommand.PutExpiring("k" + i, 10, VALUE));
@@ -117,7 +117,7 @@ class KvExpiryTest {
     }
 
     @Test
-    @DisplayName("expires at the same moment after a snapshot")
+    @DisplayName("expires at the same time after a restore from a snapshot")
     void survivesASnapshot() throws IOException {
         replica.applyAt(1_000, new KvCommand.PutExpiring("k", 500, VALUE));
 
@@ -131,7 +131,7 @@ class KvExpiryTest {
 
     @ParameterizedTest(name = "seed {0}")
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
-    @DisplayName("makes no difference between servers: same log, same answers, same bytes, also after a snapshot")
+    @DisplayName("gives the same results and snapshot bytes on every server with the same log, also after a restore")
     void isDeterministic(long seed) throws IOException {
         SplittableRandom random = new SplittableRandom(seed);
         Replica other = new Replica();

@@ -25,7 +25,7 @@ class KvSnapshotTest {
     private final KvStateMachine machine = new KvStateMachine();
 
     @Test
-    @DisplayName("holds keys, values and client addresses, and is restored over whatever there was")
+    @DisplayName("holds the keys, values and client addresses, and replaces the existing state on restore")
     void roundTrip() throws IOException {
         apply(machine, new KvCommand.Put("a/ä", Bytes.copyOf(new byte[] {0, -1})));
         apply(machine, new KvCommand.Put("empty", Bytes.utf8("")));
@@ -44,8 +44,8 @@ class KvSnapshotTest {
     }
 
     @Test
-    @DisplayName("shows the moment it was captured at, not the one it is written at")
-    void showsTheMoment() throws Exception {
+    @DisplayName("holds the state at its capture, not the state at the time of writing")
+    void holdsTheStateAtCapture() throws Exception {
         apply(machine, new KvCommand.Put("k", Bytes.utf8("before")));
         KvStateMachine other = new KvStateMachine();
         try (SnapshotWriter writer = machine.snapshot().orElseThrow()) {
@@ -64,7 +64,7 @@ class KvSnapshotTest {
     }
 
     @Test
-    @DisplayName("has the same bytes on every server that holds the same, whatever way it came to hold it")
+    @DisplayName("has the same bytes on all servers with the same state, however they reached that state")
     void isDeterministic() throws IOException {
         Random random = new Random(42);
         List<KvCommand> commands = new ArrayList<>();
@@ -75,7 +75,7 @@ class KvSnapshotTest {
         commands.add(new KvCommand.Announce(1, "http://a:1"));
         commands.forEach(command -> apply(machine, command));
         KvStateMachine shuffled = new KvStateMachine();
-        for (int i = 0; i < 10_000; i++) { // what is gone leaves no trace
+        for (int i = 0; i < 10_000; i++) { // deleted keys must leave no trace
             apply(shuffled, new KvCommand.Put("gone-" + i, Bytes.utf8("")));
         }
         for (int i = 0; i < 10_000; i++) {
@@ -92,7 +92,7 @@ class KvSnapshotTest {
     }
 
     @Test
-    @DisplayName("that an earlier version wrote, without time, is read, and its keys never expire")
+    @DisplayName("in format 1, which has no times, is still read, and its keys never expire")
     void readsTheFirstVersion() throws IOException {
         byte[] written = HexFormat.ofDelimiter(" ")
                 .parseHex(
@@ -108,8 +108,8 @@ class KvSnapshotTest {
     }
 
     @Test
-    @DisplayName("that is cut anywhere, or of another version, or nonsense, is refused")
-    void refusesWhatIsNone() throws IOException {
+    @DisplayName("is refused if it is truncated, malformed or of an unknown version")
+    void refusesInvalidSnapshots() throws IOException {
         apply(machine, new KvCommand.Put("k", Bytes.utf8("value")));
         apply(machine, new KvCommand.Announce(2, "http://b:2"));
         byte[] snapshot = snapshotOf(machine);

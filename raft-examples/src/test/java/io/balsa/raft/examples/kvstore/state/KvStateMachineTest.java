@@ -20,7 +20,7 @@ class KvStateMachineTest {
     private long index;
 
     @Test
-    @DisplayName("holds what was put last")
+    @DisplayName("stores the latest value of a key")
     void puts() {
         apply(new KvCommand.Put("k", Bytes.utf8("1")));
 
@@ -31,7 +31,7 @@ class KvStateMachineTest {
     }
 
     @Test
-    @DisplayName("answers a get in the log with the value at that place")
+    @DisplayName("returns a key's value at the position of a get in the log")
     void gets() {
         apply(new KvCommand.Put("k", Bytes.utf8("1")));
 
@@ -40,7 +40,7 @@ class KvStateMachineTest {
     }
 
     @Test
-    @DisplayName("says on a delete whether the key was there")
+    @DisplayName("reports whether a deleted key existed")
     void deletes() {
         apply(new KvCommand.Put("k", Bytes.utf8("1")));
 
@@ -50,7 +50,7 @@ class KvStateMachineTest {
     }
 
     @Test
-    @DisplayName("sets on a match of compare-and-set, where absent is a value like any other")
+    @DisplayName("sets a key when compare-and-set matches, and can expect or set an absent key")
     void comparesAndSets() {
         assertThat(cas(ABSENT, text("1"))).isEqualTo(KvResult.of(Status.DONE));
         assertThat(cas(text("1"), text("2"))).isEqualTo(KvResult.of(Status.DONE));
@@ -60,8 +60,8 @@ class KvStateMachineTest {
     }
 
     @Test
-    @DisplayName("changes nothing on a mismatch and tells the actual value")
-    void tellsTheActualValue() {
+    @DisplayName("changes nothing on a mismatch, and returns the actual value")
+    void returnsTheActualValueOnAMismatch() {
         assertThat(cas(text("1"), text("2"))).isEqualTo(KvResult.of(Status.MISMATCH));
         apply(new KvCommand.Put("k", Bytes.utf8("")));
 
@@ -70,7 +70,7 @@ class KvStateMachineTest {
     }
 
     @Test
-    @DisplayName("knows where clients reach those who announced themselves")
+    @DisplayName("remembers the announced client addresses")
     void remembersClientAddresses() {
         apply(new KvCommand.Announce(2, "http://old:1"));
 
@@ -81,8 +81,8 @@ class KvStateMachineTest {
     }
 
     @Test
-    @DisplayName("answers bytes that are no command instead of stopping the node")
-    void answersGarbage() {
+    @DisplayName("returns an error result for an invalid command instead of stopping the node")
+    void refusesInvalidCommands() {
         KvResult empty = apply(new byte[0]);
         KvResult future = apply(new byte[] {9, 1, 2, 3});
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("The clock of a leader")
+@DisplayName("The leader's clock")
 class LogClockTest {
 
     private long log;
@@ -14,14 +14,14 @@ class LogClockTest {
     private final LogClock clock = new LogClock(() -> log, () -> wall, () -> steady);
 
     @Test
-    @DisplayName("shows the time of its machine")
-    void showsTheTime() {
+    @DisplayName("follows the wall clock")
+    void followsTheWallClock() {
         assertThat(clock.now()).isEqualTo(1_000);
     }
 
     @Test
-    @DisplayName("goes on from the time of the log if that is ahead, and does not stand still meanwhile")
-    void goesOnFromTheLog() {
+    @DisplayName("keeps advancing from the log's time if that is ahead of the wall clock")
+    void advancesFromALaterLogTime() {
         log = 5_000;
         assertThat(clock.now()).isEqualTo(5_000);
 
@@ -32,8 +32,8 @@ class LogClockTest {
     }
 
     @Test
-    @DisplayName("is not held up by a log that a busy leader stamps a little later than it is")
-    void isNotHeldUp() {
+    @DisplayName("is not slowed down by log timestamps that trail it slightly")
+    void ignoresSlightlyOlderTimestamps() {
         log = 5_000;
         clock.now();
 
@@ -44,7 +44,7 @@ class LogClockTest {
     }
 
     @Test
-    @DisplayName("does not go back when somebody sets the machine's clock back")
+    @DisplayName("does not go back when the wall clock is set back")
     void doesNotGoBack() {
         log = clock.now();
         clock.now();

@@ -4,18 +4,18 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 
-/** Commands of all kinds on a few keys, stamped by clocks that differ. */
+/** Generates commands of all kinds on a few keys, with timestamps from skewed clocks. */
 final class RandomCommands {
 
     private static final int KEYS = 40;
 
     private RandomCommands() {}
 
-    /** One more, at about {@code millis}. */
+    /** Returns a random command, usually stamped close to {@code millis}. */
     static KvCommand next(SplittableRandom random, long millis) {
         KvCommand command = random.nextInt(20) == 0 ? batch(random) : simple(random);
         return random.nextInt(10) == 0
-                ? command // by a server that does not lead, and has forwarded it
+                ? command // unstamped, as when a follower forwards it
                 : new KvCommand.Stamped(Math.max(0, millis + random.nextInt(-50, 50)), command);
     }
 

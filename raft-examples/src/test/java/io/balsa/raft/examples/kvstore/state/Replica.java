@@ -9,7 +9,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.List;
 
-/** A state machine that is fed commands one after another, at the times that the leader's clock is said to show. */
+/** A state machine to which a test applies commands with chosen timestamps. */
 final class Replica {
 
     final KvStateMachine machine = new KvStateMachine();
@@ -25,7 +25,7 @@ final class Replica {
         return apply(new KvCommand.Stamped(millis, command));
     }
 
-    /** Lets time pass, as the leader does when a key is due. */
+    /** Advances the log time, as the leader does when a key is due to expire. */
     void tickAt(long millis) {
         applyAt(millis, new KvCommand.Tick());
     }

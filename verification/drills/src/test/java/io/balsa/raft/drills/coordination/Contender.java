@@ -41,7 +41,10 @@ final class Contender {
     static final String RELEASE = "release";
     static final Duration LEASE = Duration.ofSeconds(3);
 
-    /** The time between checking the hold and writing. Most pauses strike here, where only the fence helps. */
+    /**
+     * The time between checking the hold and writing. Most pauses fall into this gap, where only the fence protects the
+     * resource.
+     */
     private static final Duration WORK = Duration.ofMillis(20);
 
     private final BufferedReader replies = new BufferedReader(new InputStreamReader(System.in, UTF_8));
@@ -134,7 +137,10 @@ final class Contender {
                         && refusal.reason() == CoordinationException.Reason.LEASE_ENDED);
     }
 
-    /** Reads the clock before each check, so a pause can only shorten the interval that it reports as valid. */
+    /**
+     * Reads the clock before each check of the hold, so that a pause can only shorten the reported interval of
+     * validity.
+     */
     private void writeWhileValid(Hold hold) throws IOException {
         long grantedNanos = System.nanoTime();
         for (long validNanos = grantedNanos; hold.isValid(); validNanos = System.nanoTime()) {

@@ -59,12 +59,15 @@ final class ContenderProcess {
         }
     }
 
-    /** While set, the process keeps the lock for as long as its hold is valid. Otherwise it releases it after one write. */
+    /**
+     * While set, the process keeps the lock for as long as its hold is valid. Otherwise it releases the lock after one
+     * write.
+     */
     void keeping(boolean keeps) {
         keeping = keeps;
     }
 
-    /** The writes that it has attempted, accepted or not. */
+    /** Returns the number of writes that the process has attempted, whether or not they were accepted. */
     long writes() {
         return writes.get();
     }
@@ -77,7 +80,7 @@ final class ContenderProcess {
         return process.handle().pid();
     }
 
-    /** The relays of all its connections, in both directions. */
+    /** Returns the relays of all of the process's connections, in both directions. */
     List<Relay> links() {
         return links;
     }

@@ -43,7 +43,7 @@ class CoordinationIT {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final int HANDOVERS_BETWEEN_FAULTS = 20;
 
-    // Floors for each full six minutes, or for a shorter run.
+    // The minimum coverage for each full six minutes of a run, or for a whole shorter run.
     private static final int MIN_RUNS_OF_A_SCENARIO = 1;
     private static final int MIN_HANDOVERS = 500;
     private static final int MIN_FENCED_PAUSES = 1;
@@ -112,8 +112,8 @@ class CoordinationIT {
     }
 
     @Test
-    @DisplayName("never have two valid holds, fence former holders, and end the keys of dead processes")
-    void survive() throws IOException, InterruptedException {
+    @DisplayName("never have two valid holds, fence former holders, and delete the keys of dead processes")
+    void stayCorrectUnderFaults() throws IOException, InterruptedException {
         List<Scenario> round = new ArrayList<>();
         try {
             settle();
@@ -171,12 +171,12 @@ class CoordinationIT {
     /** Returns once the process holds the lock and keeps it. */
     private ContenderProcess holding(ContenderProcess process) {
         process.keeping(true);
-        long goal = process.writes() + 3; // the first may already have been told to release
+        long goal = process.writes() + 3; // the reply to the first write may already have said RELEASE
         await(process + " holds the lock", () -> process.writes() >= goal);
         return process;
     }
 
-    /** Keeps the fault until the victims' keys have ended and the others have shared the lock. */
+    /** Keeps the fault until the victims' keys have expired and the other processes have passed the lock around. */
     private void outlastLeases(Fault fault, List<ContenderProcess> victims) throws IOException, InterruptedException {
         ContenderProcess first = victims.get(0);
         int refusals = resource.refusalsOf(first.pid());
@@ -195,7 +195,10 @@ class CoordinationIT {
         }
     }
 
-    /** Keeps the fault for a third of a lease to a whole one, unless the lock changes hands repeatedly before that. */
+    /**
+     * Keeps the fault for between a third of a lease and a whole lease. Ends it earlier if the lock changes hands
+     * repeatedly.
+     */
     private void interrupt(Fault fault, List<ContenderProcess> victims) throws IOException, InterruptedException {
         for (ContenderProcess victim : victims) {
             inject(fault, victim);
@@ -207,7 +210,8 @@ class CoordinationIT {
         for (ContenderProcess victim : victims) {
             heal(fault, victim);
         }
-        // A holder that survived keeps the lock for one more lease, in case the servers have in fact expired it.
+        // A surviving holder keeps the lock for one more lease. That exposes the case in which the servers have expired
+        // its lease.
         LocalCluster.await(Contender.LEASE, () -> resource.handovers() >= goal);
     }
 
@@ -227,7 +231,7 @@ class CoordinationIT {
         switch (fault) {
             case KILL -> victim.start();
             case PAUSE -> victim.signal("CONT");
-            case PARTITION -> victim.links().forEach(Relay::mend);
+            case PARTITION -> victim.links().forEach(Relay::heal);
         }
     }
 

@@ -60,7 +60,7 @@ final class GroupLoad {
         random = new Random(seed);
     }
 
-    /** Leaves all other groups idle. */
+    /** Sends requests only to these groups, and leaves the others idle. */
     synchronized void activate(List<Integer> groups) {
         active = groups;
         activatedId = lastId;

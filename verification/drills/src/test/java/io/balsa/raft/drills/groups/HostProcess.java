@@ -46,7 +46,10 @@ final class HostProcess {
         }
     }
 
-    /** A paused host finds the request when it resumes. Keep few pending, because a full pipe blocks. */
+    /**
+     * A paused host reads the request when it resumes. Keep few requests pending, because writing to a full pipe
+     * blocks.
+     */
     synchronized CompletableFuture<String> send(String request) {
         if (process == null) {
             return CompletableFuture.completedFuture(RegisterHost.NOT_APPLIED + "the host is down");

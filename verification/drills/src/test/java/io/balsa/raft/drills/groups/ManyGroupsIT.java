@@ -49,12 +49,13 @@ class ManyGroupsIT {
     private static final int ACTIVE_GROUPS = GROUPS / 4;
     private static final long STEP_MILLIS = DURATION.isZero() ? 10 : 30; // a soak leaves CPU time for other work
 
-    // Once compaction has caught up: twice the retained entries, three more segments, four of reserves and the
-    // catalogs.
+    // The log's size once compaction has caught up: twice the retained entries, three more segments, four reserve
+    // segments and the catalogs.
     private static final long SETTLED_LOG_BYTES =
             2L * RegisterHost.LIVE_BYTES + 7L * RegisterHost.SEGMENT_BYTES + (1 << 20);
 
-    // At any time: compaction follows a periodic check, and a returning host receives its backlog at once.
+    // The limit at any time. It is higher because compaction runs periodically, and a returning host receives its
+    // backlog at once.
     private static final long MAX_LOG_BYTES = 8 << 20;
 
     // Only this host's links have relays: a relay hides the refused connections by which the others detect a killed
@@ -116,7 +117,7 @@ class ManyGroupsIT {
 
     @Test
     @DisplayName("stay linearizable and available under faults, on a log of bounded size")
-    void survives() throws IOException, InterruptedException {
+    void stayLinearizableUnderFaults() throws IOException, InterruptedException {
         try {
             startLoad();
             injectFaults();
@@ -202,7 +203,7 @@ class ManyGroupsIT {
     private void cut(List<Relay> links, long outageBytes) {
         links.forEach(Relay::cut);
         awaitProgressWithout(hosts.get(RELAYED), outageBytes);
-        links.forEach(Relay::mend);
+        links.forEach(Relay::heal);
     }
 
     private void awaitProgressWithout(HostProcess victim, long bytes) {

@@ -82,7 +82,7 @@ class CompatibilityIT {
 
     @ParameterizedTest(name = "after {0}")
     @EnumSource(Stop.class)
-    @DisplayName("opens its data directory, with a snapshot and a log tail, and appends to it")
+    @DisplayName("opens the release's data directory, with a snapshot and a log tail, and appends to it")
     void opensDataDirectory(Stop stop) throws Exception {
         createCluster(1);
         start(1, oldJar);
@@ -103,7 +103,7 @@ class CompatibilityIT {
     }
 
     @Test
-    @DisplayName("restores a cluster from its exported snapshot")
+    @DisplayName("restores a cluster from the release's exported snapshot")
     void restoresExportedSnapshot() throws Exception {
         String backup = directory.resolve("backup").toString();
         createCluster(1);
@@ -129,7 +129,7 @@ class CompatibilityIT {
     }
 
     @Test
-    @DisplayName("replaces it node by node under writes, with an old and a new leader, and can be rolled back")
+    @DisplayName("replaces the release node by node under writes, with an old and a new leader, and can be rolled back")
     void rollingUpgradeWithTls() throws Exception {
         assumeTrue(isFirstRelease(), "RollingUpgradeIT and the soak cover the later releases");
         rollingUpgrade("https");
@@ -149,7 +149,7 @@ class CompatibilityIT {
 
     @Test
     @Tag("soak")
-    @DisplayName("replaces it node by node without TLS")
+    @DisplayName("replaces the release node by node without TLS")
     void rollingUpgradeWithoutTls() throws Exception {
         rollingUpgrade("http");
     }
@@ -190,7 +190,7 @@ class CompatibilityIT {
 
     @Test
     @Tag("soak")
-    @DisplayName("bootstraps a cluster that a node of that version joins late and leads")
+    @DisplayName("bootstraps a cluster that a node of the release joins late and then leads")
     void mixedBootstrap() throws Exception {
         createCluster(NODES.size());
         start(1, newJar);
@@ -242,7 +242,10 @@ class CompatibilityIT {
         return directory.resolve("kvstore.jar");
     }
 
-    /** A JVM resolves the link when it starts, so running nodes keep their version. */
+    /**
+     * Points the symbolic link at this jar. A JVM resolves the link when it starts, so running nodes keep their
+     * version.
+     */
     private void install(Path jar) throws IOException {
         Files.deleteIfExists(installed());
         Files.createSymbolicLink(installed(), jar.toRealPath());

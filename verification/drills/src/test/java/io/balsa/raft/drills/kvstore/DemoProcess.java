@@ -18,7 +18,7 @@ record DemoProcess(ChildProcess process) implements AutoCloseable {
         return URI.create(process.output().replaceFirst("(?s).*?(http://\\S+/).*", "$1"));
     }
 
-    /** Ends it as Ctrl-C does, and fails unless it exits. */
+    /** Stops the demo as Ctrl-C does, and fails unless it exits. */
     @Override
     public void close() {
         try (process) {

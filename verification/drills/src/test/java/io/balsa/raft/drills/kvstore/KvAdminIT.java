@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
 @Tag("long")
-@DisplayName("kvstore.jar, for operators")
+@DisplayName("kvstore.jar's operator commands")
 class KvAdminIT extends ProcessClusterFixture {
 
     private static final Duration ELECTION_TIMEOUT = Duration.ofMillis(500);
@@ -34,7 +34,7 @@ class KvAdminIT extends ProcessClusterFixture {
     }
 
     @Test
-    @DisplayName("members, add, promote, demote, transfer, remove: do it, say so, and say why not")
+    @DisplayName("members, add, promote, demote, transfer and remove report their result, or the reason for a refusal")
     void changesMembers() throws Exception {
         start(2, 3);
         long leader = operator.awaitLeader();
@@ -68,7 +68,7 @@ class KvAdminIT extends ProcessClusterFixture {
     }
 
     @Test
-    @DisplayName("snapshot --export, then server --from-snapshot: a new server that begins with what there was")
+    @DisplayName("snapshot --export and server --from-snapshot start a new server with the existing data")
     void exportsAndSeeds() throws Exception {
         start(1, 2);
         KvClient client = new KvClient(cluster.clients(), Duration.ofSeconds(20), KvClient.UnknownOutcome.FAIL);
@@ -101,7 +101,9 @@ class KvAdminIT extends ProcessClusterFixture {
         }
     }
 
-    /** Beside the cluster, with the same addresses: its server 2 begins with the snapshot. */
+    /**
+     * Returns a cluster at the same addresses whose servers start from the snapshot. The test starts only its server 2.
+     */
     private LocalCluster seeded(Path file) {
         return cluster.with(List.of("--from-snapshot", file.toString()));
     }
@@ -117,7 +119,7 @@ class KvAdminIT extends ProcessClusterFixture {
     }
 
     @Test
-    @DisplayName("force-membership: makes the only survivor a cluster of its own, if one says --yes")
+    @DisplayName("force-membership turns the only survivor into a cluster of one, but only with --yes")
     void forcesMembership() throws Exception {
         start(3, 3);
         KvClient client = new KvClient(cluster.clients(), Duration.ofSeconds(20), KvClient.UnknownOutcome.FAIL);
@@ -155,8 +157,8 @@ class KvAdminIT extends ProcessClusterFixture {
     }
 
     @Test
-    @DisplayName("GET: lease reads, and local reads of one's own writes on a follower")
-    void reads() throws Exception {
+    @DisplayName("GET serves lease reads, and a follower serves a client's own writes locally")
+    void servesLeaseAndLocalReads() throws Exception {
         start(3, 3);
         long leader = new Operator(cluster).awaitLeader();
         KvClient client =

@@ -34,7 +34,7 @@ class KvBadInputIT {
     private int clientPort;
 
     @BeforeEach
-    void found() throws IOException {
+    void bootstrap() throws IOException {
         try (LocalCluster cluster = new LocalCluster(directory, Jar.path().toString(), 1, Duration.ofMillis(300))) {
             cluster.startAll();
             new KvClient(cluster.clients(), Duration.ofSeconds(20), KvClient.UnknownOutcome.FAIL)
@@ -46,7 +46,7 @@ class KvBadInputIT {
     }
 
     @Test
-    @DisplayName("an unknown flag, an id that is no peer, a setting out of range")
+    @DisplayName("an unknown flag, an id that is not in --peers, or a setting out of range")
     void wrongUsage() throws Exception {
         assertRefused(2, "Unknown option: '--bogus'", with("--bogus"));
         assertRefused(2, "the id 3 is not in the peer list", replaced("--id", "3"));
@@ -66,7 +66,7 @@ class KvBadInputIT {
     }
 
     @Test
-    @DisplayName("the directory of another node or cluster, and a path that is no directory")
+    @DisplayName("the directory of another node or cluster, or a path that is not a directory")
     void foreignDirectory() throws Exception {
         Path file = Files.writeString(directory.resolve("file"), "not a directory");
 
@@ -76,7 +76,7 @@ class KvBadInputIT {
     }
 
     @Test
-    @DisplayName("a directory that a running server holds")
+    @DisplayName("a directory that a running server has locked")
     void lockedDirectory() throws Exception {
         try (LocalCluster cluster = new LocalCluster(directory, Jar.path().toString(), 1, Duration.ofMillis(300))) {
             cluster.startAll();
@@ -93,10 +93,10 @@ class KvBadInputIT {
         for (Path file : filesOf(data)) {
             byte[] content = Files.readAllBytes(file);
             if (content.length == 0 || file.toString().endsWith(".new") || file.endsWith("election-reserve")) {
-                continue; // a lock, or what means nothing
+                continue; // the lock, a temporary file or a reserve, whose contents do not matter
             }
             Files.delete(file);
-            Files.createDirectory(file); // root reads any file, but nobody reads a directory as one
+            Files.createDirectory(file); // root can read any file, but cannot read a directory as a file
 
             assertRefused(1, file.toString(), arguments());
 

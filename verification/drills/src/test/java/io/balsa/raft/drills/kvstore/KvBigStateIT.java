@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
-/** With {@code -Dbig.state=1g} there is a gigabyte of state; 48 MiB unless set, which is more than fits in the servers' caches. */
+/** The state has 48 MiB by default, which exceeds the servers' caches. {@code -Dbig.state=1g} makes it a gigabyte. */
 @Tag("soak")
 @DisplayName("A state that is larger than the heap")
 class KvBigStateIT {
@@ -36,8 +36,8 @@ class KvBigStateIT {
     private Path directory;
 
     @Test
-    @DisplayName("is installed on a new server while clients write, and no process needs more than its small heap")
-    void isInstalled() throws Exception {
+    @DisplayName("is installed on a new server while clients write, and no process exceeds its small heap")
+    void isInstalledOnANewServer() throws Exception {
         String heap = STATE_BYTES >= 256L << 20 ? "256m" : "64m";
         LocalCluster.Options options = LocalCluster.Options.of(3, Duration.ofSeconds(1))
                 .withSlots(4)
@@ -126,7 +126,7 @@ class KvBigStateIT {
         assertThat(failures).isEmpty();
     }
 
-    /** Different for each number, and not to be compressed to nothing. */
+    /** Returns an incompressible value that differs for each number. */
     private static byte[] value(int number) {
         byte[] value = new byte[VALUE_BYTES];
         new Random(number).nextBytes(value);

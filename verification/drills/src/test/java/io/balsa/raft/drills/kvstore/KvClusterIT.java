@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("soak")
-@DisplayName("Three servers, each a process of its own")
+@DisplayName("Three server processes")
 class KvClusterIT extends ProcessClusterFixture {
 
     private static final List<Long> ALL = List.of(1L, 2L, 3L);
@@ -26,8 +26,8 @@ class KvClusterIT extends ProcessClusterFixture {
     }
 
     @Test
-    @DisplayName("keep all of 10,000 acknowledged puts while each of them in turn is killed and restarted")
-    void eachInTurn() throws Exception {
+    @DisplayName("keep all 10,000 acknowledged puts while each server in turn is killed and restarted")
+    void surviveKillsInTurn() throws Exception {
         Map<String, String> acknowledged;
         try (WriteLoad load = WriteLoad.start(cluster.clients(), 8)) {
             awaitMore(load, 1_000);
@@ -48,8 +48,8 @@ class KvClusterIT extends ProcessClusterFixture {
     }
 
     @Test
-    @DisplayName("keep what was acknowledged when all are killed at once in the middle of writing")
-    void allAtOnce() throws Exception {
+    @DisplayName("keep all acknowledged writes when all servers are killed at once under load")
+    void surviveAKillOfAll() throws Exception {
         Map<String, String> acknowledged;
         try (WriteLoad load = WriteLoad.start(cluster.clients(), 8)) {
             for (int round = 0; round < 3; round++) {

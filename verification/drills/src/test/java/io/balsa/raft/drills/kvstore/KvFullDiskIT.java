@@ -30,11 +30,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Where small file systems may be mounted, which is usual in containers of a build. What happens is shown without that as well,
- * by the tests of full disks in the core and in the file storage.
+ * Runs only where small file systems can be mounted, as in most build containers. The full-disk tests of the core and
+ * the file storage cover the same behaviour without mounts.
  */
 @Tag("long")
-@DisplayName("Three real processes, each on a small file system that fills up")
+@DisplayName("Three server processes on small file systems")
 class KvFullDiskIT extends ProcessClusterFixture {
 
     private static final List<Long> ALL = List.of(1L, 2L, 3L);
@@ -67,7 +67,7 @@ class KvFullDiskIT extends ProcessClusterFixture {
         try {
             return Launcher.program(program, arguments).run(directory).exitCode() == 0;
         } catch (IOException e) {
-            return false; // there is no such program
+            return false; // the program is not installed
         }
     }
 
@@ -75,7 +75,7 @@ class KvFullDiskIT extends ProcessClusterFixture {
         return cluster.dataOf(id).resolve("filler");
     }
 
-    /** Something else takes all the room that there is. */
+    /** Fills the server's file system with another file. */
     private void fill(long id) throws IOException {
         byte[] some = new byte[FILLED_AT_A_TIME];
         boolean full = false;
@@ -97,9 +97,8 @@ class KvFullDiskIT extends ProcessClusterFixture {
     }
 
     @Test
-    @DisplayName(
-            "one is full: it hands its leadership over, the others go on, and it is back by itself when there is room")
-    void oneIsFull() throws Exception {
+    @DisplayName("transfer leadership away from a full disk, keep committing, and recover when space is freed")
+    void oneDiskIsFull() throws Exception {
         Map<String, String> acknowledged;
         try (WriteLoad load = WriteLoad.start(cluster.clients(), 4)) {
             awaitMore(load);
@@ -121,9 +120,8 @@ class KvFullDiskIT extends ProcessClusterFixture {
     }
 
     @Test
-    @DisplayName(
-            "all are full: commands are refused with the reason, reads are served, and writes go on when there is room")
-    void allAreFull() throws Exception {
+    @DisplayName("refuse writes with the reason while all disks are full, serve reads, and recover when space is freed")
+    void allDisksAreFull() throws Exception {
         KvClient client = new KvClient(cluster.clients(), PATIENCE, KvClient.UnknownOutcome.RETRY);
         client.put("before", new byte[] {1});
         for (long id : ALL) {
@@ -142,7 +140,7 @@ class KvFullDiskIT extends ProcessClusterFixture {
             Files.delete(filler(id));
         }
         assertThat(LocalCluster.await(PATIENCE, () -> put().startsWith("200")))
-                .as("a command is taken again")
+                .as("a command is accepted again")
                 .isTrue();
         client.put("after", new byte[] {2});
         for (long id : ALL) {
@@ -161,7 +159,7 @@ class KvFullDiskIT extends ProcessClusterFixture {
         return answer.startsWith("503") && answer.contains("disk");
     }
 
-    /** What the leader answers to a command of 16 KiB. */
+    /** Returns the leader's response to a put of 16 KiB. */
     private String put() {
         URI leader = cluster.client(operator.awaitLeader());
         HttpRequest request = HttpRequest.newBuilder(URI.create(leader + "/kv/large"))

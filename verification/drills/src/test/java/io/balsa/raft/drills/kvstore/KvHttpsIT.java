@@ -41,7 +41,7 @@ class KvHttpsIT {
 
     @Test
     @DisplayName("verifies the certificate, and tries the next server instead of following a redirect to plain HTTP")
-    void https(@TempDir Path directory) throws Exception {
+    void verifiesTheCertificateAndRefusesDowngrades(@TempDir Path directory) throws Exception {
         Path keys = directory.resolve("keys.p12");
         SSLContext context = selfSigned(keys);
         String plain = serve(HttpServer.create(), 200, "plain");
@@ -78,7 +78,7 @@ class KvHttpsIT {
         return server;
     }
 
-    /** Answers with this text as both body and location. Returns {@code host:port}. */
+    /** Responds with this text as both the body and the Location header. Returns {@code host:port}. */
     private String serve(HttpServer server, int status, String text) throws IOException {
         servers.add(server);
         server.bind(Endpoint.parse("127.0.0.1:0").toSocketAddress(), 0);

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 @Tag("alone")
 @Tag("long")
-@DisplayName("The leadership of three real processes")
+@DisplayName("In a cluster of three processes, the leader")
 class KvLeadershipIT extends ProcessClusterFixture {
 
     private static final Duration ELECTION_TIMEOUT = Duration.ofMillis(800);
@@ -34,8 +34,8 @@ class KvLeadershipIT extends ProcessClusterFixture {
     }
 
     @Test
-    @DisplayName("transfer: goes to whom it is given while clients write, and back, and nothing is lost")
-    void transfer() throws Exception {
+    @DisplayName("transfers leadership to a given server and back under load, and no write is lost")
+    void transfersLeadership() throws Exception {
         Map<String, String> acknowledged;
         try (WriteLoad load = WriteLoad.start(cluster.clients(), 4)) {
             awaitMore(load);
@@ -54,10 +54,13 @@ class KvLeadershipIT extends ProcessClusterFixture {
         operator.assertNothingMissing(ALL, acknowledged);
     }
 
-    /** Who has less priority waits longer. It may still win when the other is slow: so three wins out of four are asked for. */
+    /**
+     * A server with a lower priority waits longer before an election. It can still win if the preferred server is slow,
+     * so the test requires three wins out of four.
+     */
     @Test
-    @DisplayName("priority: goes to the server that is to have it when the leader dies")
-    void priority() throws Exception {
+    @DisplayName("is succeeded by the server with the highest priority when it dies")
+    void isSucceededByPriority() throws Exception {
         long favourite = operator.awaitLeader() % 3 + 1;
         operator.prioritize(favourite, 10);
         int wins = 0;
@@ -79,8 +82,8 @@ class KvLeadershipIT extends ProcessClusterFixture {
     }
 
     @Test
-    @DisplayName("stalled disk: is given up by a leader whose disk does not answer, although its heartbeats would flow")
-    void stalledDisk() throws Exception {
+    @DisplayName("steps down when its disk stalls, although it could still send heartbeats")
+    void stepsDownOnAStalledDisk() throws Exception {
         Map<String, String> acknowledged;
         try (WriteLoad load = WriteLoad.start(cluster.clients(), 4)) {
             awaitMore(load);
@@ -104,8 +107,8 @@ class KvLeadershipIT extends ProcessClusterFixture {
     }
 
     @Test
-    @DisplayName("suspected peer: is told of a silent follower, and of its return, and stays where it is")
-    void suspectedPeer() throws Exception {
+    @DisplayName("reports a silent follower and its return, and remains the leader")
+    void reportsASilentFollower() throws Exception {
         long leader = operator.awaitLeader();
         long term = operator.stat(leader, "term");
         long silent = leader % 3 + 1;
@@ -114,13 +117,13 @@ class KvLeadershipIT extends ProcessClusterFixture {
         long begun = System.nanoTime();
         cluster.pause(silent);
         awaitLog(leader, "peer=" + silent + " suspected");
-        Duration told = Duration.ofNanos(System.nanoTime() - begun);
+        Duration reportedAfter = Duration.ofNanos(System.nanoTime() - begun);
         long silence = operator.memberAt(leader, silent)
                 .orElseThrow()
                 .path("lastContactMillis")
                 .asLong();
         assertThat(silence).isGreaterThanOrEqualTo(threshold.toMillis());
-        assertThat(told).isLessThan(threshold.plusSeconds(5)); // of which the machine may take some
+        assertThat(reportedAfter).isLessThan(threshold.plusSeconds(5)); // allows for a slow machine
         assertThat(operator.stat(leader, "term")).isEqualTo(term);
 
         cluster.resume(silent);

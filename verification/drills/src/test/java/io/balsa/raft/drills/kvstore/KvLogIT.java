@@ -25,8 +25,8 @@ class KvLogIT {
     private Path directory;
 
     @Test
-    @DisplayName("shows a running one and gives no verdict, and verifies and dumps a stopped one")
-    void looksAtAServer() throws Exception {
+    @DisplayName("describes a running server's store without verifying it, and verifies and dumps a stopped server's")
+    void inspectsAStore() throws Exception {
         try (LocalCluster cluster = new LocalCluster(directory, Jar.path().toString(), 1, Duration.ofMillis(500))) {
             cluster.startAll();
             KvClient client = new KvClient(cluster.clients(), Duration.ofSeconds(20), KvClient.UnknownOutcome.FAIL);

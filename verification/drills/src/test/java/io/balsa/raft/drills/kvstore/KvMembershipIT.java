@@ -16,7 +16,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** With {@code -Dmembership.writes=N} it waits for so many writes between the steps; 300 unless set. */
+/** {@code -Dmembership.writes=N} sets the number of writes between two steps; the default is 300. */
 @Tag("soak")
 @DisplayName("A cluster of real processes whose members change while clients write")
 class KvMembershipIT extends ProcessClusterFixture {
@@ -36,8 +36,8 @@ class KvMembershipIT extends ProcessClusterFixture {
 
     @Test
     @DisplayName(
-            "grows from one to five, shrinks to three without its leader, replaces one, has one wiped: all is kept")
-    void keepsEverything() throws Exception {
+            "keeps all writes while it grows to five, shrinks to three without its leader, and a member is replaced and wiped")
+    void keepsAllWrites() throws Exception {
         Map<String, String> acknowledged;
         long wiped;
         try (WriteLoad load = WriteLoad.start(cluster.clients(), 4)) {
@@ -57,7 +57,7 @@ class KvMembershipIT extends ProcessClusterFixture {
                     .findFirst()
                     .orElseThrow();
             operator.remove(other);
-            awaitMore(load, WRITES); // the two that are gone still run, and disturb nobody
+            awaitMore(load, WRITES); // the two removed servers still run, and must not disrupt the cluster
             assertThat(operator.voters(operator.awaitLeader())).hasSize(3).doesNotContain(leader, other);
             cluster.kill(leader);
             cluster.kill(other);
@@ -84,7 +84,7 @@ class KvMembershipIT extends ProcessClusterFixture {
         System.out.println("members: " + acknowledged.size() + " acknowledged writes, all on " + members);
     }
 
-    /** It comes back under its id with an empty disk: without a vote at first, with one in the end. */
+    /** Restarts a server with its id and an empty disk. The server first loses its vote, and later regains it. */
     private void wipe(long id) throws Exception {
         cluster.kill(id);
         Directories.delete(cluster.dataOf(id));
@@ -94,7 +94,7 @@ class KvMembershipIT extends ProcessClusterFixture {
                         PATIENCE,
                         () -> LongStream.rangeClosed(1, SERVERS)
                                 .anyMatch(server -> hasLogged(server, "peer=" + id + " has lost its store"))))
-                .as("the leader tells that server %d has lost its store", id)
+                .as("the leader reports that server %d has lost its store", id)
                 .isTrue();
         assertThat(LocalCluster.await(
                         PATIENCE, () -> operator.voters(operator.awaitLeader()).contains(id)))

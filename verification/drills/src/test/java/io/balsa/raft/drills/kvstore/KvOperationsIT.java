@@ -54,7 +54,7 @@ class KvOperationsIT {
 
     @Test
     @DisplayName("stays linearizable, and commits whenever a majority runs")
-    void survives() throws IOException {
+    void staysLinearizable() throws IOException {
         try (LocalCluster processes = new LocalCluster(directory, Jar.path().toString(), options())) {
             cluster = new OperatedCluster(processes);
             long start = System.nanoTime();
@@ -116,7 +116,10 @@ class KvOperationsIT {
         }
     }
 
-    /** A node misses a replacement, and then the majority needs both it and the member that it has never heard of. */
+    /**
+     * One node misses a replacement. Afterwards the majority needs both that node and the new member, which the node
+     * does not know.
+     */
     private void replaceWhileAbsent(long absent, long replaced, long witness) throws IOException {
         cluster.kill(absent);
         cluster.transfer(cluster.replace(replaced, witness));

@@ -26,9 +26,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** With {@code -Doverload.seconds=300} it takes five minutes; 10 s unless set. */
+/** The overload lasts 10 seconds by default. {@code -Doverload.seconds=300} makes it five minutes. */
 @Tag("soak")
-@DisplayName("Servers of 64 MB of heap, one of them stopped, under more writes than they can take")
+@DisplayName("Overloaded servers with 64 MB of heap, one of them paused,")
 class KvOverloadIT {
 
     private static final Duration LOAD = Duration.ofSeconds(Integer.getInteger("overload.seconds", 10));
@@ -50,8 +50,8 @@ class KvOverloadIT {
     private Path directory;
 
     @Test
-    @DisplayName("refuse what is too much, run out of no memory, and are as before when it is over")
-    void survive() throws Exception {
+    @DisplayName("refuse the excess writes, do not run out of memory, and recover afterwards")
+    void refuseExcessWritesAndRecover() throws Exception {
         LocalCluster.Options options = LocalCluster.Options.of(3, Duration.ofSeconds(1))
                 .withHeap("64m")
                 .withExtras("--snapshot-every", "1000", "--snapshot-trailing", "100");
@@ -94,7 +94,7 @@ class KvOverloadIT {
         }
     }
 
-    /** Without any pause, and always at the leader: nobody backs off. */
+    /** Writes to the leader without any pause or back-off. */
     private void writeUntilOver() {
         while (!over) {
             String answer = put();
@@ -128,7 +128,7 @@ class KvOverloadIT {
         }
     }
 
-    /** All three serve writes and reads, have applied the same, and hold the same. */
+    /** Checks that all three servers serve writes and reads, and have the same applied index and data. */
     private static void recover(LocalCluster cluster, Operator operator) throws Exception {
         KvClient client = new KvClient(cluster.clients(), PATIENCE, KvClient.UnknownOutcome.RETRY);
         for (int key = 0; key < KEYS; key++) {

@@ -25,9 +25,9 @@ class KvProgramIT {
     private Path directory;
 
     @Test
-    @DisplayName("demo: tells its story and every check holds")
+    @DisplayName("demo prints its steps, and all checks pass")
     @Tag("long")
-    void demo() throws Exception {
+    void demoPasses() throws Exception {
         Result run = Jar.run(directory, "demo");
 
         assertThat(run.out()).contains("All checks passed").doesNotContain("FAILED");
@@ -37,8 +37,8 @@ class KvProgramIT {
 
     @Tag("long")
     @Test
-    @DisplayName("demo --json: says how it ended to programs, and tells its story to people")
-    void demoInJson() throws Exception {
+    @DisplayName("demo --json prints the result as JSON, and its steps to standard error")
+    void demoPrintsJson() throws Exception {
         Result run = Jar.run(directory, "demo", "--json");
 
         assertThat(run.out()).isEqualTo(lines("{\"everyCheckHeld\":true}"));
@@ -48,8 +48,8 @@ class KvProgramIT {
 
     @Tag("long")
     @Test
-    @DisplayName("has colours on terminals only, and none where NO_COLOR is set")
-    void colours() throws Exception {
+    @DisplayName("uses colours only on a terminal, and never with NO_COLOR")
+    void usesColoursOnlyOnATerminal() throws Exception {
         String[] status = {"status", "--timeout", "100ms", "--cluster", "http://127.0.0.1:1"};
         Map<String, String> likeATerminal = Map.of("CLICOLOR_FORCE", "1");
         Map<String, String> withoutColour = Map.of("CLICOLOR_FORCE", "1", "NO_COLOR", "1");
@@ -69,8 +69,8 @@ class KvProgramIT {
     }
 
     @Test
-    @DisplayName("keys expire in time, although the leader that took them is dead")
-    void expiresAfterAFailOver() throws Exception {
+    @DisplayName("expires keys on time after the leader that stored them has died")
+    void expiresKeysAfterAFailover() throws Exception {
         LocalCluster.Options options =
                 LocalCluster.Options.of(3, ELECTION_TIMEOUT).withExtras("--json");
         try (LocalCluster cluster = new LocalCluster(directory, Jar.path().toString(), options)) {
@@ -112,8 +112,8 @@ class KvProgramIT {
 
     @Tag("long")
     @Test
-    @DisplayName("server: stops in order on SIGTERM, and starts again with what it had")
-    void stopsInOrder() throws Exception {
+    @DisplayName("server shuts down gracefully on SIGTERM, and restarts with its data")
+    void shutsDownGracefully() throws Exception {
         try (LocalCluster cluster = new LocalCluster(directory, Jar.path().toString(), 1, ELECTION_TIMEOUT)) {
             cluster.startAll();
             KvClient client = new KvClient(cluster.clients(), Duration.ofSeconds(20), KvClient.UnknownOutcome.FAIL);

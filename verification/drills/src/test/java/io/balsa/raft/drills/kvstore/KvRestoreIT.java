@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What docs/operations.md says of backups, word by word, with real processes. */
+/** Follows the backup procedure of docs/operations.md with real processes. */
 @Tag("long")
 @DisplayName("A backup")
 class KvRestoreIT {
@@ -28,7 +28,7 @@ class KvRestoreIT {
     private Path directory;
 
     @Test
-    @DisplayName("is all that a cluster needs which has lost every disk")
+    @DisplayName("restores a cluster that has lost every disk")
     void restoresACluster() throws Exception {
         byte[] value = "hello".getBytes(StandardCharsets.UTF_8);
         Path backup = directory.resolve("backup");

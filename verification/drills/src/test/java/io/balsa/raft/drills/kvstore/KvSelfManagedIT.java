@@ -168,7 +168,9 @@ class KvSelfManagedIT {
         });
     }
 
-    /** Takes the servers and the command from the doctor's sentence, and returns the forced server. */
+    /**
+     * Takes the servers and the command from the doctor's advice, and returns the server whose membership was forced.
+     */
     private long followRecovery(String advice) throws IOException {
         Matcher steps = Pattern.compile(
                         "\\(1\\) stop servers \\[4, 5].*\\(2\\) run '(force-membership .* --id (\\d) .*?)';"
@@ -188,7 +190,7 @@ class KvSelfManagedIT {
         return survivor;
     }
 
-    /** Neither does the doctor advise a bootstrap, nor does the command perform one. */
+    /** Checks that the doctor does not advise a bootstrap, and that the bootstrap command refuses. */
     private void assertNoBootstrap(List<Long> ids) {
         assertThat(balsa("doctor", "--cluster", addresses(ids)).out()).doesNotContain("'bootstrap", "balsa bootstrap");
         Result bootstrap = balsa("bootstrap", "--cluster", addresses(ids));
@@ -216,8 +218,8 @@ class KvSelfManagedIT {
 
     @Test
     @Tag("soak")
-    @DisplayName("results from restarting an ordinary cluster's servers with the option")
-    void isAdopted() throws IOException {
+    @DisplayName("results from restarting an ordinary cluster's servers with --self-managed")
+    void isAdoptedByARollingRestart() throws IOException {
         run(PLAIN.withSlots(4), () -> {
             cluster.start(INITIAL);
             Map<String, String> written = write("before-");
@@ -260,7 +262,7 @@ class KvSelfManagedIT {
                 return reply.equals(new Reply(307, atLeader.toString())) ? "" : reply.toString();
             });
             assertThat(send("DELETE", atLeader).status()).isEqualTo(200);
-            awaitHealthy(2); // it must discover the client address of node 4
+            awaitHealthy(2); // the doctor must discover the client address of node 4
             try (Watcher page = new Watcher(processes.client(4).resolve("/ui/stream"))) {
                 JsonNode peer = page.next(json -> json.path("id").asLong(0) == 2
                         && json.path("source").asString("").equals("asked"));

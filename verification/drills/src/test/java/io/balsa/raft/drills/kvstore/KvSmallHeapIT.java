@@ -30,7 +30,7 @@ class KvSmallHeapIT {
 
     @Test
     @DisplayName("serves or refuses concurrent requests with large bodies or replies, and keeps running")
-    void largeRequests(@TempDir Path directory) throws IOException {
+    void survivesLargeRequests(@TempDir Path directory) throws IOException {
         LocalCluster.Options options =
                 LocalCluster.Options.of(1, Duration.ofSeconds(3)).withHeap("128m");
         try (LocalCluster cluster = new LocalCluster(directory, Jar.path().toString(), options)) {

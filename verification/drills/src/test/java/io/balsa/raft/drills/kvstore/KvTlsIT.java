@@ -55,8 +55,8 @@ class KvTlsIT extends ProcessClusterFixture {
     }
 
     @Test
-    @DisplayName("lose no acknowledged write while certificates are renewed, a leader stands still, and links are cut")
-    void survive() throws Exception {
+    @DisplayName("lose no acknowledged write while certificates are renewed, the leader is paused, and links are cut")
+    void loseNoWrites() throws Exception {
         Map<String, String> acknowledged;
         try (WriteLoad load = WriteLoad.start(cluster.clients(), 3)) {
             awaitMore(load);
@@ -75,7 +75,7 @@ class KvTlsIT extends ProcessClusterFixture {
         report("%d acknowledged writes, all on the three servers", acknowledged.size());
     }
 
-    /** Nobody notices: the same leader leads in the same term. */
+    /** The renewal must be seamless: the same server leads in the same term afterwards. */
     private void renewCertificates(WriteLoad load) throws Exception {
         long leader = operator.awaitLeader();
         long term = operator.stat(leader, "term");
@@ -90,7 +90,7 @@ class KvTlsIT extends ProcessClusterFixture {
         assertThat(operator.stat(leader, "term")).isEqualTo(term);
     }
 
-    /** Its connections stay as they are, so only its silence can tell. */
+    /** The paused follower's connections stay open, so only its silence reveals the fault. */
     private void pauseAFollower() throws IOException {
         long leader = operator.awaitLeader();
         long follower = leader % ALL.size() + 1;
@@ -105,14 +105,14 @@ class KvTlsIT extends ProcessClusterFixture {
         report("follower goes on: it had caught up after %d ms", untilCaughtUp(follower));
     }
 
-    /** Writers that wait for an answer of the server that stands still are lost until it goes on; the others are enough. */
+    /** Writers that wait for the paused leader are stuck until it resumes. The other writers keep the load going. */
     private void pauseTheLeader(WriteLoad load) throws IOException {
         long leader = operator.awaitLeader();
         cluster.pause(leader);
         report("leader stopped by a signal: another led after %d ms", untilAnotherLeads(leader));
         report("... and the next write took %d ms", untilNextWrite(load));
         cluster.resume(leader);
-        report("leader goes on: it had caught up after %d ms", untilCaughtUp(leader));
+        report("leader resumed: it had caught up after %d ms", untilCaughtUp(leader));
     }
 
     private void cutOffTheLeader(WriteLoad load) {
@@ -122,8 +122,8 @@ class KvTlsIT extends ProcessClusterFixture {
         report("no packet reaches the leader: another led after %d ms", untilAnotherLeads(leader));
         report("... and the next write took %d ms", untilNextWrite(load));
         awaitMore(load);
-        relay.mend();
-        report("link mended: the former leader had caught up after %d ms", untilCaughtUp(leader));
+        relay.heal();
+        report("link healed: the former leader had caught up after %d ms", untilCaughtUp(leader));
     }
 
     private void cutAllLinks(WriteLoad load) {
@@ -131,11 +131,11 @@ class KvTlsIT extends ProcessClusterFixture {
         assertThat(LocalCluster.await(PATIENCE, () -> cluster.leader() == 0))
                 .as("no leader stays without a majority")
                 .isTrue();
-        relays.forEach(Relay::mend);
-        report("all links cut and mended: the next write took %d ms", untilNextWrite(load));
+        relays.forEach(Relay::heal);
+        report("all links cut and healed: the next write took %d ms", untilNextWrite(load));
     }
 
-    /** Asks the others only, for this one may not answer. */
+    /** Asks only the other servers, because the former leader may not reply. */
     private long untilAnotherLeads(long former) {
         long start = System.nanoTime();
         assertThat(LocalCluster.await(
@@ -146,7 +146,7 @@ class KvTlsIT extends ProcessClusterFixture {
                                         .path("role")
                                         .asString("")
                                         .equals("leader"))))
-                .as("another server than %d leads", former)
+                .as("a server other than %d leads", former)
                 .isTrue();
         return millisSince(start);
     }

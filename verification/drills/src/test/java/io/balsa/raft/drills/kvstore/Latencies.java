@@ -12,7 +12,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Clients that write small values without end, at a bearable pace, and tell how long each took. */
+/** Clients that continuously write small values at a moderate rate, and record each write's latency. */
 final class Latencies implements AutoCloseable {
 
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
@@ -58,7 +58,7 @@ final class Latencies implements AutoCloseable {
         return nanos.size();
     }
 
-    /** What was written since this was asked last, in a line. */
+    /** Returns a one-line summary of the writes since the previous call. */
     String take() {
         List<Long> taken = new ArrayList<>();
         for (Long one = nanos.poll(); one != null; one = nanos.poll()) {

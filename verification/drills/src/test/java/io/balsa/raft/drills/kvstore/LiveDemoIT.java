@@ -22,15 +22,16 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
 @Tag("long")
-@DisplayName("The demonstration in a browser")
+@DisplayName("kvstore demo --serve")
 @Timeout(180)
 class LiveDemoIT {
 
     private final HttpClient http = HttpClient.newHttpClient();
 
     @Test
-    @DisplayName("does to its servers what it is told, tells what comes of it, and leaves no process behind")
-    void orders(@TempDir Path directory) throws Exception {
+    @DisplayName(
+            "applies the page's actions to its servers, reports the resulting events, and leaves no process behind")
+    void performsActions(@TempDir Path directory) throws Exception {
         List<ProcessHandle> processes = new ArrayList<>();
         try (DemoProcess demo = DemoProcess.start(directory);
                 Watcher watcher = new Watcher(demo.address().resolve("stream"))) {
@@ -50,7 +51,7 @@ class LiveDemoIT {
             assertThat(order(demo, "{'do': 'pause', 'server': " + second + "}").statusCode())
                     .isEqualTo(200);
             assertThat(order(demo, "{'do': 'pause', 'server': " + second + "}").statusCode())
-                    .as("it is paused already")
+                    .as("the server is already paused")
                     .isEqualTo(409);
             long third = leader(watcher, second);
             assertThat(order(demo, "{'do': 'continue', 'server': " + second + "}")
@@ -71,7 +72,7 @@ class LiveDemoIT {
         await().until(() -> processes.stream().noneMatch(ProcessHandle::isAlive));
     }
 
-    /** Who leads next, if not this one. */
+    /** Waits for a leader other than {@code except}, and returns its id. */
     private static long leader(Watcher watcher, long except) {
         return watcher.next(json -> json.path("role").asString("").equals("leader")
                         && json.path("id").asLong(0) != except)

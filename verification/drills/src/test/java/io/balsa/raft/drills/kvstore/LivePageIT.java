@@ -75,7 +75,7 @@ class LivePageIT {
     }
 
     @Test
-    @DisplayName("of a host pages through its groups and leads to each one")
+    @DisplayName("of a host pages through the groups, and links to each group's page")
     void showsHost() throws Exception {
         try (ChildProcess example = Examples.start(
                 directory, "io.balsa.raft.examples.sharded.ShardedStore", "--shards", "60", "--no-self-test")) {
@@ -106,13 +106,12 @@ class LivePageIT {
     }
 
     /**
-     * Votes may be split, and then it takes longer: so the best of a few times is asked for. Times are those of the events that the
-     * page shows.
+     * A split vote makes an election take longer, so the test takes the best of a few attempts. The times come from the
+     * events on the page.
      */
     @Test
-    @DisplayName(
-            "shows three servers, how another leads within two election timeouts after a click killed the leader, and writes")
-    void killTheLeader() throws Exception {
+    @DisplayName("shows three servers, a new leader within two election timeouts after a kill, and writes")
+    void showsAFailover() throws Exception {
         try (DemoProcess demo = DemoProcess.start(directory);
                 PageDriver page = new PageDriver(demo.address())) {
             page.one("[data-role=leader]");
@@ -138,7 +137,7 @@ class LivePageIT {
         }
     }
 
-    /** Kills the leader: after how many milliseconds another led. */
+    /** Kills the leader, and returns the milliseconds until another server led. */
     private static double failOver(PageDriver page) {
         String leader = attribute(page.one("[data-role=leader]"), "data-server");
         page.click("[data-server='" + leader + "'] [data-do=kill]");
@@ -159,7 +158,7 @@ class LivePageIT {
         return Double.parseDouble(attribute(event, "data-time"));
     }
 
-    /** Writes, and waits until so many servers are shown to have applied it. */
+    /** Writes a key, and waits until the page shows that this many servers have applied the write. */
     private static void write(PageDriver page, String key, String value, int servers) {
         page.fill("#key", key);
         page.fill("#value", value);
@@ -175,8 +174,8 @@ class LivePageIT {
     }
 
     @Test
-    @DisplayName("of a server shows the cluster, and offers nothing that would change it")
-    void readOnly() throws Exception {
+    @DisplayName("of a server shows the cluster, and offers no controls")
+    void isReadOnlyOnAServer() throws Exception {
         LocalCluster.Options options =
                 LocalCluster.Options.of(SIZE, Duration.ofSeconds(1)).withExtras("--ui");
         try (LocalCluster cluster = new LocalCluster(directory, Jar.path().toString(), options)) {

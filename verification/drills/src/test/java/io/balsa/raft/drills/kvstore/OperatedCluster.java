@@ -32,8 +32,8 @@ import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
 /**
- * A {@link LocalCluster} together with the membership that it should have. Unlike {@link Operator}, it judges a change by
- * the resulting state, so it tolerates elections and lost replies during a request. For one thread.
+ * A {@link LocalCluster} together with its expected membership. Unlike {@link Operator}, it judges a change by the
+ * resulting state, so it tolerates elections and lost replies during a request. Not thread-safe.
  */
 final class OperatedCluster {
 

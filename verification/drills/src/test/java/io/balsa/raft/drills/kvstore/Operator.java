@@ -22,7 +22,10 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.StreamSupport;
 import tools.jackson.databind.JsonNode;
 
-/** Changes a cluster of real processes. It repeats a request that is refused for now, and a membership change with an unknown outcome. */
+/**
+ * Administers a cluster of real processes. It retries a request after a temporary refusal, and a membership change
+ * after an unknown outcome.
+ */
 final class Operator {
 
     private static final Duration PATIENCE = Duration.ofSeconds(90);
@@ -36,13 +39,13 @@ final class Operator {
         this.cluster = cluster;
     }
 
-    /** Starts a server that joins, and adds it as a voter. */
+    /** Starts a joining server, and adds it as a voter. */
     void startAndAdd(long id) throws IOException {
         startJoining(id);
         add(id, Map.of());
     }
 
-    /** Starts a server that joins, and adds it without a vote. */
+    /** Starts a joining server, and adds it as a learner. */
     void startAndAddLearner(long id) throws IOException {
         startJoining(id);
         addLearner(id);
@@ -52,7 +55,7 @@ final class Operator {
         add(id, Map.of("voter", false));
     }
 
-    /** Starts a server that joins, and puts it in the place of another. */
+    /** Starts a joining server, which replaces another member. */
     void startAndReplace(long oldId, long id) throws IOException {
         startJoining(id);
         add(id, Map.of("replace", oldId));
@@ -77,13 +80,13 @@ final class Operator {
         done("POST", MEMBERS + "/" + id + "/priority", Map.of("priority", priority));
     }
 
-    /** Hands the leadership to this server. */
+    /** Transfers leadership to this server. */
     void transfer(long id) {
         JsonNode answer = done("POST", "/admin/transfer", Map.of("target", id));
         assertThat(answer.path("leaderId").asLong()).isEqualTo(id);
     }
 
-    /** Asks until it is done; a refusal for good fails the test. */
+    /** Retries a request until it succeeds. A permanent refusal fails the test. */
     JsonNode done(String method, String path, Map<String, Object> body) {
         AtomicReference<String> last = new AtomicReference<>("");
         List<JsonNode> result = new ArrayList<>();
@@ -129,7 +132,7 @@ final class Operator {
         return leader.get();
     }
 
-    /** Ids of those who vote, as this server knows it. */
+    /** Returns the voters' ids according to this server. */
     Set<Long> voters(long server) {
         Set<Long> voters = new java.util.TreeSet<>();
         for (JsonNode member : membersAt(server)) {
@@ -140,7 +143,7 @@ final class Operator {
         return voters;
     }
 
-    /** What this server tells of a member. */
+    /** Returns this server's report on a member. */
     Optional<JsonNode> memberAt(long server, long id) {
         return StreamSupport.stream(membersAt(server).spliterator(), false)
                 .filter(member -> member.path("id").asLong() == id)
@@ -153,7 +156,7 @@ final class Operator {
         return client.admin().members(cluster.client(server)).path("members");
     }
 
-    /** A number out of what a server tells about itself; -1 if it does not answer just now. */
+    /** Returns a number from a server's status, or -1 if the server does not reply. */
     long stat(long id, String name) {
         try {
             return cluster.stats(id).path(name).asLong(-1);
@@ -162,7 +165,7 @@ final class Operator {
         }
     }
 
-    /** Until this server has applied what any other has committed by now. */
+    /** Waits until this server has applied everything that any server has committed so far. */
     void awaitCaughtUp(long id) {
         long committed = cluster.allStats().values().stream()
                 .mapToLong(stats -> stats.path("commitIndex").asLong(0))
@@ -173,7 +176,7 @@ final class Operator {
                 .isTrue();
     }
 
-    /** Every value that was acknowledged is on each of these servers: asked of the cluster, and in its own copy. */
+    /** Checks that each of these servers has every acknowledged value, by linearizable reads and by local reads. */
     void assertNothingMissing(Iterable<Long> servers, Map<String, String> acknowledged) {
         for (long id : servers) {
             assertThat(ReadBack.missing(cluster.client(id), acknowledged, ReadPolicy.LINEARIZABLE))

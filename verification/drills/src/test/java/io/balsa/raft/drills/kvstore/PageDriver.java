@@ -21,7 +21,7 @@ import org.openqa.selenium.chrome.ChromeOptions;
 /** A live page in a real browser. */
 final class PageDriver implements AutoCloseable {
 
-    /** How a picture of it is taken. */
+    /** The name, window width and colour theme of a screenshot. */
     record Look(String name, int width, String theme) {}
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -45,7 +45,7 @@ final class PageDriver implements AutoCloseable {
                 "--disable-sync",
                 "--hide-scrollbars");
         if ("root".equals(System.getProperty("user.name"))) {
-            options.addArguments("--no-sandbox"); // root's browsers do not start with one
+            options.addArguments("--no-sandbox"); // Chromium's sandbox does not start as root
         }
         browser = new ChromeDriver(options);
         show(new Look("", 1280, "light"));
@@ -56,12 +56,12 @@ final class PageDriver implements AutoCloseable {
         return browser.findElements(By.cssSelector(selector));
     }
 
-    /** Waits for it. */
+    /** Waits for an element that matches the selector, and returns it. */
     WebElement one(String selector) {
         return await(selector, () -> all(selector).stream().findFirst());
     }
 
-    /** Waits until there are so many. */
+    /** Waits until this many elements match the selector. */
     void awaitCount(String selector, int count) {
         Awaitility.await(count + " of " + selector)
                 .atMost(PATIENCE)
@@ -76,14 +76,14 @@ final class PageDriver implements AutoCloseable {
         one(selector).click();
     }
 
-    /** Writes into a field, in place of what was in it. */
+    /** Replaces the text in an input field. */
     void fill(String selector, String text) {
         WebElement field = one(selector);
         field.clear();
         field.sendKeys(text);
     }
 
-    /** Waits until there is something, and returns it. The page may change while it is looked at: then it is looked at again. */
+    /** Polls until the supplier returns a value. Retries if the page changes during a poll. */
     <T> T await(String what, Supplier<Optional<T>> something) {
         return Awaitility.await(what)
                 .atMost(PATIENCE)
@@ -92,7 +92,7 @@ final class PageDriver implements AutoCloseable {
                 .orElseThrow();
     }
 
-    /** Keeps a picture of the whole page with the build's output. */
+    /** Saves a screenshot of the whole page in the build directory. */
     void picture(Look look) throws IOException {
         show(look);
         Awaitility.await("the colours of " + look)

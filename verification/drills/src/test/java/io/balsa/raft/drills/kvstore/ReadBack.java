@@ -14,14 +14,14 @@ import java.util.Locale;
 import java.util.Map;
 import tools.jackson.databind.JsonNode;
 
-/** Reads acknowledged values back from one server, page by page: a request for each would take minutes. */
+/** Reads acknowledged values back from one server, page by page. One request for each key would take minutes. */
 final class ReadBack {
 
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
     private ReadBack() {}
 
-    /** Keys that this server does not have the acknowledged value of. */
+    /** Returns the keys for which this server lacks the acknowledged value. */
     static List<String> missing(URI server, Map<String, String> acknowledged, ReadPolicy policy) {
         Map<String, String> found = all(server, policy);
         return acknowledged.entrySet().stream()

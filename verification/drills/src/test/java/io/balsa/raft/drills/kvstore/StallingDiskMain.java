@@ -8,7 +8,7 @@ import io.balsa.raft.examples.kvstore.state.KvStateMachine;
 import io.balsa.raft.storage.file.NioDisk;
 import java.nio.file.Path;
 
-/** {@code kvstore server}, but its disk stalls as long as there is a file {@code DATA.stall} beside its directory. */
+/** {@code kvstore server}, but its disk stalls while a file {@code DATA.stall} exists beside its data directory. */
 public final class StallingDiskMain {
 
     private StallingDiskMain() {}
@@ -24,7 +24,7 @@ public final class StallingDiskMain {
                 new KvStateMachine(), new StallingDisk(new NioDisk(settings.data()), switchOf(settings.data())));
     }
 
-    /** The file that makes the disk of this directory stall. */
+    /** Returns the file that stalls the disk of this data directory. */
     static Path switchOf(Path data) {
         return data.resolveSibling(data.getFileName() + ".stall");
     }

@@ -59,7 +59,7 @@ final class DrillLoad implements AutoCloseable {
         return acknowledged.get(group);
     }
 
-    /** The longest wait since the last call, including the writes that still wait. */
+    /** Returns the longest wait since the last call, including the writes that are still pending. */
     Duration takeLongestWait() {
         long longest = longestNanos.getAndSet(0);
         for (int group = 0; group < sentNanos.length(); group++) {

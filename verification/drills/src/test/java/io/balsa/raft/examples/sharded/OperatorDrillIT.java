@@ -37,8 +37,8 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Follows the operations guide on real processes while a client writes to every group. Each changing command is killed once it has
- * had an effect, and then repeated. A failed run keeps the output of every process.
+ * Follows the operations guide on real processes while a client writes to every group. Each command that changes the
+ * cluster is killed once it has had an effect, and is then repeated. A failed run keeps the output of every process.
  */
 @Tag("soak")
 @Timeout(1200)
@@ -140,7 +140,7 @@ class OperatorDrillIT {
         endStep("3 rolling upgrade");
     }
 
-    /** The crash is not planned, so only the recovery counts towards the longest wait. */
+    /** The crash is unplanned, so only the recovery counts towards the longest wait. */
     private void wipeAHost() throws Exception {
         hosts.remove(3).kill();
         startEmpty(3);

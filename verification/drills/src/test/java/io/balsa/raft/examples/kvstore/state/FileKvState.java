@@ -23,15 +23,14 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * A store whose values lie in a file, so that they may be far more than the heap holds. It only ever appends: puts and
- * announcements, each with its length before it. A snapshot is the file up to where it reached, so a capture costs
- * nothing.
+ * A store that keeps its values in a file, so that they can be far larger than the heap. The file is append-only, and
+ * holds length-prefixed puts and announcements. A snapshot is a prefix of the file, so capturing one copies nothing.
  */
 public final class FileKvState implements KvState {
 
     private static final int PIECE_BYTES = 256 << 10;
 
-    /** Where a value lies. */
+    /** The location of a value in the file. */
     private record Place(long position, int length) {}
 
     private final Path directory;
@@ -41,7 +40,7 @@ public final class FileKvState implements KvState {
     private long end;
     private int generation;
 
-    /** A store that is empty, in a directory of its own. */
+    /** Creates an empty store in its own directory. */
     public FileKvState(Path directory) {
         this.directory = directory;
         try {
@@ -52,7 +51,7 @@ public final class FileKvState implements KvState {
         }
     }
 
-    /** The file is deleted at once: what is open can be read, and nothing is left behind. */
+    /** Deletes the new file at once. The open channel stays usable, and no file is left behind. */
     private FileChannel newFile() throws IOException {
         generation++;
         Path path = directory.resolve("state-" + ProcessHandle.current().pid() + "-" + generation);
@@ -97,7 +96,7 @@ public final class FileKvState implements KvState {
         try {
             ByteBuffer into = ByteBuffer.allocate(place.length());
             while (into.hasRemaining() && file.read(into, place.position() + into.position()) >= 0) {
-                // a read may be short
+                // A read may return fewer bytes than requested.
             }
             return Bytes.take(into.flip(), place.length());
         } catch (IOException e) {
@@ -127,7 +126,7 @@ public final class FileKvState implements KvState {
         return KvCodec.encode(KvResult.of(Status.DONE));
     }
 
-    /** The value of a put is the end of its encoding. */
+    /** A put's value is the last part of its encoding. */
     private void index(KvCommand command, long recordEnd) {
         if (command instanceof KvCommand.Stamped stamped) {
             index(stamped.command(), recordEnd);
@@ -160,7 +159,7 @@ public final class FileKvState implements KvState {
         }
     }
 
-    /** Streams into a new file, and learns what is where from that. */
+    /** Streams the snapshot into a new file, and builds the index from that file. */
     @Override
     public void restore(InputStream in) throws IOException {
         places.clear();
@@ -180,7 +179,7 @@ public final class FileKvState implements KvState {
             index(KvCodec.decodeCommand(ByteBuffer.wrap(record)), position);
         }
         out.flush();
-        file = fresh; // the old one may still be written into a snapshot, and is closed when nobody knows it any more
+        file = fresh; // a snapshot may still read the old file, which is closed when it is garbage-collected
         end = length;
     }
 }
