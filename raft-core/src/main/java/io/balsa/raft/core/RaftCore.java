@@ -1,5 +1,6 @@
 package io.balsa.raft.core;
 
+import io.balsa.raft.message.RemovalInquiry;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.RaftRole;
@@ -477,6 +478,10 @@ public final class RaftCore implements Input.Handler {
     public void onReceived(Input.Received input) {
         Message message = input.message();
         if (!message.to().equals(self) || message.from().equals(self)) {
+            return;
+        }
+        if (message instanceof RemovalInquiry inquiry) { // it has no term
+            role.onRemovalInquiry(inquiry);
             return;
         }
         boolean isPreVoteMessage = message instanceof PreVote || message instanceof PreVoteReply;

@@ -1,5 +1,9 @@
 package io.balsa.raft.core;
 
+import io.balsa.raft.message.RemovalReply;
+import io.balsa.raft.message.HistoryMessage;
+import io.balsa.raft.message.RemovalInquiry;
+import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.cluster.ChangeRefusal;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.RaftRole;
@@ -154,13 +158,24 @@ abstract sealed class Role implements Message.Handler permits Follower, Campaign
      */
     @Override
     public void onPreVote(PreVote request) {
-        boolean granted = request.term() >= core.currentTerm()
-                && request.last().isAtLeastAsUpToDateAs(log.last())
+        boolean granted = request.term() >= core.currentTerm() && wouldVoteFor(request.last());
+        core.send(new PreVoteReply(
+                core.currentTerm(), core.self(), request.from(), request.term(), granted, removedAt(request.from())));
+    }
+
+    private boolean wouldVoteFor(LogPosition last) {
+        return last.isAtLeastAsUpToDateAs(log.last())
                 && !log.isUnderRepair()
                 && !hasLiveLeader()
                 && !core.candidacy().isBoundByLease();
-        core.send(new PreVoteReply(
-                core.currentTerm(), core.self(), request.from(), request.term(), granted, removedAt(request.from())));
+    }
+
+    /** Any role replies, whatever its term. */
+    @Override
+    public final void onRemovalInquiry(RemovalInquiry request) {
+        boolean wouldVote = wouldVoteFor(LogPosition.ZERO);
+        core.send(new RemovalReply(
+                core.currentTerm(), core.self(), request.from(), request.nonce(), wouldVote, removedAt(request.from())));
     }
 
     /**
@@ -265,6 +280,16 @@ abstract sealed class Role implements Message.Handler permits Follower, Campaign
 
     @Override
     public void onTimeoutNow(TimeoutNow request) {}
+
+    @Override
+    public void onRemovalReply(RemovalReply reply) {
+        throw new AssertionError("not a message for the core: " + reply);
+    }
+
+    @Override
+    public void onHistoryMessage(HistoryMessage message) {
+        throw new AssertionError("not a message for the core: " + message);
+    }
 
     @Override
     public void onNodeMessage(NodeMessage message) {

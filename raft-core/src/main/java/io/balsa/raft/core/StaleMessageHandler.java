@@ -1,5 +1,8 @@
 package io.balsa.raft.core;
 
+import io.balsa.raft.message.RemovalReply;
+import io.balsa.raft.message.HistoryMessage;
+import io.balsa.raft.message.RemovalInquiry;
 import io.balsa.raft.cluster.RaftRole;
 import io.balsa.raft.message.AppendEntries;
 import io.balsa.raft.message.AppendEntriesAccepted;
@@ -67,6 +70,21 @@ final class StaleMessageHandler implements Message.Handler {
     /** The leader that requested the transfer has been deposed. */
     @Override
     public void onTimeoutNow(TimeoutNow request) {}
+
+    @Override
+    public void onRemovalInquiry(RemovalInquiry request) {
+        throw new AssertionError("a removal inquiry is never stale");
+    }
+
+    @Override
+    public void onRemovalReply(RemovalReply reply) {
+        throw new AssertionError("not a message for the core: " + reply);
+    }
+
+    @Override
+    public void onHistoryMessage(HistoryMessage message) {
+        throw new AssertionError("not a message for the core: " + message);
+    }
 
     @Override
     public void onNodeMessage(NodeMessage message) {

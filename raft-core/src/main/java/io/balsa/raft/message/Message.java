@@ -2,12 +2,13 @@ package io.balsa.raft.message;
 
 import io.balsa.raft.cluster.NodeId;
 
-/** A message from one server to another. Every message carries its sender's current term. */
+/** A message from one server to another. */
 public sealed interface Message
         permits AfterSync,
                 AppendEntries,
                 Heartbeat,
                 HeartbeatReply,
+                HistoryMessage,
                 InstallSnapshot,
                 InstallSnapshotReply,
                 NodeMessage,
@@ -15,11 +16,13 @@ public sealed interface Message
                 PreVoteReply,
                 ReadReply,
                 ReadRequest,
+                RemovalInquiry,
+                RemovalReply,
                 RepairReply,
                 RepairRequest,
                 TimeoutNow {
 
-    /** The sender's current term. */
+    /** The sender's current term, or 0 for the few messages that belong to no term. */
     long term();
 
     /** The sender. */
@@ -81,6 +84,15 @@ public sealed interface Message
 
         /** The reply to {@link #onRepairRequest}. */
         void onRepairReply(RepairReply reply);
+
+        /** A replica asks whether it was removed. */
+        void onRemovalInquiry(RemovalInquiry request);
+
+        /** The reply to {@link #onRemovalInquiry}. It is for the runtime, not for the core. */
+        void onRemovalReply(RemovalReply reply);
+
+        /** A message about feature levels or history ids. It is for the runtime, not for the core. */
+        void onHistoryMessage(HistoryMessage message);
 
         /** A message for the runtime, not for the core. */
         void onNodeMessage(NodeMessage message);

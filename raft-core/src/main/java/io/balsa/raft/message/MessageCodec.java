@@ -27,7 +27,7 @@ import java.util.List;
  *           length of its data (u32) and the data; {@link NodeMessageCodec} has the kinds from 64 on
  * </pre>
  *
- * <p>Stateless and thread-safe.
+ * <p>{@link ReleasedEncodings} lists the messages that borrow the kind of another. Stateless and thread-safe.
  */
 public final class MessageCodec {
 
@@ -111,6 +111,7 @@ public final class MessageCodec {
     }
 
     private static Message decodeChecked(ByteBuffer in) {
+        boolean stamped = in.position() > 0;
         int version = in.get();
         if (version != VERSION) {
             throw new MalformedMessageException("message format " + version + " is not known, only " + VERSION);
@@ -123,9 +124,9 @@ public final class MessageCodec {
         NodeId from = NodeId.of(in.getLong());
         NodeId to = NodeId.of(in.getLong());
         Message message = switch (kind) {
-            case PRE_VOTE -> new PreVote(term, from, to, position(in));
+            case PRE_VOTE -> ReleasedEncodings.contentOf(new PreVote(term, from, to, position(in)));
             case PRE_VOTE_REPLY ->
-                new PreVoteReply(term, from, to, notNegative(in.getLong()), flag(in), notNegative(in.getLong()));
+                ReleasedEncodings.contentOf(preVoteReply(term, from, to, in), stamped);
             case REQUEST_VOTE -> new RequestVote(term, from, to, position(in), flag(in));
             case REQUEST_VOTE_REPLY ->
                 new RequestVoteReply(term, from, to, flag(in), in.getLong(), notNegative(in.getLong()));
@@ -152,6 +153,10 @@ public final class MessageCodec {
             throw new MalformedMessageException(in.remaining() + " trailing bytes after a message of kind " + kind);
         }
         return message;
+    }
+
+    private static PreVoteReply preVoteReply(long term, NodeId from, NodeId to, ByteBuffer in) {
+        return new PreVoteReply(term, from, to, notNegative(in.getLong()), flag(in), notNegative(in.getLong()));
     }
 
     private static AppendEntries appendEntries(long term, NodeId from, NodeId to, ByteBuffer in) {
@@ -392,6 +397,21 @@ public final class MessageCodec {
             output(header(REPAIR_REPLY, reply, 2 * Long.BYTES)
                     .putLong(reply.id())
                     .putLong(reply.lastIndex()));
+        }
+
+        @Override
+        public void onRemovalInquiry(RemovalInquiry request) {
+            onPreVote(ReleasedEncodings.carrierOf(request));
+        }
+
+        @Override
+        public void onRemovalReply(RemovalReply reply) {
+            onPreVoteReply(ReleasedEncodings.carrierOf(reply));
+        }
+
+        @Override
+        public void onHistoryMessage(HistoryMessage message) {
+            ReleasedEncodings.carrierOf(message).dispatch(this);
         }
 
         @Override

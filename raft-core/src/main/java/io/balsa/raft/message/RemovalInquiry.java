@@ -1,35 +1,26 @@
 package io.balsa.raft.message;
 
 import io.balsa.raft.cluster.NodeId;
-import io.balsa.raft.storage.LogPosition;
-
 /**
- * Asks a peer whether its committed membership still contains the sender (ADR 102).
+ * Asks a peer whether its committed membership still contains the sender (ADR 102). An inquiry changes no state.
  *
- * <p>An inquiry is a {@link PreVote} with an empty log, whose term is a nonce. The nonce is above all real terms and
- * below the nonces of a {@link LevelProbe}. An inquiry changes no state, and every release replies with the nonce and
- * {@link PreVoteReply#removedAt}.
+ * @param nonce a result of {@link #nonceOf}, which the {@link RemovalReply} repeats
  */
-public final class RemovalInquiry {
-
-    private static final long FIRST_NONCE = LevelProbe.NO_SURVEY / 2; // half of a level probe's lowest nonce
-
-    private RemovalInquiry() {}
+public record RemovalInquiry(NodeId from, NodeId to, long nonce) implements Message {
 
     /** Maps any number to a nonce. */
-    public static long nonce(long number) {
-        return FIRST_NONCE | (number & (FIRST_NONCE - 1));
+    public static long nonceOf(long number) {
+        return ReleasedEncodings.FIRST_REMOVAL_NONCE | (number & (ReleasedEncodings.FIRST_REMOVAL_NONCE - 1));
     }
 
-    /** An inquiry. */
-    public static PreVote request(NodeId from, NodeId to, long nonce) {
-        return new PreVote(nonce, from, to, LogPosition.ZERO);
+    /** An inquiry belongs to no term. */
+    @Override
+    public long term() {
+        return 0;
     }
 
-    /** Whether the message is an inquiry or the reply to one. */
-    public static boolean matches(Message message) {
-        return message instanceof PreVoteReply reply
-                ? reply.requestTerm() / FIRST_NONCE == 1
-                : message instanceof PreVote && message.term() / FIRST_NONCE == 1;
+    @Override
+    public void dispatch(Handler handler) {
+        handler.onRemovalInquiry(this);
     }
 }

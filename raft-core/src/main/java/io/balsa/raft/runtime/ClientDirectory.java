@@ -1,5 +1,7 @@
 package io.balsa.raft.runtime;
 
+import io.balsa.raft.message.AddressAnnouncement;
+import io.balsa.raft.message.ReleasedEncodings;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.balsa.raft.ClientAddresses;
@@ -22,18 +24,8 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Supplier;
 
-/**
- * Exchanges client addresses in frames of a reserved group, which earlier releases ignore. Because they first decode
- * every frame and warn if that fails, a {@link HashReply} serves as the envelope for a kind and an address. Thread-safe.
- */
+/** Exchanges the addresses at which the members serve clients (ADR 67). Thread-safe. */
 public final class ClientDirectory implements ClientAddresses {
-
-    /** The reserved group. */
-    public static final int GROUP = -100;
-
-    private static final long ANNOUNCEMENT = 1;
-    /** An announcement whose sender lacks the receiver's address. */
-    private static final long QUESTION = 2;
 
     private final NodeId self;
     private final Transport transport;
@@ -62,7 +54,7 @@ public final class ClientDirectory implements ClientAddresses {
         addresses.keySet().removeIf(id -> !id.equals(self) && !current.contains(id));
         for (NodeId peer : current) {
             if (!peer.equals(self)) {
-                send(peer, addresses.containsKey(peer) ? ANNOUNCEMENT : QUESTION, address);
+                send(peer, new AddressAnnouncement(address, !addresses.containsKey(peer)));
             }
         }
         transport.flush();
@@ -85,12 +77,12 @@ public final class ClientDirectory implements ClientAddresses {
                 .toList();
     }
 
-    /** A receiver that takes the frames of {@link #GROUP} and passes on everything else. */
+    /** A receiver that takes the announcements, and passes on everything else. */
     public Transport.Receiver inFrontOf(Transport.Receiver next) {
         return new Transport.Receiver() {
             @Override
             public void onFrame(NodeId from, int group, ByteBuffer payload) {
-                if (group != GROUP || !receive(from, payload.duplicate())) {
+                if (group != ReleasedEncodings.ADDRESS_GROUP || !receive(from, payload.duplicate())) {
                     next.onFrame(from, group, payload);
                 }
             }
@@ -109,32 +101,27 @@ public final class ClientDirectory implements ClientAddresses {
 
     private boolean receive(NodeId from, ByteBuffer payload) {
         try {
-            if (MessageCodec.decode(payload) instanceof HashReply envelope
-                    && envelope.span().length <= Member.MAX_ADDRESS_LENGTH) {
-                learn(from, envelope.incarnation(), new String(envelope.span(), UTF_8));
-                return true;
-            }
-            return false;
+            ReleasedEncodings.decodeAnnouncement(payload).ifPresent(announcement -> learn(from, announcement));
+            return true;
         } catch (MalformedMessageException e) {
             return false; // the next receiver reports it
         }
     }
 
-    private void learn(NodeId from, long kind, String address) {
-        boolean fits = addresses.containsKey(from) || addresses.size() < Membership.MAX_MEMBERS;
-        if (fits && (kind == ANNOUNCEMENT || kind == QUESTION)) {
-            addresses.put(from, address);
+    private void learn(NodeId from, AddressAnnouncement announcement) {
+        if (addresses.containsKey(from) || addresses.size() < Membership.MAX_MEMBERS) {
+            addresses.put(from, announcement.address());
         }
         String own = addresses.get(self);
-        if (kind == QUESTION && own != null && !members.get().isEmpty()) {
-            send(from, ANNOUNCEMENT, own);
+        if (announcement.asksBack() && own != null && !members.get().isEmpty()) {
+            send(from, new AddressAnnouncement(own, /* asksBack= */ false));
             transport.flush();
         }
     }
 
-    private void send(NodeId peer, long kind, String address) {
-        HashReply envelope = new HashReply(0, self, peer, kind, address.getBytes(UTF_8));
-        transport.send(peer, new Frame(GROUP, Lane.URGENT, MessageCodec.encode(envelope)));
+    private void send(NodeId peer, AddressAnnouncement announcement) {
+        List<ByteBuffer> payload = ReleasedEncodings.encode(self, peer, announcement);
+        transport.send(peer, new Frame(ReleasedEncodings.ADDRESS_GROUP, Lane.URGENT, payload));
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.balsa.raft.runtime;
 
+import io.balsa.raft.message.ReleasedEncodings;
 import io.balsa.raft.Divergence;
 import io.balsa.raft.DurableStateMachine;
 import io.balsa.raft.Levels;
@@ -83,7 +84,6 @@ import io.balsa.raft.runtime.history.HistoryGate;
 import io.balsa.raft.runtime.log.CorruptEntries;
 import io.balsa.raft.runtime.log.LoadAgent;
 import io.balsa.raft.runtime.log.LogAgent;
-import io.balsa.raft.runtime.membership.JoinMessage;
 import io.balsa.raft.runtime.request.CommandCheck;
 import io.balsa.raft.runtime.request.Completer;
 import io.balsa.raft.runtime.request.Leadership;
@@ -642,16 +642,17 @@ public final class RunningNode implements Transport.Receiver {
     public void onFrame(NodeId from, int group, ByteBuffer payload) {
         int size = payload.remaining();
         try {
+            if (group == ReleasedEncodings.JOIN_GROUP && selfManagement != null) {
+                selfManagement.onFrame(from, payload);
+                consensus.requestUpkeep();
+                return;
+            }
             Message message = MessageCodec.decode(payload);
             if (message instanceof AppendEntries && unsyncedBytes.isCrowdedOut()) {
                 return; // the host's disk is far behind; the leader retransmits
             }
             if (group == Sender.GROUP && message.from().equals(from)) {
                 consensus.receive(message, payload);
-            } else if (group == JoinMessage.GROUP && selfManagement != null && message instanceof HashReply envelope) {
-                SelfManagement receiver = selfManagement;
-                JoinMessage.of(envelope).ifPresent(content -> receiver.receive(from, content));
-                consensus.requestUpkeep();
             } else {
                 NodeLog.LOG.debug("node={} dropped a message of group {} from {}", identity.node(), group, from);
             }

@@ -1,5 +1,8 @@
 package io.balsa.raft.core;
 
+import io.balsa.raft.message.RemovalReply;
+import io.balsa.raft.message.HistoryMessage;
+import io.balsa.raft.message.RemovalInquiry;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.message.AppendEntries;
 import io.balsa.raft.message.AppendEntriesAccepted;
@@ -188,6 +191,21 @@ final class GoldenText implements Message.Handler, Notice.Handler {
     @Override
     public void onTimeoutNow(TimeoutNow request) {
         text = "TimeoutNow";
+    }
+
+    @Override
+    public void onRemovalInquiry(RemovalInquiry request) {
+        text = request.toString();
+    }
+
+    @Override
+    public void onRemovalReply(RemovalReply reply) {
+        text = reply.toString();
+    }
+
+    @Override
+    public void onHistoryMessage(HistoryMessage message) {
+        text = message.toString();
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.balsa.raft.runtime;
 
+import io.balsa.raft.message.HistoryMessage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.Applied;
@@ -111,7 +112,7 @@ final class SteppedCluster implements AutoCloseable {
         @Override
         public void send(NodeId to, Frame frame) {
             Message message = MessageCodec.decode(frame.joined());
-            if (!LevelProbe.matches(message)) {
+            if (!(message instanceof HistoryMessage)) {
                 sent.add(message);
             }
             frames.put(message.from(), frame);

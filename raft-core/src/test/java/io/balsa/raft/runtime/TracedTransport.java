@@ -1,5 +1,6 @@
 package io.balsa.raft.runtime;
 
+import io.balsa.raft.message.HistoryMessage;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.NodeIdentity;
@@ -103,7 +104,7 @@ public final class TracedTransport implements Transport {
     @Override
     public void send(NodeId to, Frame frame) {
         Message message = MessageCodec.decode(frame.joined());
-        if (LevelProbe.matches(message)) {
+        if (message instanceof HistoryMessage) {
             probing = true; // scripted peers ignore probes
             return;
         }

@@ -1,5 +1,7 @@
 package io.balsa.raft.runtime.consensus;
 
+import io.balsa.raft.message.HistoryMessage;
+import io.balsa.raft.message.LevelReply;
 import io.balsa.raft.Applied;
 import io.balsa.raft.ChangeRefusedException;
 import io.balsa.raft.FeatureStatus;
@@ -161,7 +163,7 @@ public final class FeatureCoordinator {
     /** Whether the message may go on to the core. Probes and their replies end here. */
     boolean admits(Stamp stamp, Message message) {
         boolean admitted = gate.admits(stamp, message);
-        if (message instanceof PreVoteReply reply && LevelProbe.matches(reply)) {
+        if (message instanceof LevelReply reply) {
             if (automatic != null) {
                 automatic.onReply(reply, stamp);
             }
@@ -170,9 +172,8 @@ public final class FeatureCoordinator {
                     request.survey.onReply(reply, stamp);
                 }
             }
-            return false;
         }
-        return admitted;
+        return admitted && !(message instanceof HistoryMessage);
     }
 
     /**
@@ -415,7 +416,7 @@ public final class FeatureCoordinator {
     }
 
     private LevelSurvey newSurvey() {
-        return new LevelSurvey(core, gate, LevelProbe.nonce(++lastNonce), timeoutNanos);
+        return new LevelSurvey(core, gate, LevelProbe.nonceOf(++lastNonce), timeoutNanos);
     }
 
     /** Whether the levels and the history are final until another activation arrives. */

@@ -90,8 +90,8 @@ final class Quiescence {
         if (message instanceof PreVote && !host.isLive(message.from()) && !agreed.contains(message.from())) {
             return; // a host that cannot receive asks forever; the core refuses without timers
         }
-        if (message instanceof PreVote
-                && (RemovalInquiry.matches(message) || !core.membership().contains(message.from()))) {
+        if (message instanceof RemovalInquiry
+                || (message instanceof PreVote && !core.membership().contains(message.from()))) {
             return; // a replica that missed its removal must not wake the group
         }
         boolean current = message.term() == core.currentTerm();

@@ -1,5 +1,6 @@
 package io.balsa.raft.runtime.consensus;
 
+import io.balsa.raft.message.RemovalReply;
 import io.balsa.raft.NodeStoppedException;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.cluster.Membership;
@@ -88,14 +89,16 @@ public final class RemovalWatch {
 
     /** Notes what a message says about this replica, and returns whether the core should see it. */
     boolean admits(Message message) {
-        if (message instanceof PreVoteReply reply) {
-            if (check != null && reply.requestTerm() == check.nonce) {
+        if (message instanceof RemovalReply reply) {
+            if (check != null && reply.nonce() == check.nonce) {
                 check.removedAt.merge(reply.from(), reply.removedAt(), Math::max);
             }
             onReport(reply.removedAt());
-            return !retired && !RemovalInquiry.matches(reply);
+            return false;
         }
-        if (message instanceof RequestVoteReply reply) {
+        if (message instanceof PreVoteReply reply) {
+            onReport(reply.removedAt());
+        } else if (message instanceof RequestVoteReply reply) {
             onReport(reply.removedAt());
         }
         return !retired;
@@ -124,7 +127,7 @@ public final class RemovalWatch {
     void pollInquiries(long nowNanos) {
         inquireIfSilent(nowNanos);
         if (hasWork()) {
-            check = new Check(RemovalInquiry.nonce(nowNanos), nowNanos, nowNanos + CHECK_TIMEOUTS * timeoutNanos);
+            check = new Check(RemovalInquiry.nonceOf(nowNanos), nowNanos, nowNanos + CHECK_TIMEOUTS * timeoutNanos);
         }
         if (check != null) {
             advance(check, nowNanos);
@@ -140,7 +143,7 @@ public final class RemovalWatch {
             pauseNanos = FIRST_PAUSE_TIMEOUTS * timeoutNanos;
             inquiryNanos = nowNanos + pauseNanos;
         } else if (nowNanos - inquiryNanos >= 0) {
-            inquire(RemovalInquiry.nonce(0));
+            inquire(RemovalInquiry.nonceOf(0));
             inquiryNanos = nowNanos + pauseNanos;
             pauseNanos = Math.min(2 * pauseNanos, LONGEST_PAUSE_TIMEOUTS * timeoutNanos);
         }
@@ -196,7 +199,7 @@ public final class RemovalWatch {
         Set<NodeId> peers = new TreeSet<>(core.membership().members().keySet());
         core.leader().ifPresent(peers::add);
         peers.remove(core.self());
-        peers.forEach(peer -> sender.send(RemovalInquiry.request(core.self(), peer, nonce)));
+        peers.forEach(peer -> sender.send(new RemovalInquiry(core.self(), peer, nonce)));
         sender.flush();
     }
 

@@ -1,5 +1,12 @@
 package io.balsa.raft.runtime.consensus;
 
+import io.balsa.raft.message.JoinMessage;
+import java.nio.ByteBuffer;
+import io.balsa.raft.transport.Frame;
+import io.balsa.raft.message.Greeting;
+import io.balsa.raft.transport.Lane;
+import io.balsa.raft.message.ReleasedEncodings;
+import io.balsa.raft.message.GreetingReply;
 import io.balsa.raft.RaftHealth.Kind;
 import io.balsa.raft.RaftHealth.Problem;
 import io.balsa.raft.cluster.Member;
@@ -16,7 +23,6 @@ import io.balsa.raft.runtime.history.HistoryGate;
 import io.balsa.raft.runtime.history.Stamp;
 import io.balsa.raft.runtime.membership.Admission;
 import io.balsa.raft.runtime.membership.BootstrapSurvey;
-import io.balsa.raft.runtime.membership.JoinMessage;
 import io.balsa.raft.runtime.membership.Joiner;
 import io.balsa.raft.runtime.membership.LateGreetings;
 import io.balsa.raft.runtime.membership.ListeningTime;
@@ -97,8 +103,19 @@ public final class SelfManagement implements Supervisor {
         peers.greetAs(self);
     }
 
-    /** Called by any thread, which must then ask the consensus agent for a full cycle. */
-    public void receive(NodeId from, JoinMessage message) {
+    /**
+     * Queues the message of a frame. Called by any thread, which must then ask the consensus agent for a full cycle.
+     *
+     * @throws MalformedMessageException if the frame is invalid
+     */
+    public void onFrame(NodeId from, ByteBuffer payload) {
+        ReleasedEncodings.decodeJoinMessage(payload).ifPresent(message -> receive(from, message));
+    }
+
+    private void receive(NodeId from, JoinMessage message) {
+        if (message instanceof Greeting greeting) {
+            var unused = Stamp.of(greeting.stamp()); // an invalid stamp must not reach the consensus thread
+        }
         if (queued.incrementAndGet() <= MAX_QUEUED) {
             inbox.put(new Received(from, message));
         } else {
@@ -172,30 +189,31 @@ public final class SelfManagement implements Supervisor {
         for (NodeId peer : others) {
             send(
                     peer,
-                    new JoinMessage.Greeting(
+                    new Greeting(
                             self,
                             incarnation,
                             nowNanos,
                             joiner.isAsking(),
                             survey.initialHash(),
                             core.commitIndex(),
-                            gate.stamp(peer)));
+                            gate.stamp(peer).encode()));
         }
     }
 
     private void handle(NodeId from, JoinMessage message, long nowNanos) {
-        if (message instanceof JoinMessage.Answer answer && answer.incarnation() == incarnation) {
+        if (message instanceof GreetingReply answer && answer.incarnation() == incarnation) {
             survey.onAnswer(from, answer);
             gate.bootstrap().onCommittedHistory(from, answer.historyId());
             joiner.onAnswer(answer);
             if (core.role() == RaftRole.LEADER) {
                 rivals.onAnswerToLeader(from, answer, nowNanos);
             }
-        } else if (message instanceof JoinMessage.Greeting greeting) {
+        } else if (message instanceof Greeting greeting) {
             boolean direct = greeting.sender().id().equals(from);
             if (direct) {
-                survey.observe(from, greeting.stamp(), greeting.commitIndex());
-                gate.bootstrap().observe(from, greeting.stamp());
+                Stamp stamp = Stamp.of(greeting.stamp());
+                survey.observe(from, stamp, greeting.commitIndex());
+                gate.bootstrap().observe(from, stamp);
                 rivals.onGreeting(greeting, nowNanos);
                 answer(greeting);
             }
@@ -213,7 +231,7 @@ public final class SelfManagement implements Supervisor {
     }
 
     /** A node without a leader refuses nothing, because its membership may be outdated. */
-    private void answer(JoinMessage.Greeting greeting) {
+    private void answer(Greeting greeting) {
         boolean hasData = survey.hasData();
         long historyId = log.isEstablished() ? log.committed().history().id() : heardOf(greeting);
         String refusal = greeting.joins() && hasData && core.leader().isPresent()
@@ -227,7 +245,7 @@ public final class SelfManagement implements Supervisor {
                 && core.membership().contains(greeting.sender().id());
         send(
                 greeting.sender().id(),
-                new JoinMessage.Answer(
+                new GreetingReply(
                         greeting.incarnation(),
                         greeting.sentNanos(),
                         hasData,
@@ -241,9 +259,9 @@ public final class SelfManagement implements Supervisor {
      * A node with entries names the history that it copied them from. An empty node names a history only to a greeter that holds its
      * first entry, because that greeter may not know that the entry is committed.
      */
-    private long heardOf(JoinMessage.Greeting greeting) {
+    private long heardOf(Greeting greeting) {
         long heardOf = gate.evidenceToShare();
-        return survey.hasData() || heardOf == greeting.stamp().history().id() ? heardOf : 0;
+        return survey.hasData() || heardOf == Stamp.of(greeting.stamp()).history().id() ? heardOf : 0;
     }
 
     /** Earlier releases do not read the evidence in a stamp, but obey a refusal. */
@@ -256,7 +274,8 @@ public final class SelfManagement implements Supervisor {
     }
 
     private void send(NodeId peer, JoinMessage message) {
-        parts.transport().send(peer, message.toFrame(self.id(), peer));
+        List<ByteBuffer> payload = ReleasedEncodings.encode(self.id(), peer, message);
+        parts.transport().send(peer, new Frame(ReleasedEncodings.JOIN_GROUP, Lane.URGENT, payload));
     }
 
     private void publishProblems(long nowNanos) {

@@ -1,5 +1,6 @@
 package io.balsa.raft.runtime.history;
 
+import io.balsa.raft.message.LevelReply;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.RaftRole;
 import io.balsa.raft.core.Input;
@@ -133,7 +134,7 @@ public final class BootstrapGuard {
         observe(message.from(), peer);
         if (message instanceof RequestVoteReply vote) {
             onStore(vote.from(), vote.storeId());
-        } else if (peer.isAbsent() && LevelProbe.matches(message)) {
+        } else if (peer.isAbsent() && message instanceof LevelReply) {
             onUnreachable(message.from()); // a release without stamps shows its store only with a vote
         }
     }
@@ -153,7 +154,7 @@ public final class BootstrapGuard {
 
     /** Whether the core may see the message now. A vote that is held back comes from {@link #takeInputs} later. */
     public boolean admits(Message message) {
-        if (!isActive() || RemovalInquiry.matches(message)) {
+        if (!isActive()) {
             return true;
         }
         boolean allowed = !explicit || isRequestedElection(message) || isInRequestedElection();

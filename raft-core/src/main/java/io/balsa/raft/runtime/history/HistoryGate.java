@@ -1,5 +1,9 @@
 package io.balsa.raft.runtime.history;
 
+import io.balsa.raft.message.HistoryMessage;
+import io.balsa.raft.message.HistoryRefusal;
+import io.balsa.raft.message.LevelReply;
+import io.balsa.raft.message.RemovalInquiry;
 import io.balsa.raft.Levels;
 import io.balsa.raft.RaftHealth;
 import io.balsa.raft.SupportedLevels;
@@ -156,7 +160,7 @@ public final class HistoryGate {
         if (bootstrap.isActive() && core.leader().isEmpty()) {
             bootstrap.evidence().save();
             for (NodeId member : bootstrap.takeUninformed()) {
-                sendStamped(LevelProbe.reply(core.self(), member, LevelProbe.NO_SURVEY));
+                sendStamped(new LevelReply(core.self(), member, LevelProbe.NO_SURVEY));
             }
         }
         bootstrapHealth.update(nowNanos);
@@ -288,8 +292,8 @@ public final class HistoryGate {
      * @throws IllegalStateException if the leader has committed levels above those this node supports
      */
     public boolean admits(Stamp peer, Message message) {
-        if (message instanceof PreVote && LevelProbe.matches(message)) {
-            answer(message);
+        if (message instanceof LevelProbe probe) {
+            answer(probe);
             return false;
         }
         Link link = link(message.from());
@@ -298,27 +302,24 @@ public final class HistoryGate {
         if (bootstrap.heardOf() != 0 && !bootstrap.evidence().permits(peer.history())) {
             return refuseOtherHistory(link, peer, message);
         }
-        if (evidenceToShare() != 0 && BootstrapGuard.supportsEmptyLog(message) && !LevelProbe.matches(message)) {
-            sendNotice(link, LevelProbe.reply(core.self(), message.from(), LevelProbe.NO_SURVEY));
+        if (evidenceToShare() != 0 && BootstrapGuard.supportsEmptyLog(message)) {
+            sendNotice(link, new LevelReply(core.self(), message.from(), LevelProbe.NO_SURVEY));
         }
         HistoryRules.Verdict verdict = rules.judge(peer, message);
-        boolean refusedByPeer = message instanceof PreVoteReply reply
-                && LevelProbe.matches(reply)
-                && !reply.granted()
-                && !peer.isAbsent();
+        boolean refusedByPeer = message instanceof HistoryRefusal;
         if (verdict == HistoryRules.Verdict.FOREIGN || refusedByPeer) {
             reportForeign(link, message.from(), peer);
             if (!refusedByPeer) {
-                sendNotice(link, LevelProbe.refusal(core.self(), message.from()));
+                sendNotice(link, new HistoryRefusal(core.self(), message.from()));
             }
             return false;
         }
         if (verdict == HistoryRules.Verdict.BEHIND && HistoryRules.claimsAuthority(message)) {
-            sendNotice(link, LevelProbe.reply(core.self(), message.from(), LevelProbe.NO_SURVEY));
+            sendNotice(link, new LevelReply(core.self(), message.from(), LevelProbe.NO_SURVEY));
             return false;
         }
         if (peer.isAbsent() && log.committed().isStrict()) {
-            return message instanceof PreVote;
+            return message instanceof PreVote || message instanceof RemovalInquiry; // neither changes any state
         }
         if (message instanceof AppendEntriesAccepted) {
             if (rules.hasRivalFirstEntry(peer)) {
@@ -335,9 +336,9 @@ public final class HistoryGate {
     }
 
     /** An empty initial member adds its member list to the reply to a survey, which may be that of an operator's bootstrap. */
-    private void answer(Message probe) {
-        Message reply = LevelProbe.reply(core.self(), probe.from(), probe.term());
-        if (probe.term() != LevelProbe.NO_SURVEY
+    private void answer(LevelProbe probe) {
+        Message reply = new LevelReply(core.self(), probe.from(), probe.nonce());
+        if (probe.nonce() != LevelProbe.NO_SURVEY
                 && core.lastIndex() == 0
                 && core.membership().contains(core.self())) {
             Stamp stamp = stamp(probe.from()).withInitialMembers(core.membership());
@@ -384,13 +385,13 @@ public final class HistoryGate {
         link.hasHistory = peer.history().exists();
         if (!peer.isAbsent()) {
             link.release = Release.STAMPING;
-        } else if (LevelProbe.matches(message)) {
+        } else if (message instanceof LevelReply) {
             link.release = Release.BASELINE;
         } else if (log.latest().history().exists()) {
             probeIfDue(link, message.from());
         }
         Levels active = log.committed().levels();
-        if (LevelProbe.matches(message) && !peer.supported().highest().isAtLeast(active)) {
+        if (message instanceof HistoryMessage && !peer.supported().highest().isAtLeast(active)) {
             report(
                     link,
                     RaftHealth.Kind.LEVEL_NOT_SUPPORTED,
@@ -402,7 +403,7 @@ public final class HistoryGate {
     /** A node acknowledges nothing at levels it lacks, so it cannot be promoted to a voter that then stops. */
     private boolean follows(Link link, Stamp leader, NodeId id) {
         if (!supported.highest().isAtLeast(leader.levels())) {
-            sendStamped(LevelProbe.reply(core.self(), id, LevelProbe.NO_SURVEY));
+            sendStamped(new LevelReply(core.self(), id, LevelProbe.NO_SURVEY));
             throw new IllegalStateException(ReplicatedState.unsupported(leader.levels(), supported));
         }
         boolean joining = core.lastIndex() == 0 && !core.membership().contains(core.self());
@@ -446,7 +447,7 @@ public final class HistoryGate {
     }
 
     void probe(NodeId peer, long nonce) {
-        send(peer, MessageCodec.encode(LevelProbe.request(core.self(), peer, nonce)));
+        send(peer, MessageCodec.encode(new LevelProbe(core.self(), peer, nonce)));
     }
 
     private void sendNotice(Link link, Message notice) {

@@ -1,5 +1,6 @@
 package io.balsa.raft.runtime.history;
 
+import io.balsa.raft.message.LevelReply;
 import io.balsa.raft.FeatureStatus;
 import io.balsa.raft.Levels;
 import io.balsa.raft.SupportedLevels;
@@ -37,8 +38,8 @@ public final class LevelSurvey {
         replies.put(core.self(), gate.stamp(core.self()));
     }
 
-    public void onReply(PreVoteReply reply, Stamp stamp) {
-        if (reply.requestTerm() == nonce && core.membership().contains(reply.from())) {
+    public void onReply(LevelReply reply, Stamp stamp) {
+        if (reply.nonce() == nonce && core.membership().contains(reply.from())) {
             replies.put(reply.from(), stamp);
         }
     }

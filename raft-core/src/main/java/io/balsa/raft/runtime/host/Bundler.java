@@ -1,5 +1,6 @@
 package io.balsa.raft.runtime.host;
 
+import io.balsa.raft.message.ReleasedEncodings;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.message.MalformedMessageException;
 import io.balsa.raft.transport.Frame;
@@ -29,7 +30,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
  */
 final class Bundler {
 
-    static final int GROUP = -1;
+    static final int GROUP = ReleasedEncodings.BUNDLE_GROUP;
     static final byte FRAME = 1;
     static final byte SIGNAL = 2;
     static final byte BEAT = 3;

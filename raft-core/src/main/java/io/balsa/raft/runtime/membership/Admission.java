@@ -1,5 +1,6 @@
 package io.balsa.raft.runtime.membership;
 
+import io.balsa.raft.message.Greeting;
 import io.balsa.raft.Levels;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
@@ -22,7 +23,7 @@ public final class Admission {
     /** More requests are dropped, and their senders repeat them. */
     private static final int MAX_REQUESTS = 64;
 
-    private record Request(JoinMessage.Greeting greeting, long receivedNanos) {}
+    private record Request(Greeting greeting, long receivedNanos) {}
 
     private final RaftCore core;
     private final GroupLog log;
@@ -38,7 +39,7 @@ public final class Admission {
     }
 
     /** Why the sender cannot join, as far as this node knows, in words for the sender's health. */
-    public Optional<String> refusal(JoinMessage.Greeting greeting) {
+    public Optional<String> refusal(Greeting greeting) {
         Member sender = greeting.sender();
         for (Member member : core.membership().members().values()) {
             boolean sameId = member.id().equals(sender.id());
@@ -53,7 +54,7 @@ public final class Admission {
                 return Optional.empty();
             }
         }
-        return misfit(greeting.stamp()).or(() -> obstacle(sender));
+        return misfit(Stamp.of(greeting.stamp())).or(() -> obstacle(sender));
     }
 
     private Optional<String> misfit(Stamp sender) {
@@ -89,13 +90,13 @@ public final class Admission {
     }
 
     /** Whether the greeting asks for a change that may be made. */
-    public boolean accepts(JoinMessage.Greeting greeting) {
+    public boolean accepts(Greeting greeting) {
         return greeting.joins()
                 && !core.membership().contains(greeting.sender().id())
                 && refusal(greeting).isEmpty();
     }
 
-    public void add(JoinMessage.Greeting greeting, long nowNanos) {
+    public void add(Greeting greeting, long nowNanos) {
         NodeId id = greeting.sender().id();
         if (requests.size() < MAX_REQUESTS || requests.containsKey(id)) {
             requests.put(id, new Request(greeting, nowNanos));

@@ -1,5 +1,8 @@
 package io.balsa.raft.runtime.membership;
 
+import io.balsa.raft.message.Greeting;
+import io.balsa.raft.message.RemovalInquiry;
+import io.balsa.raft.message.GreetingReply;
 import io.balsa.raft.RaftHealth.Kind;
 import io.balsa.raft.RaftHealth.Problem;
 import io.balsa.raft.cluster.Membership;
@@ -45,7 +48,7 @@ public final class BootstrapSurvey {
     private final Membership initial;
     private final long validNanos;
     private final ListeningTime listening;
-    private final Map<NodeId, JoinMessage.Answer> answers = new TreeMap<>(); // the latest of each initial member
+    private final Map<NodeId, GreetingReply> answers = new TreeMap<>(); // the latest of each initial member
     private @Nullable NodeId laterSurvivor; // not an initial member, and has sent a message with a committed history
     private long reportedCommitIndex; // the highest that a node of this history has sent
 
@@ -68,7 +71,7 @@ public final class BootstrapSurvey {
     }
 
     /** Why this empty node will not bootstrap with the sender: nodes with different lists could form two majorities. */
-    public Optional<String> objection(JoinMessage.Greeting greeting) {
+    public Optional<String> objection(Greeting greeting) {
         if (greeting.initialHash() == initialHash()) {
             return Optional.empty();
         }
@@ -82,7 +85,7 @@ public final class BootstrapSurvey {
     private Optional<String> obstacle(long nowNanos) {
         return answers.values().stream()
                 .filter(answer -> !answer.hasData() && !answer.refusal().isEmpty())
-                .map(JoinMessage.Answer::refusal)
+                .map(GreetingReply::refusal)
                 .findFirst()
                 .or(() -> listening.describe(nowNanos));
     }
@@ -116,7 +119,7 @@ public final class BootstrapSurvey {
     }
 
     /** The answer must be to a greeting of this process. */
-    public void onAnswer(NodeId from, JoinMessage.Answer answer) {
+    public void onAnswer(NodeId from, GreetingReply answer) {
         if (initial.contains(from)) {
             answers.merge(from, answer, (old, next) -> next.sentNanos() - old.sentNanos() > 0 ? next : old);
         }
@@ -188,7 +191,8 @@ public final class BootstrapSurvey {
                 || message instanceof InstallSnapshot) {
             return hasFirstEntry;
         }
-        return isGranted(message);
+        // An empty node's reply to an inquiry would contradict the peers that know of the removal.
+        return isGranted(message) || message instanceof RemovalInquiry;
     }
 
     private static boolean isGranted(Message message) {
@@ -209,7 +213,7 @@ public final class BootstrapSurvey {
                 .toList();
     }
 
-    private boolean isRecent(JoinMessage.@Nullable Answer answer, long nowNanos) {
+    private boolean isRecent(@Nullable GreetingReply answer, long nowNanos) {
         return answer != null && nowNanos - answer.sentNanos() < validNanos;
     }
 

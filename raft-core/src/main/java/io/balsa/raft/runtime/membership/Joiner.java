@@ -1,5 +1,6 @@
 package io.balsa.raft.runtime.membership;
 
+import io.balsa.raft.message.GreetingReply;
 import io.balsa.raft.RaftHealth.Kind;
 import io.balsa.raft.RaftHealth.Problem;
 import io.balsa.raft.cluster.Member;
@@ -24,7 +25,7 @@ public final class Joiner {
     private boolean asking = true;
     private boolean answered; // by a node with data
     private boolean confirmed;
-    private JoinMessage.@Nullable Answer refused;
+    private @Nullable GreetingReply refused;
 
     public Joiner(RaftCore core, String ownAddress, long timeoutNanos) {
         this.core = core;
@@ -55,7 +56,7 @@ public final class Joiner {
     }
 
     /** The answer must be to a greeting of this process. */
-    public void onAnswer(JoinMessage.Answer answer) {
+    public void onAnswer(GreetingReply answer) {
         confirmed |= answer.confirms();
         answered |= answer.hasData();
         if (answer.hasData() && !answer.refusal().isEmpty()) {

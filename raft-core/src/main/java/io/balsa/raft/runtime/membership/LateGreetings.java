@@ -1,5 +1,6 @@
 package io.balsa.raft.runtime.membership;
 
+import io.balsa.raft.message.Greeting;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import java.util.NavigableMap;
@@ -22,7 +23,7 @@ public final class LateGreetings {
     }
 
     /** Records the greeting, and returns whether it is late. */
-    public boolean isLate(JoinMessage.Greeting greeting, long nowNanos) {
+    public boolean isLate(Greeting greeting, long nowNanos) {
         NodeId sender = greeting.sender().id();
         Seen before = newest.get(sender);
         if (before == null && newest.size() == Membership.MAX_MEMBERS) {

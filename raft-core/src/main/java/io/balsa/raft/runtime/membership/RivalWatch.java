@@ -1,5 +1,8 @@
 package io.balsa.raft.runtime.membership;
 
+import io.balsa.raft.runtime.history.Stamp;
+import io.balsa.raft.message.GreetingReply;
+import io.balsa.raft.message.Greeting;
 import io.balsa.raft.RaftHealth.Kind;
 import io.balsa.raft.RaftHealth.Problem;
 import io.balsa.raft.cluster.NodeId;
@@ -29,17 +32,18 @@ public final class RivalWatch {
     }
 
     /** A node that asks to join is refused instead, and reports that itself. */
-    public void onGreeting(JoinMessage.Greeting greeting, long nowNanos) {
-        History other = greeting.stamp().history();
+    public void onGreeting(Greeting greeting, long nowNanos) {
+        Stamp stamp = Stamp.of(greeting.stamp());
+        History other = stamp.history();
         if (!greeting.joins()
-                && greeting.stamp().established()
+                && stamp.established()
                 && other.forkFrom(log.committed().history()).isEmpty()) {
             compare(greeting.sender().id(), other, nowNanos);
         }
     }
 
     /** An answer names no forks, so only a node that leads can tell that the other history is not the successor of its own. */
-    public void onAnswerToLeader(NodeId from, JoinMessage.Answer answer, long nowNanos) {
+    public void onAnswerToLeader(NodeId from, GreetingReply answer, long nowNanos) {
         compare(from, new History(answer.historyId(), false, List.of()), nowNanos);
     }
 

@@ -1,5 +1,6 @@
 package io.balsa.raft.runtime.membership;
 
+import io.balsa.raft.message.Greeting;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.Levels;
@@ -45,6 +46,6 @@ final class LateGreetingsTest {
     private boolean isLate(long incarnation, long sentNanos, long nowNanos) {
         Stamp stamp = new Stamp(History.NONE, false, Levels.BASELINE, SupportedLevels.DEFAULT, 5, 0, Readiness.READY);
         return late.isLate(
-                new JoinMessage.Greeting(Member.of(4, "local:4"), incarnation, sentNanos, true, 0, 0, stamp), nowNanos);
+                new Greeting(Member.of(4, "local:4"), incarnation, sentNanos, true, 0, 0, stamp.encode()), nowNanos);
     }
 }

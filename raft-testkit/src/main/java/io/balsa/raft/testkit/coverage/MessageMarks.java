@@ -1,5 +1,8 @@
 package io.balsa.raft.testkit.coverage;
 
+import io.balsa.raft.message.RemovalReply;
+import io.balsa.raft.message.HistoryMessage;
+import io.balsa.raft.message.RemovalInquiry;
 import io.balsa.raft.message.AppendEntries;
 import io.balsa.raft.message.AppendEntriesAccepted;
 import io.balsa.raft.message.AppendEntriesRejected;
@@ -127,6 +130,17 @@ final class MessageMarks implements Message.Handler {
     public void onTimeoutNow(TimeoutNow request) {
         see(Mark.SENT_TIMEOUT_NOW, Mark.RECEIVED_TIMEOUT_NOW);
     }
+
+    /** Only hosted and self-managed replicas ask, so a sweep of plain nodes could not reach a mark. */
+    @Override
+    public void onRemovalInquiry(RemovalInquiry request) {}
+
+    @Override
+    public void onRemovalReply(RemovalReply reply) {}
+
+    /** The simulated network does not show these messages to its watcher. */
+    @Override
+    public void onHistoryMessage(HistoryMessage message) {}
 
     @Override
     public void onNodeMessage(NodeMessage message) {

@@ -309,9 +309,7 @@ final class SimulatedReplica implements Probe {
     @Override
     public void onSend(Message message) {
         sentMessages++;
-        if (!(message instanceof PreVote && RemovalInquiry.matches(message))) { // an inquiry is not a real pre-vote
-            oracle.onSent(message);
-        }
+        oracle.onSent(message);
     }
 
     @Override

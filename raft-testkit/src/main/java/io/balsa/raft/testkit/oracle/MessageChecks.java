@@ -1,5 +1,8 @@
 package io.balsa.raft.testkit.oracle;
 
+import io.balsa.raft.message.RemovalReply;
+import io.balsa.raft.message.HistoryMessage;
+import io.balsa.raft.message.RemovalInquiry;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.message.AppendEntries;
 import io.balsa.raft.message.AppendEntriesAccepted;
@@ -74,6 +77,19 @@ final class MessageChecks implements Message.Handler {
     /** Needs no durable state. */
     @Override
     public void onNodeMessage(NodeMessage message) {}
+
+    /** Needs no durable state. */
+    @Override
+    public void onHistoryMessage(HistoryMessage message) {}
+
+    /** Any replica may ask. */
+    @Override
+    public void onRemovalInquiry(RemovalInquiry request) {}
+
+    @Override
+    public void onRemovalReply(RemovalReply reply) {
+        requireCommittedRemoval(reply, reply.removedAt());
+    }
 
     /** Needs no durable state. */
     @Override

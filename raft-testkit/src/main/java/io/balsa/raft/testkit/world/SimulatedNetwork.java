@@ -1,5 +1,6 @@
 package io.balsa.raft.testkit.world;
 
+import io.balsa.raft.message.HistoryMessage;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.NodeIdentity;
@@ -269,8 +270,8 @@ public final class SimulatedNetwork {
     private void sendMessage(int from, int to, @Nullable String advertised, Frame frame) {
         ByteBuffer payload = frame.joined();
         Message message = MessageCodec.decode(payload.duplicate());
-        if (LevelProbe.matches(message)) {
-            sendOpaque(from, to, advertised, frame); // it asks for feature levels, and is only encoded as a pre-vote
+        if (message instanceof HistoryMessage) {
+            sendOpaque(from, to, advertised, frame);
             return;
         }
         int link = link(from, to);

@@ -1,5 +1,8 @@
 package io.balsa.raft.testkit.coverage;
 
+import io.balsa.raft.message.RemovalReply;
+import io.balsa.raft.message.HistoryMessage;
+import io.balsa.raft.message.RemovalInquiry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -127,6 +130,7 @@ class CoverageTest {
         List<Class<?>> messages = new ArrayList<>(Arrays.asList(Message.class.getPermittedSubclasses()));
         messages.remove(AfterSync.class);
         messages.remove(NodeMessage.class);
+        messages.removeAll(List.of(HistoryMessage.class, RemovalInquiry.class, RemovalReply.class)); // see MessageMarks
         messages.addAll(Arrays.asList(AfterSync.class.getPermittedSubclasses()));
         messages.addAll(Arrays.asList(NodeMessage.class.getPermittedSubclasses()));
         return messages;

@@ -164,9 +164,7 @@ final class Incarnation implements Probe {
 
     @Override
     public void onSend(Message message) {
-        if (!RemovalInquiry.matches(message)) { // it is only encoded as a pre-vote
-            check(oracle -> oracle.onSent(message));
-        }
+        check(oracle -> oracle.onSent(message));
     }
 
     @Override

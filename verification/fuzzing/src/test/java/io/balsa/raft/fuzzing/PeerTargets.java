@@ -1,5 +1,11 @@
 package io.balsa.raft.fuzzing;
 
+import io.balsa.raft.message.ReleasedEncodings;
+import io.balsa.raft.message.Greeting;
+import io.balsa.raft.message.RemovalInquiry;
+import io.balsa.raft.message.HistoryMessage;
+import io.balsa.raft.message.JoinMessage;
+import io.balsa.raft.message.GreetingReply;
 import static io.balsa.raft.fuzzing.Samples.ONE;
 import static io.balsa.raft.fuzzing.Samples.POSITION;
 import static io.balsa.raft.fuzzing.Samples.TWO;
@@ -40,7 +46,6 @@ import io.balsa.raft.message.StateDiverged;
 import io.balsa.raft.message.TimeoutNow;
 import io.balsa.raft.runtime.history.Stamp;
 import io.balsa.raft.runtime.host.HostTargets;
-import io.balsa.raft.runtime.membership.JoinMessage;
 import io.balsa.raft.runtime.state.GroupState;
 import io.balsa.raft.runtime.state.TimeEntry;
 import io.balsa.raft.storage.EntryKind;
@@ -130,8 +135,13 @@ final class PeerTargets {
                 })
                 .checking((input, message) -> {
                     byte[] prefix = Arrays.copyOf(input, MessageCodec.stampBytes(ByteBuffer.wrap(input)));
+                    byte[] encoded = Bytes.of(MessageCodec.encode(prefix, message));
+                    // These messages borrow the encoding of a pre-vote, and ignore some of its fields.
+                    boolean ignoresFields = message instanceof HistoryMessage || message instanceof RemovalInquiry;
                     Target.require(
-                            Arrays.equals(input, Bytes.of(MessageCodec.encode(prefix, message))),
+                            ignoresFields
+                                    ? message.equals(MessageCodec.decode(ByteBuffer.wrap(encoded)))
+                                    : Arrays.equals(input, encoded),
                             "the encoding differs from the input");
                 })
                 .seededWith(messages().map(message -> Bytes.of(MessageCodec.encode(message))))
@@ -209,20 +219,16 @@ final class PeerTargets {
     }
 
     private static Target<Optional<JoinMessage>> joinMessage() {
-        return Target.<Optional<JoinMessage>>ofBuffer(
-                        "join-message",
-                        in -> MessageCodec.decode(in) instanceof HashReply envelope
-                                ? JoinMessage.of(envelope)
-                                : Optional.empty())
+        return Target.ofBuffer("join-message", ReleasedEncodings::decodeJoinMessage)
                 .throwing(MalformedMessageException.class)
                 .roundTrip(message -> encode(message.orElseThrow()))
                 .seededWith(
-                        encode(new JoinMessage.Greeting(Member.of(1, "a"), 4, 5, true, 6, 9, stamp())),
-                        encode(new JoinMessage.Answer(4, 5, true, 6, "no", false, POSITION)));
+                        encode(new Greeting(Member.of(1, "a"), 4, 5, true, 6, 9, stamp().encode())),
+                        encode(new GreetingReply(4, 5, true, 6, "no", false, POSITION)));
     }
 
     private static byte[] encode(JoinMessage message) {
-        return Bytes.of(message.toFrame(ONE, TWO).parts());
+        return Bytes.of(ReleasedEncodings.encode(ONE, TWO, message));
     }
 
     private static Target<List<WireFrame>> frames() {

@@ -1,0 +1,156 @@
+package io.balsa.raft.message;
+
+import java.util.List;
+import java.nio.ByteBuffer;
+import java.nio.BufferUnderflowException;
+import io.balsa.raft.cluster.Member;
+import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.storage.LogPosition;
+import java.util.Optional;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+/**
+ * Maps the messages that have no kind of their own on the wire to the frames that carry them, and back. Earlier releases decode
+ * every frame and warn about an unknown kind, so these messages borrow the encoding of an older one. No other class knows that.
+ *
+ * <table>
+ *   <caption>Borrowed encodings</caption>
+ *   <tr><th>message</th><th>encoded as</th><th>recognized by</th></tr>
+ *   <tr><td>RemovalInquiry</td><td>PreVote</td><td>a term from 2^60, below 2^61</td></tr>
+ *   <tr><td>RemovalReply</td><td>PreVoteReply</td><td>a request term in the same range</td></tr>
+ *   <tr><td>LevelProbe</td><td>PreVote</td><td>a term from 2^61</td></tr>
+ *   <tr><td>LevelReply</td><td>PreVoteReply</td><td>a request term from 2^61; granted, or without a stamp</td></tr>
+ *   <tr><td>HistoryRefusal</td><td>PreVoteReply</td><td>a request term from 2^61; refused, with a stamp</td></tr>
+ *   <tr><td>AddressAnnouncement</td><td>HashReply</td><td>group -100</td></tr>
+ *   <tr><td>Greeting, GreetingReply</td><td>HashReply</td><td>group -101</td></tr>
+ * </table>
+ *
+ * <p>A pre-vote changes no state, and every release repeats its term in the reply. Its term can therefore serve as a nonce, far
+ * above any real term. Earlier releases ignore the reserved groups. In those, the incarnation of the HashReply holds the kind of
+ * its content. The only other reserved group is {@link #BUNDLE_GROUP}.
+ */
+public final class ReleasedEncodings {
+
+    /** The group in which hosts exchange bundles of their groups' frames. */
+    public static final int BUNDLE_GROUP = -1;
+
+    /** The group of {@link AddressAnnouncement}s. */
+    public static final int ADDRESS_GROUP = -100;
+
+    /** The group of {@link JoinMessage}s. */
+    public static final int JOIN_GROUP = -101;
+
+    static final long FIRST_REMOVAL_NONCE = 1L << 60;
+    static final long FIRST_LEVEL_NONCE = 1L << 61;
+
+    private static final long ADDRESS = 1;
+    private static final long ADDRESS_AND_QUESTION = 2;
+    private static final long GREETING = 1;
+    private static final long GREETING_REPLY = 2;
+
+    private ReleasedEncodings() {}
+
+    // --- in pre-votes ---
+
+    static Message carrierOf(HistoryMessage message) {
+        if (message instanceof LevelProbe probe) {
+            return new PreVote(probe.nonce(), probe.from(), probe.to(), LogPosition.ZERO);
+        }
+        return message instanceof LevelReply reply
+                ? new PreVoteReply(0, reply.from(), reply.to(), reply.nonce(), /* granted= */ true)
+                : new PreVoteReply(0, message.from(), message.to(), LevelProbe.NO_SURVEY, /* granted= */ false);
+    }
+
+    static PreVote carrierOf(RemovalInquiry inquiry) {
+        return new PreVote(inquiry.nonce(), inquiry.from(), inquiry.to(), LogPosition.ZERO);
+    }
+
+    static PreVoteReply carrierOf(RemovalReply reply) {
+        return new PreVoteReply(
+                reply.term(), reply.from(), reply.to(), reply.nonce(), reply.wouldVote(), reply.removedAt());
+    }
+
+    /** The message that the pre-vote carries, or the pre-vote itself if its term is a real one. */
+    static Message contentOf(PreVote carrier) {
+        if (carrier.term() >= FIRST_LEVEL_NONCE) {
+            return new LevelProbe(carrier.from(), carrier.to(), carrier.term());
+        }
+        return carrier.term() >= FIRST_REMOVAL_NONCE
+                ? new RemovalInquiry(carrier.from(), carrier.to(), carrier.term())
+                : carrier;
+    }
+
+    /** A release without stamps replies to a probe as to a real pre-vote, so its refusal is still a {@link LevelReply}. */
+    static Message contentOf(PreVoteReply carrier, boolean stamped) {
+        long nonce = carrier.requestTerm();
+        if (nonce >= FIRST_LEVEL_NONCE) {
+            return stamped && !carrier.granted()
+                    ? new HistoryRefusal(carrier.from(), carrier.to())
+                    : new LevelReply(carrier.from(), carrier.to(), nonce);
+        }
+        return nonce >= FIRST_REMOVAL_NONCE
+                ? new RemovalReply(
+                        carrier.term(), carrier.from(), carrier.to(), nonce, carrier.granted(), carrier.removedAt())
+                : carrier;
+    }
+
+    // --- in reserved groups ---
+
+    /** The payload of a frame of {@link #ADDRESS_GROUP}. */
+    public static List<ByteBuffer> encode(NodeId from, NodeId to, AddressAnnouncement message) {
+        long kind = message.asksBack() ? ADDRESS_AND_QUESTION : ADDRESS;
+        return MessageCodec.encode(new HashReply(0, from, to, kind, message.address().getBytes(UTF_8)));
+    }
+
+    /** The payload of a frame of {@link #JOIN_GROUP}. */
+    public static List<ByteBuffer> encode(NodeId from, NodeId to, JoinMessage message) {
+        return MessageCodec.encode(
+                message instanceof Greeting greeting
+                        ? new HashReply(0, from, to, GREETING, JoinMessageCodec.encode(greeting))
+                        : new HashReply(0, from, to, GREETING_REPLY, JoinMessageCodec.encode((GreetingReply) message)));
+    }
+
+    /**
+     * Decodes a frame of {@link #ADDRESS_GROUP}; empty if its kind is of a later release.
+     *
+     * @throws MalformedMessageException if the frame is invalid
+     */
+    public static Optional<AddressAnnouncement> decodeAnnouncement(ByteBuffer payload) {
+        HashReply carrier = carrierIn(payload);
+        long kind = carrier.incarnation();
+        if (carrier.span().length > Member.MAX_ADDRESS_LENGTH) {
+            throw new MalformedMessageException("a client address of " + carrier.span().length + " bytes");
+        }
+        return kind == ADDRESS || kind == ADDRESS_AND_QUESTION
+                ? Optional.of(new AddressAnnouncement(new String(carrier.span(), UTF_8), kind == ADDRESS_AND_QUESTION))
+                : Optional.empty();
+    }
+
+    /**
+     * Decodes a frame of {@link #JOIN_GROUP}; empty if its kind is of a later release.
+     *
+     * @throws MalformedMessageException if the frame is invalid
+     */
+    public static Optional<JoinMessage> decodeJoinMessage(ByteBuffer payload) {
+        HashReply carrier = carrierIn(payload);
+        ByteBuffer content = ByteBuffer.wrap(carrier.span());
+        try {
+            if (carrier.incarnation() == GREETING) {
+                return Optional.of(JoinMessageCodec.decodeGreeting(content));
+            }
+            return carrier.incarnation() == GREETING_REPLY
+                    ? Optional.of(JoinMessageCodec.decodeReply(content))
+                    : Optional.empty();
+        } catch (BufferUnderflowException | IllegalArgumentException e) {
+            throw new MalformedMessageException("invalid join message of " + carrier.span().length + " bytes", e);
+        }
+    }
+
+    private static HashReply carrierIn(ByteBuffer payload) {
+        Message message = MessageCodec.decode(payload);
+        if (message instanceof HashReply carrier) {
+            return carrier;
+        }
+        throw new MalformedMessageException("a " + message.getClass().getSimpleName() + " in a reserved group");
+    }
+}
