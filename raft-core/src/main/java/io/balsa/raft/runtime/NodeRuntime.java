@@ -94,6 +94,7 @@ public final class NodeRuntime implements RaftNode, Watchable {
     private final CommandCheck commandCheck;
     private final LeadershipNotifier leadership;
     private final ClientDirectory clients;
+    private final Placement placement;
     private final AtomicReference<@Nullable Failure> failure = new AtomicReference<>();
     private final Termination terminated = new Termination();
     private final Startup startup = new Startup("node");
@@ -118,6 +119,7 @@ public final class NodeRuntime implements RaftNode, Watchable {
                 () -> state == State.RUNNING && !hasStopped()
                         ? status().membership().members().keySet()
                         : List.of());
+        this.placement = Placement.of(parts, seams.hosting(), clients);
         this.leadership = new LeadershipNotifier(parts.self());
         boolean counts = parts.options().counts();
         this.seams = seams.withProbe(new NodeProbe(
@@ -155,20 +157,20 @@ public final class NodeRuntime implements RaftNode, Watchable {
                 parts.transport().bind();
                 long storeId = seams.random().nextLong();
                 RunningNode.Opened opened = RunningNode.open(
-                        parts, seams, new NodeIdentity(parts.cluster(), parts.self(), storeId), levels, lowest);
+                        parts, seams, placement, new NodeIdentity(parts.cluster(), parts.self(), storeId), levels, lowest);
                 node = opened.node();
                 StoredState stored = opened.stored();
                 parts.transport()
-                        .start(stored.identity(), seams.hosting().isPresent() ? node : clients.inFrontOf(node));
+                        .start(stored.identity(), placement.receiverFor(node));
                 parts.log()
                         .info(
                                 "term={} last={} starting with {}",
                                 stored.hardState().currentTerm(),
                                 stored.last(),
-                                seams.hosting().isPresent() ? "the settings of its host" : parts.config());
+                                placement.isShared() ? "the settings of its host" : parts.config());
                 AddressReport.warnAtStart(parts, node.status());
                 running = node;
-                node.run(this::onFailure, this::onEnd);
+                node.run(seams.scheduler(), this::onFailure, this::onEnd);
                 state = State.RUNNING; // before, there might be no agent yet to answer requests
                 events.emit(new NodeEvent.Started(events.origin(), phaseDuration(), Optional.empty()));
                 if (failure.get() != null) {
@@ -219,7 +221,7 @@ public final class NodeRuntime implements RaftNode, Watchable {
 
     /** The failed agent waits a bounded time for the others, then reports termination, unless close is doing so. */
     private void onEnd(Agent agent) {
-        if (seams.hosting().isPresent()) {
+        if (placement.isShared()) {
             return; // a shared thread must not wait; the host closes the node
         }
         Failure first = failure.get();
@@ -227,7 +229,7 @@ public final class NodeRuntime implements RaftNode, Watchable {
         if (first == null || node == null || !agent.equals(first.agent) || state == State.ENDED) {
             return;
         }
-        node.agents.awaitStopped(parts.config().closeTimeout().toNanos() / 2);
+        node.replica.agents.awaitStopped(parts.config().closeTimeout().toNanos() / 2);
         terminated.complete(Optional.of(first.cause));
     }
 
@@ -286,7 +288,7 @@ public final class NodeRuntime implements RaftNode, Watchable {
         }
         long nanos = parts.config().closeTimeout().toNanos() / 2;
         try {
-            NodeId successor = node.transfer(Optional.empty()).get(nanos, TimeUnit.NANOSECONDS);
+            NodeId successor = node.replica.consensus.transfer(Optional.empty()).get(nanos, TimeUnit.NANOSECONDS);
             parts.log().info("transferred leadership to {}", successor);
         } catch (ExecutionException | TimeoutException e) {
             parts.log().info("could not transfer leadership: {}", e.toString());
@@ -323,12 +325,12 @@ public final class NodeRuntime implements RaftNode, Watchable {
 
     /** Asks the storage about corruption that the host has found. */
     public void scrub() {
-        started().ifPresent(node -> node.load.resumeScrubbing());
+        started().ifPresent(node -> node.replica.load.resumeScrubbing());
     }
 
     /** Takes a snapshot if there are new entries, and compacts the log without keeping trailing entries. */
     public CompletableFuture<SnapshotInfo> compact() {
-        return ask(RunningNode::compact);
+        return ask(node -> node.replica.compact());
     }
 
     // --- requests ---
@@ -467,7 +469,7 @@ public final class NodeRuntime implements RaftNode, Watchable {
 
     @Override
     public CompletableFuture<Member> awaitLeader() {
-        return ask(node -> node.leaders.await());
+        return ask(node -> node.replica.leaders.await());
     }
 
     @Override
@@ -478,13 +480,13 @@ public final class NodeRuntime implements RaftNode, Watchable {
 
     @Override
     public CompletableFuture<NodeId> transferLeadership() {
-        return ask(node -> node.transfer(Optional.empty()));
+        return ask(node -> node.replica.consensus.transfer(Optional.empty()));
     }
 
     @Override
     public CompletableFuture<NodeId> transferLeadership(long id) {
         NodeId target = NodeId.of(id);
-        return ask(node -> node.transfer(Optional.of(target)));
+        return ask(node -> node.replica.consensus.transfer(Optional.of(target)));
     }
 
     @Override
@@ -514,12 +516,12 @@ public final class NodeRuntime implements RaftNode, Watchable {
     /** Whether a peer has reported this node's removal. */
     public boolean isObsolete() {
         RunningNode node = running;
-        return node != null && node.removal.isObsolete();
+        return node != null && node.replica.removal.isObsolete();
     }
 
     @Override
     public ClientAddresses clientAddresses() {
-        return seams.hosting().map(Hosting::clientAddresses).orElse(clients);
+        return placement.clientAddresses();
     }
 
     @Override
@@ -545,7 +547,7 @@ public final class NodeRuntime implements RaftNode, Watchable {
 
     @Override
     public void preVote(boolean on) {
-        requireRunning().step(new Input.PreVoteSwitched(on));
+        requireRunning().replica.consensus.put(new Input.PreVoteSwitched(on));
     }
 
     @Override
@@ -555,14 +557,14 @@ public final class NodeRuntime implements RaftNode, Watchable {
             throw new IllegalArgumentException(
                     "maxDelay is " + config.maxDelay() + " but must be at most the election timeout, " + longest);
         }
-        requireRunning().consensus.batching(config);
+        requireRunning().replica.consensus.batching(config);
     }
 
     @Override
     public void pipelining(PipelineConfig config) {
         requireRunning()
-                .step(new Input.WindowChanged(CoreTuning.window(
-                        config, parts.config(), seams.hosting().isPresent())));
+                .replica.consensus.put(new Input.WindowChanged(CoreTuning.window(
+                        config, parts.config(), placement.isShared())));
     }
 
     /** The node, running or stopped; empty if it was never started. */
@@ -606,7 +608,7 @@ public final class NodeRuntime implements RaftNode, Watchable {
     @Override
     public NodeIdentity identity() {
         RunningNode node = running;
-        return node == null ? new NodeIdentity(parts.cluster(), parts.self(), 0) : node.identity;
+        return node == null ? new NodeIdentity(parts.cluster(), parts.self(), 0) : node.replica.identity;
     }
 
     @Override
@@ -619,7 +621,7 @@ public final class NodeRuntime implements RaftNode, Watchable {
     @Override
     public List<Divergence> divergences() {
         RunningNode node = running;
-        return node == null ? List.of() : node.divergence.divergences();
+        return node == null ? List.of() : node.replica.divergence.divergences();
     }
 
     @Override
@@ -642,9 +644,9 @@ public final class NodeRuntime implements RaftNode, Watchable {
                         meter.queues(status(), node.pendingBytes(), node.waitingReads()),
                         members(),
                         divergences(),
-                        Stream.concat(node.problems().stream(), clients.problems().stream())
+                        Stream.concat(node.replica.problems().stream(), clients.problems().stream())
                                 .toList(),
-                        seams.hosting().flatMap(Hosting::stall));
+                        placement.stall());
     }
 
     @Override
@@ -655,15 +657,15 @@ public final class NodeRuntime implements RaftNode, Watchable {
     @Override
     public Optional<Levels> levels() {
         RunningNode node = running;
-        return node == null || (node.gate.historyId().isEmpty() && status().commitIndex() == 0)
+        return node == null || (node.replica.history.historyId().isEmpty() && status().commitIndex() == 0)
                 ? Optional.empty()
-                : node.gate.levels();
+                : node.replica.history.levels();
     }
 
     @Override
     public Optional<String> historyId() {
         RunningNode node = running;
-        return node == null ? Optional.empty() : node.gate.historyId();
+        return node == null ? Optional.empty() : node.replica.history.historyId();
     }
 
     @Override

@@ -60,7 +60,7 @@ public final class ApplyAgent extends AbstractAgent {
     private final CommittedEntries committed;
     private final EntryLoads loads;
     private final PendingReads reads;
-    private final ParkedReads watches;
+    private final Watches watches;
     private final Completer completer;
     private final ByteBudget pendingBytes;
     private final Probe probe;
@@ -101,7 +101,7 @@ public final class ApplyAgent extends AbstractAgent {
             ByteBudget pendingBytes,
             Probe probe,
             StateHome home,
-            WatchPace pace) {
+            Watches.Factory watchFactory) {
         super("apply");
         this.home = home;
         this.replicated = state.replicated;
@@ -113,8 +113,7 @@ public final class ApplyAgent extends AbstractAgent {
         this.loads = new EntryLoads(loader);
         this.reads = new PendingReads(completer, probe, this::park);
         this.callbackRequests = reads.callbacks();
-        this.watches = new ParkedReads(
-                pace, this::readableIndex, completer, callbackRequests, this::onProgress, home::onReadFailed);
+        this.watches = watchFactory.create(this::readableIndex, completer, callbackRequests, this::onProgress, home::onReadFailed);
         this.completer = completer;
         this.pendingBytes = pendingBytes;
         this.probe = probe;
@@ -183,17 +182,17 @@ public final class ApplyAgent extends AbstractAgent {
     }
 
     /** A caller has cancelled a watch that this agent holds. */
-    public void onWatchCancelled(Watch<?> watch) {
-        watches.notice(watch);
+    public void onWatchCancelled(CompletableFuture<?> watch) {
+        watches.onCancelled(watch);
         requestFullCycle();
     }
 
-    private void park(Watch<?> watch) {
-        watches.add(watch);
+    private boolean park(PendingRead<?> read) {
+        return watches.takeOver(read);
     }
 
     private long readableIndex() {
-        return isCurrent() && !quarantine.isImposed() ? position.index() : ParkedReads.NO_STATE;
+        return isCurrent() && !quarantine.isImposed() ? position.index() : Watches.NO_STATE;
     }
 
     /** Queues an installed snapshot for restore. Called before the commit index is published. */

@@ -1,5 +1,7 @@
 package io.balsa.raft.runtime.apply;
 
+import io.balsa.raft.runtime.request.PendingRead;
+import java.util.concurrent.CompletableFuture;
 import io.balsa.raft.RaftException;
 import io.balsa.raft.runtime.agent.Inbox;
 import io.balsa.raft.runtime.request.CallbackRequests;
@@ -36,10 +38,7 @@ import org.jspecify.annotations.Nullable;
  * evaluated when a watch joins it or the applied index has moved. Applying an entry therefore costs nothing here, and no change is
  * missed however late the evaluation runs. Each step of a slice evaluates one query or settles one watch.
  */
-final class ParkedReads {
-
-    /** In place of the applied index, while the state cannot be read. */
-    static final long NO_STATE = -1;
+public final class ParkedReads implements Watches {
 
     private final WatchPace pace;
     private final LongSupplier readableIndex;
@@ -47,8 +46,8 @@ final class ParkedReads {
     private final CallbackRequests callbacks;
     private final Runnable onProgress;
     private final Predicate<Throwable> awaitsRebuild;
-    private final Inbox<Watch<?>> notices = new Inbox<>();
-    private final Map<Watch<?>, Waiter> waiters = Collections.synchronizedMap(new LinkedHashMap<>());
+    private final Inbox<CompletableFuture<?>> cancelled = new Inbox<>();
+    private final Map<CompletableFuture<?>, Waiter> waiters = Collections.synchronizedMap(new LinkedHashMap<>());
     private final Map<WatchedQuery, Topic> topics = new HashMap<>();
     private final Set<Topic> joined = new LinkedHashSet<>(); // those with new watches
     private final Set<Topic> evaluated = new LinkedHashSet<>(); // least recently first
@@ -61,10 +60,12 @@ final class ParkedReads {
     private long sequence;
     private volatile boolean stopped;
 
-    /**
-     * @param readableIndex the applied index, or {@link #NO_STATE}
-     * @param awaitsRebuild takes a query's failure, and returns whether a rebuild of the database will remove its cause
-     */
+    /** A factory whose watches work at this pace. */
+    public static Watches.Factory at(WatchPace pace) {
+        return (readableIndex, completer, callbacks, onProgress, awaitsRebuild) ->
+                new ParkedReads(pace, readableIndex, completer, callbacks, onProgress, awaitsRebuild);
+    }
+
     ParkedReads(
             WatchPace pace,
             LongSupplier readableIndex,
@@ -80,11 +81,20 @@ final class ParkedReads {
         this.onProgress = onProgress;
     }
 
-    boolean isEmpty() {
+    @Override
+    public boolean isEmpty() {
         return topics.isEmpty();
     }
 
-    /** Takes over a watch whose read index is applied. */
+    @Override
+    public boolean takeOver(PendingRead<?> read) {
+        if (read.future() instanceof Watch<?> watch) {
+            add(watch);
+            return true;
+        }
+        return false;
+    }
+
     void add(Watch<?> watch) {
         watch.onTaken();
         if (watch.isDone()) {
@@ -99,32 +109,34 @@ final class ParkedReads {
         joined.add(topic);
     }
 
-    /** The caller has cancelled a watch. Called by any thread. */
-    void notice(Watch<?> watch) {
-        notices.put(watch);
+    @Override
+    public void onCancelled(CompletableFuture<?> watch) {
+        cancelled.put(watch);
     }
 
-    /** Drops the cancelled watches. */
-    void collect() {
-        for (Watch<?> watch : notices.takeAll()) {
+    @Override
+    public void collect() {
+        for (CompletableFuture<?> watch : cancelled.takeAll()) {
             Waiter waiter = waiters.get(watch);
             if (waiter != null) {
-                watch.release();
+                waiter.watch.release();
                 remove(waiter);
             }
         }
     }
 
-    boolean hasWork() {
-        return !notices.isEmpty() || isSliceDue();
+    @Override
+    public boolean hasWork() {
+        return !cancelled.isEmpty() || isSliceDue();
     }
 
-    boolean isSliceDue() {
+    @Override
+    public boolean isSliceDue() {
         return !isEmpty() && nanosToDeadline() == 0;
     }
 
-    /** The time until the next slice is due. */
-    long nanosToDeadline() {
+    @Override
+    public long nanosToDeadline() {
         if (isEmpty() || stopped) {
             return Long.MAX_VALUE;
         }
@@ -137,8 +149,8 @@ final class ParkedReads {
         return deadlines.isEmpty() ? Long.MAX_VALUE : Math.max(restNanos, deadlines.first().deadlineNanos - nowNanos);
     }
 
-    /** Runs a slice if one is due, and returns the number of slices. */
-    int serve(ValueFormat current) {
+    @Override
+    public int serve(ValueFormat current) {
         format = current;
         if (!isSliceDue()) {
             return 0;
@@ -212,8 +224,8 @@ final class ParkedReads {
         }
     }
 
-    /** No rebuild is pending, so the deferred topics are evaluated again. */
-    void resumeDeferred() {
+    @Override
+    public void resumeDeferred() {
         if (!deferred.isEmpty()) {
             joined.addAll(deferred);
             deferred.clear();
@@ -291,17 +303,18 @@ final class ParkedReads {
         }
     }
 
-    /** Serves no further watch. Called by any thread, like the next. */
-    void stop() {
+    @Override
+    public void stop() {
         stopped = true;
     }
 
-    void failAll(Supplier<RaftException> failure) {
+    @Override
+    public void failAll(Supplier<RaftException> failure) {
         all().forEach(waiter -> waiter.watch.fail(failure.get(), completer));
     }
 
-    /** Forgets the watches after {@link #failAll}, and returns their number. */
-    int clear() {
+    @Override
+    public int clear() {
         List<Waiter> all = all();
         all.forEach(this::remove);
         return all.size();

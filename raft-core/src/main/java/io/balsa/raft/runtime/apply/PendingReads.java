@@ -1,5 +1,6 @@
 package io.balsa.raft.runtime.apply;
 
+import java.util.function.Predicate;
 import io.balsa.raft.Divergence;
 import io.balsa.raft.NodeStoppedException;
 import io.balsa.raft.StateDivergedException;
@@ -32,11 +33,11 @@ final class PendingReads {
     private final CallbackRequests callbacks = new CallbackRequests(arrived);
     private final Completer completer;
     private final Probe probe;
-    private final Consumer<Watch<?>> park;
+    private final Predicate<PendingRead<?>> park;
     private volatile boolean stopped;
 
-    /** @param park takes over a watch once its read index is applied */
-    PendingReads(Completer completer, Probe probe, Consumer<Watch<?>> park) {
+    /** @param park takes over a due read if the read is a watch, and returns whether it is one */
+    PendingReads(Completer completer, Probe probe, Predicate<PendingRead<?>> park) {
         this.park = park;
         this.completer = completer;
         this.probe = probe;
@@ -143,9 +144,13 @@ final class PendingReads {
     private void serve(PendingRead<?> read, DueReads due, ValueFormat format) {
         if (read.future().isDone()) {
             read.onDone().run();
-        } else if (read.future() instanceof Watch<?> watch) {
-            park.accept(watch);
-        } else if (due.lease().isEmpty()) {
+        } else if (!park.test(read)) {
+            runQuery(read, due, format);
+        }
+    }
+
+    private void runQuery(PendingRead<?> read, DueReads due, ValueFormat format) {
+        if (due.lease().isEmpty()) {
             inScope(read, format).serve(due.index(), completer);
         } else if (inScope(read, format).serveIf(due.lease().get()::holds, due.index(), completer)) {
             probe.onLeaseRead(due.index());

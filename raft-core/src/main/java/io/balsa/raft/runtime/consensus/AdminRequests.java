@@ -17,7 +17,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
  * Tracks admin requests submitted to the core. Runs on the consensus thread; futures complete on the apply thread. The
  * core limits the changes that may wait, so few are pending.
  */
-final class AdminRequests {
+public final class AdminRequests {
 
     private final Peers peers;
     private final ApplyAgent apply;

@@ -1,5 +1,8 @@
 package io.balsa.raft.runtime.consensus;
 
+import io.balsa.raft.cluster.NodeId;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import io.balsa.raft.BatchConfig;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.cluster.RaftRole;
@@ -45,7 +48,7 @@ public final class ConsensusAgent extends AbstractAgent {
     private final ReadyDispatcher dispatcher;
     private final Requests requests;
     private final Upkeep upkeep;
-    private final HistoryGate gate;
+    private final MessageGate gate;
     private final ByteBudget inboxBytes;
     private final Inbox<Arrived> frames = new Inbox<>();
     private final ProposalInbox proposals = new ProposalInbox();
@@ -67,30 +70,24 @@ public final class ConsensusAgent extends AbstractAgent {
 
     public ConsensusAgent(
             RaftCore core,
-            Seams seams,
-            RaftConfig config,
+            Clock clock,
+            ByteBudget inboxBytes,
+            BatchConfig batchConfig,
             ReadyDispatcher dispatcher,
             Requests requests,
+            MessageGate gate,
             Upkeep upkeep) {
         super("consensus");
         this.core = core;
+        this.clock = clock;
+        this.inboxBytes = inboxBytes;
         this.dispatcher = dispatcher;
         this.requests = requests;
+        this.gate = gate;
         this.upkeep = upkeep;
-        clock = seams.clock();
-        gate = upkeep.gate();
-        inboxBytes = seams.hosting()
-                .map(host -> host.budgets().inbox())
-                .orElseGet(() -> new ByteBudget(config.maxInboxBytes()));
         callbacks = requests.callbacks();
-        batching = new ProposalBatcher(config.batching(), callbacks);
-
+        batching = new ProposalBatcher(batchConfig, callbacks);
         callbacks.whenDue(this::afterCallbacks);
-        seams.hosting().ifPresent(host -> host.whenChanged(this::requestUpkeep));
-    }
-
-    public CatchUpWatch catchUp() {
-        return upkeep.catchUp();
     }
 
     // --- inputs; called by any thread ---
@@ -161,6 +158,13 @@ public final class ConsensusAgent extends AbstractAgent {
         afterRequest();
     }
 
+    /** Transfers the leadership to the target, or to the best follower if the target is empty. */
+    public CompletableFuture<NodeId> transfer(Optional<NodeId> target) {
+        CompletableFuture<NodeId> future = new CompletableFuture<>();
+        ask(new AdminRequest.Transfer(target, future));
+        return future;
+    }
+
     public void batching(BatchConfig config) {
         batching.set(config);
         wake();
@@ -222,11 +226,7 @@ public final class ConsensusAgent extends AbstractAgent {
     }
 
     private boolean isRoutine(Arrived arrived) {
-        Message message = arrived.message;
-        return (leads ? message instanceof AppendEntriesAccepted : message instanceof AppendEntries)
-                && message.term() == core.currentTerm()
-                && message.to().equals(core.self())
-                && gate.sharesHistory(arrived.frame);
+        return gate.isRoutine(arrived.message, arrived.frame, leads);
     }
 
     /** Comes before the time, so that a report's wait for this cycle does not count as a stalled disk. */
@@ -261,7 +261,7 @@ public final class ConsensusAgent extends AbstractAgent {
 
     private int fullCycle(List<Arrived> arrived, long nowNanos) {
         int work = upkeep.stepInputs(stepDeferredAcknowledgements(arrived), nowNanos);
-        List<Proposal> routed = upkeep.route(takeProposals(), nowNanos);
+        List<Proposal> routed = upkeep.route(takeProposals());
         takenProposals = routed;
         if ((!routed.isEmpty() || !batching.isEmpty()) && upkeep.holds(routed)) {
             batching.hold(routed);
@@ -304,7 +304,7 @@ public final class ConsensusAgent extends AbstractAgent {
         reportedDeadlineNanos = nowNanos;
         // A little more than an interval, so that a follower's next heartbeat usually comes first.
         long pauseNanos = core.heartbeatIntervalNanos() + core.heartbeatIntervalNanos() / 4;
-        nextUpkeepNanos = upkeep.earlierTimeEntry(nowNanos + Math.min(pauseNanos, core.nextDeadlineNanos() - nowNanos));
+        nextUpkeepNanos = upkeep.earlierEntry(nowNanos + Math.min(pauseNanos, core.nextDeadlineNanos() - nowNanos));
         return work;
     }
 
@@ -376,7 +376,7 @@ public final class ConsensusAgent extends AbstractAgent {
 
     @Override
     public long nanosToDeadline() {
-        long deadline = upkeep.earlierTimeEntry(core.nextDeadlineNanos());
+        long deadline = upkeep.earlierEntry(core.nextDeadlineNanos());
         deadline = mayHoldBatch() ? batching.earlierDeadline(deadline) : deadline;
         deadline = steady ? deadline : upkeep.earlierDeadline(deadline);
         if (deadline - reportedDeadlineNanos > 0) {

@@ -1,23 +1,46 @@
 package io.balsa.raft.runtime.consensus;
 
-import io.balsa.raft.core.Input;
-import io.balsa.raft.core.Notice;
 import io.balsa.raft.core.RaftCore;
-import io.balsa.raft.core.Ready;
-import io.balsa.raft.runtime.health.Watchdog;
-import io.balsa.raft.runtime.telemetry.RoleLog;
 import io.balsa.raft.runtime.telemetry.StallLog;
+import io.balsa.raft.runtime.telemetry.RoleLog;
+import java.util.Optional;
+import io.balsa.raft.core.Notice;
+import io.balsa.raft.core.Input;
+import io.balsa.raft.runtime.health.Watchdog;
+import io.balsa.raft.core.Ready;
+/** Reflects the core's state in the node's status, peer list and log lines, and detects stalls. Consensus thread only. */
+public final class ConsensusMonitor {
 
-/** Reflects the core's state in the status, peer list and log, and drives stall detection. Consensus thread only. */
-public record ConsensusMonitor(
-        RaftCore core,
-        Peers peers,
-        StatusPublisher status,
-        MemberPublisher members,
-        LeaderWatch leaders,
-        RoleLog roleLog,
-        StallLog stallLog,
-        Watchdog watchdog) {
+    private final RaftCore core;
+    private final Peers peers;
+    private final StatusPublisher status;
+    private final MemberPublisher members;
+    private final LeaderWatch leaders;
+    private final FollowerLoader loader;
+    private final RoleLog roleLog;
+    private final StallLog stallLog;
+    private final Watchdog watchdog;
+
+    public ConsensusMonitor(
+            RaftCore core,
+            Peers peers,
+            StatusPublisher status,
+            MemberPublisher members,
+            LeaderWatch leaders,
+            FollowerLoader loader,
+            RoleLog roleLog,
+            StallLog stallLog,
+            Watchdog watchdog) {
+        this.core = core;
+        this.peers = peers;
+        this.status = status;
+        this.members = members;
+        this.leaders = leaders;
+        this.loader = loader;
+        this.roleLog = roleLog;
+        this.stallLog = stallLog;
+        this.watchdog = watchdog;
+    }
 
     boolean isSteady() {
         return !stallLog.isStalled();
@@ -28,8 +51,18 @@ public record ConsensusMonitor(
         status.onDiskSpace(core, change.hasSpace());
     }
 
-    void publish(Ready ready) {
+    /** Tells the transport of the current members. */
+    void publishPeers() {
         peers.learn(core);
+    }
+
+    /** Publishes the little that a routine Ready can change. */
+    void publishIndexes(Ready ready) {
+        status.publishIndexes(ready.commitIndex(), ready.lastIndex());
+    }
+
+    void publish(Ready ready) {
+        publishPeers();
         status.publish(core);
         for (int i = 0; i < ready.notices().size(); i++) {
             Notice notice = ready.notices().get(i);
@@ -40,13 +73,31 @@ public record ConsensusMonitor(
         }
     }
 
-    /** Returns whether periodic work is due: once per heartbeat interval, and when roles or members change. */
-    boolean poll(long nowNanos) {
+    /** Completes the futures that wait for a leader, if the published status names one. */
+    void publishLeader() {
+        leaders.poll();
+    }
+
+    /**
+     * Ends a full cycle. The periodic work runs once per heartbeat interval, and when roles or members change.
+     *
+     * @return an input with which the watchdog reacts to a stall
+     */
+    Optional<Input> poll(long nowNanos) {
         stallLog.poll(core.syncWaitNanos(), nowNanos);
-        boolean due = members.publish(core);
-        if (due) {
-            peers.refresh(core, members.followers());
+        if (!members.publish(core)) {
+            return Optional.empty();
         }
-        return due;
+        peers.refresh(core, members.followers());
+        loader.releaseSnapshots(core);
+        return watchdog.poll(core, nowNanos);
+    }
+
+    void expectCycleBy(long deadlineNanos) {
+        watchdog.expectCycleBy(deadlineNanos);
+    }
+
+    void stop() {
+        leaders.stop();
     }
 }

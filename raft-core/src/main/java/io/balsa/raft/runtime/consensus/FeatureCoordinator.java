@@ -1,5 +1,6 @@
 package io.balsa.raft.runtime.consensus;
 
+import io.balsa.raft.RaftHealth;
 import io.balsa.raft.message.HistoryMessage;
 import io.balsa.raft.message.LevelReply;
 import io.balsa.raft.Applied;
@@ -41,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  * Appends the entries that change the {@link GroupState}: it serves {@code FeatureAdmin} requests, starts an operator's bootstrap, pauses the membership policy and raises the library level of a new cluster. An activation surveys the members, appends the
  * new state, and appends it again once it is committed. Runs on the consensus thread; any thread may submit requests or stop it.
  */
-public final class FeatureCoordinator {
+public final class FeatureCoordinator implements Duty, MessageFilter, ProposalFilter {
 
     private static final int MAX_REQUESTS = 64;
 
@@ -156,13 +157,9 @@ public final class FeatureCoordinator {
         return request.future;
     }
 
-    public HistoryGate gate() {
-        return gate;
-    }
-
-    /** Whether the message may go on to the core. Probes and their replies end here. */
-    boolean admits(Stamp stamp, Message message) {
-        boolean admitted = gate.admits(stamp, message);
+    /** Notes the replies to the surveys, even those of a peer that the {@link HistoryGate} refuses afterwards. */
+    @Override
+    public boolean admits(Message message, Stamp stamp, Cycle cycle) {
         if (message instanceof LevelReply reply) {
             if (automatic != null) {
                 automatic.onReply(reply, stamp);
@@ -173,7 +170,7 @@ public final class FeatureCoordinator {
                 }
             }
         }
-        return admitted && !(message instanceof HistoryMessage);
+        return true;
     }
 
     /**
@@ -181,7 +178,8 @@ public final class FeatureCoordinator {
      * level gets an id that other histories also give out, so it waits for the first round of the survey. So do a database's commands,
      * which would otherwise escape the rules of a new database (ADR 90).
      */
-    boolean holds(List<Proposal> arrived) {
+    @Override
+    public boolean holds(List<Proposal> arrived) {
         boolean awaitsSurvey =
                 surveyedTerm != core.currentTerm() && core.role() == RaftRole.LEADER && isNewCluster(log.latest());
         boolean awaitsHistory = holdsProposals();
@@ -204,19 +202,33 @@ public final class FeatureCoordinator {
     }
 
     /** A node that was added now could catch up without having been asked about the new application level. */
-    boolean blocksMembershipChanges() {
+    @Override
+    public boolean blocksMembershipChanges() {
         return core.role() == RaftRole.LEADER
                 && !log.isBootstrapping()
                 && log.latest().levels().application()
                         > log.committed().levels().application();
     }
 
-    /**
-     * Advances all requests. The core must have no Ready pending.
-     *
-     * @return an entry that must be appended before the core takes any other input
-     */
-    Optional<Proposal> poll(long nowNanos) {
+    @Override
+    public void poll(Cycle cycle) {
+        Optional<Proposal> entry = advanceRequests(cycle.nowNanos());
+        if (entry.isPresent()) {
+            if (!cycle.append(entry.get())) {
+                nextAutomaticNanos = cycle.nowNanos() + timeoutNanos; // for instance, the disk is full
+            }
+            cycle.dispatch();
+        }
+        if (election.isPresent()) {
+            cycle.step(election.get());
+            election = Optional.empty();
+            cycle.dispatch();
+        }
+        gate.pollBootstrap(cycle);
+    }
+
+    /** Returns an entry that must be appended before the core takes any other input. */
+    private Optional<Proposal> advanceRequests(long nowNanos) {
         hasWork = false;
         gate.probeUnknownMembers(nowNanos);
         if (requests.isEmpty()) {
@@ -293,13 +305,6 @@ public final class FeatureCoordinator {
             election = request.progress.start(survey);
         }
         failure.ifPresent(reason -> fail(request, reason));
-    }
-
-    /** The input that starts an operator's bootstrap, if {@link #poll} has just found that it is due. */
-    Optional<Input> takeElection() {
-        Optional<Input> due = election;
-        election = Optional.empty();
-        return due;
     }
 
     /** The survey only limits the wait, during which a new cluster may still raise its level. */
@@ -402,11 +407,6 @@ public final class FeatureCoordinator {
         return current.history().exists() && (!current.isStrict() || bootstrapTerm == core.currentTerm());
     }
 
-    /** The core did not append the entry from {@link #poll}, for instance because the disk is full. */
-    void onRefused(long nowNanos) {
-        nextAutomaticNanos = nowNanos + timeoutNanos;
-    }
-
     /** Whether the leader knows the committed levels and members, and no change of either is under way. */
     private boolean isSettled() {
         return core.termAt(core.commitIndex()) == core.currentTerm()
@@ -420,17 +420,20 @@ public final class FeatureCoordinator {
     }
 
     /** Whether the levels and the history are final until another activation arrives. */
-    boolean isSteady() {
+    @Override
+    public boolean isSteady() {
         GroupState current = log.committed();
         boolean automaticIsDue = core.role() == RaftRole.LEADER && (!current.confirmed() || isNewCluster(current));
         return !hasWork && requests.isEmpty() && !holdsForLevel && !automaticIsDue && gate.isSteady();
     }
 
-    boolean hasWork() {
+    @Override
+    public boolean hasWork() {
         return hasWork;
     }
 
-    long earlierDeadline(long deadlineNanos) {
+    @Override
+    public long earlierDeadline(long deadlineNanos) {
         if (requests.isEmpty()) {
             return deadlineNanos;
         }
@@ -441,7 +444,13 @@ public final class FeatureCoordinator {
         return earliest;
     }
 
-    void stop() {
+    @Override
+    public List<RaftHealth.Problem> problems() {
+        return gate.problems();
+    }
+
+    @Override
+    public void stop() {
         stopped = true;
         for (Request<?> request : requests) {
             if (request instanceof BootstrapRequest) {

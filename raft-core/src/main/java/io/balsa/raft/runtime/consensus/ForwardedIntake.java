@@ -1,5 +1,9 @@
 package io.balsa.raft.runtime.consensus;
 
+import io.balsa.raft.runtime.history.Stamp;
+import io.balsa.raft.message.Message;
+import io.balsa.raft.runtime.request.Proposal;
+import io.balsa.raft.runtime.divergence.Quarantine;
 import io.balsa.raft.Applied;
 import io.balsa.raft.NotLeaderException;
 import io.balsa.raft.ProposalRefusedException;
@@ -31,12 +35,14 @@ import java.util.TreeMap;
  * it, and {@link SeenForwards} filters duplicates. A refusal means that it was not and never will be appended. Runs on
  * the consensus thread unless noted.
  */
-public final class ForwardedIntake {
+public final class ForwardedIntake implements Duty, MessageFilter, ProposalFilter {
 
     /** An upper bound on a reply's headers. */
     private static final int OVERHEAD_BYTES = 1 << 10;
 
+    private final RaftCore core;
     private final NodeId self;
+    private final Quarantine quarantine;
     private final CommandCheck check;
     private final ByteBudget pendingBytes;
     private final Sender sender;
@@ -48,16 +54,26 @@ public final class ForwardedIntake {
     private volatile long term;
 
     /** @param wake wakes the consensus agent */
-    public ForwardedIntake(NodeId self, CommandCheck check, ByteBudget pendingBytes, Sender sender, Runnable wake) {
-        this.self = self;
+    public ForwardedIntake(RaftCore core, Quarantine quarantine, CommandCheck check, ByteBudget pendingBytes, Sender sender, Runnable wake) {
+        this.core = core;
+        self = core.self();
+        this.quarantine = quarantine;
         this.check = check;
         this.pendingBytes = pendingBytes;
         this.sender = sender;
         this.wake = wake;
     }
 
-    /** @param quarantined whether this node cannot compute results and is giving up leadership */
-    void receive(ForwardedProposal request, RaftCore core, boolean quarantined) {
+    @Override
+    public boolean admits(Message message, Stamp stamp, Cycle cycle) {
+        if (message instanceof ForwardedProposal request) {
+            receive(request);
+            return false;
+        }
+        return true;
+    }
+
+    private void receive(ForwardedProposal request) {
         term = core.currentTerm();
         boolean leads = core.role() == RaftRole.LEADER;
         if (leads && request.term() == term && seenTerm != term) {
@@ -79,7 +95,7 @@ public final class ForwardedIntake {
             case SEEN -> {} // the first copy gets the reply
             case NO_ROOM -> fail(request, Reason.OVERLOADED, Optional.empty());
             case NEW -> {
-                if (leads && request.term() == term && quarantined) {
+                if (leads && request.term() == term && quarantine.isImposed()) { // this node is giving up its leadership
                     fail(request, Reason.TRANSFER_IN_PROGRESS, Optional.empty());
                 } else if (leads && request.term() == term) {
                     take(request);
@@ -109,21 +125,24 @@ public final class ForwardedIntake {
         }
     }
 
-    /** Removes the accepted proposals and returns those that may still be appended. */
-    List<ForwardedCommand> takeAll(RaftCore core) {
+    /** Adds the accepted proposals, unless this node has lost its leadership since. Must run after the {@link Forwarder}. */
+    @Override
+    public List<Proposal> route(List<Proposal> own, Cycle cycle) {
         if (taken.isEmpty()) {
-            return List.of();
+            return own;
         }
         List<ForwardedCommand> all = taken;
         taken = new ArrayList<>();
         if (core.role() == RaftRole.LEADER && core.currentTerm() == seenTerm) {
-            return all;
+            List<Proposal> together = new ArrayList<>(all);
+            together.addAll(own);
+            return together;
         }
-        for (ForwardedCommand command : all) { // deposed since
+        for (ForwardedCommand command : all) {
             pendingBytes.release(command.sizeBytes());
             fail(command.request(), Reason.NOT_LEADER, core.leader());
         }
-        return List.of();
+        return own;
     }
 
     // --- replies ---
@@ -167,14 +186,11 @@ public final class ForwardedIntake {
         wake.run();
     }
 
-    boolean hasReplies() {
-        return !replies.isEmpty();
-    }
-
-    /** Sends queued replies, and returns an input for each follower that must now apply its commands to complete them. */
-    List<Input.CommitAwaited> sendReplies() {
+    /** Sends the queued replies. Each follower must then apply its commands to complete them, so it gets the commit index at once. */
+    @Override
+    public void poll(Cycle cycle) {
         if (replies.isEmpty()) {
-            return List.of();
+            return;
         }
         SortedMap<NodeId, Long> awaited = new TreeMap<>();
         for (NodeMessage reply : replies.takeAll()) {
@@ -184,8 +200,25 @@ public final class ForwardedIntake {
             }
         }
         sender.flush();
-        return awaited.entrySet().stream()
-                .map(each -> new Input.CommitAwaited(each.getKey(), each.getValue()))
-                .toList();
+        if (!awaited.isEmpty()) {
+            awaited.forEach((follower, index) -> cycle.step(new Input.CommitAwaited(follower, index)));
+            cycle.dispatch();
+        }
+    }
+
+    /** A new request or a queued reply asks for a full cycle by itself. */
+    @Override
+    public boolean isSteady() {
+        return true;
+    }
+
+    @Override
+    public boolean hasWork() {
+        return !replies.isEmpty();
+    }
+
+    @Override
+    public long earlierDeadline(long deadlineNanos) {
+        return deadlineNanos;
     }
 }

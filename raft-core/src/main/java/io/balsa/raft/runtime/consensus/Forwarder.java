@@ -1,5 +1,9 @@
 package io.balsa.raft.runtime.consensus;
 
+import io.balsa.raft.runtime.history.Stamp;
+import io.balsa.raft.RaftConfig;
+import io.balsa.raft.message.Message;
+import io.balsa.raft.cluster.RaftRole;
 import io.balsa.raft.Applied;
 import io.balsa.raft.NotLeaderException;
 import io.balsa.raft.OutcomeUnknownException;
@@ -27,8 +31,9 @@ import java.util.concurrent.ConcurrentSkipListMap;
  * this node has applied the command too, so callers read their own writes. After a leader change, or two election
  * timeouts without a reply, the outcome is unknown. Runs on the consensus thread.
  */
-public final class Forwarder {
+public final class Forwarder implements Duty, MessageFilter, ProposalFilter {
 
+    private final RaftCore core;
     private final NodeId self;
     private final long incarnation;
     private final long timeoutNanos;
@@ -43,23 +48,22 @@ public final class Forwarder {
 
     private record Waiting(Proposal proposal, NodeId leader, long term, long giveUpNanos) {}
 
-    /** The reply timeout and the in-flight limit, beyond which the transport would drop acknowledgements too. */
-    public record Limits(long timeoutNanos, long maxBytes) {}
-
     /** @param incarnation a random id of this incarnation */
     public Forwarder(
-            NodeId self,
+            RaftCore core,
             long incarnation,
-            Limits limits,
+            RaftConfig config,
             Sender sender,
             ApplyAgent apply,
             Requests requests,
             Peers peers,
             ByteBudget pendingBytes) {
-        this.self = self;
+        this.core = core;
+        self = core.self();
         this.incarnation = incarnation;
-        this.timeoutNanos = limits.timeoutNanos;
-        this.inFlight = new ByteBudget(limits.maxBytes);
+        timeoutNanos = 2 * config.electionTimeout().toNanos();
+        // Beyond this limit the transport would drop acknowledgements too.
+        inFlight = new ByteBudget(config.maxInflightBytes() / 4);
         this.sender = sender;
         this.apply = apply;
         this.requests = requests;
@@ -67,7 +71,30 @@ public final class Forwarder {
         this.pendingBytes = pendingBytes;
     }
 
-    void forward(List<Proposal> proposals, NodeId leader, long term, long nowNanos) {
+    /** Takes the proposals of a follower that knows its leader. */
+    @Override
+    public List<Proposal> route(List<Proposal> own, Cycle cycle) {
+        if (own.isEmpty() || core.role() == RaftRole.LEADER || core.leader().isEmpty()) {
+            return own;
+        }
+        poll(cycle); // first fail the proposals that went to a former leader
+        forward(own, core.leader().get(), core.currentTerm(), cycle.nowNanos());
+        return List.of();
+    }
+
+    @Override
+    public boolean admits(Message message, Stamp stamp, Cycle cycle) {
+        if (message instanceof ForwardedResult reply) {
+            onResult(reply);
+        } else if (message instanceof ForwardedFailure reply) {
+            onFailure(reply);
+        } else {
+            return true;
+        }
+        return false;
+    }
+
+    private void forward(List<Proposal> proposals, NodeId leader, long term, long nowNanos) {
         for (Proposal proposal : proposals) {
             if (!inFlight.tryReserve(proposal.sizeBytes())) {
                 fail(proposal, refused(ProposalRefusedException.Reason.OVERLOADED, "forwarding queue is full"));
@@ -82,7 +109,7 @@ public final class Forwarder {
     }
 
     /** The leader has applied the command; its future completes when this node has too. */
-    void onResult(ForwardedResult reply) {
+    private void onResult(ForwardedResult reply) {
         take(reply.id(), reply.from()).ifPresent(proposal -> {
             Applied applied = new Applied(reply.entry().index(), reply.entry().term(), reply.result());
             CompletableFuture<Applied> here = new CompletableFuture<>();
@@ -101,7 +128,7 @@ public final class Forwarder {
         });
     }
 
-    void onFailure(ForwardedFailure reply) {
+    private void onFailure(ForwardedFailure reply) {
         take(reply.id(), reply.from()).ifPresent(proposal -> fail(proposal, failureOf(reply)));
     }
 
@@ -140,7 +167,8 @@ public final class Forwarder {
     }
 
     /** Fails proposals that timed out or were sent to a former leader. */
-    void poll(RaftCore core, long nowNanos) {
+    @Override
+    public void poll(Cycle cycle) {
         if (waiting.isEmpty()) {
             return;
         }
@@ -150,18 +178,25 @@ public final class Forwarder {
             failAll("the leader was lost before it replied to the forwarded command");
             return;
         }
-        while (!waiting.isEmpty() && nowNanos - waiting.firstEntry().getValue().giveUpNanos >= 0) {
+        while (!waiting.isEmpty() && cycle.nowNanos() - waiting.firstEntry().getValue().giveUpNanos >= 0) {
             giveUp(
                     waiting.pollFirstEntry().getValue().proposal,
                     "the leader did not reply to the forwarded command in time");
         }
     }
 
-    boolean isIdle() {
+    @Override
+    public boolean isSteady() {
         return waiting.isEmpty();
     }
 
-    long earlierDeadline(long deadlineNanos) {
+    @Override
+    public boolean hasWork() {
+        return false;
+    }
+
+    @Override
+    public long earlierDeadline(long deadlineNanos) {
         if (waiting.isEmpty()) {
             return deadlineNanos;
         }
@@ -169,7 +204,12 @@ public final class Forwarder {
         return giveUp - deadlineNanos < 0 ? giveUp : deadlineNanos;
     }
 
-    void failAll(String message) {
+    @Override
+    public void stop() {
+        failAll("the node stopped; the command may still commit");
+    }
+
+    private void failAll(String message) {
         waiting.values().forEach(asked -> giveUp(asked.proposal, message));
         waiting.clear();
     }

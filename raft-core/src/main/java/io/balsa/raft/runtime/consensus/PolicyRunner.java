@@ -1,5 +1,6 @@
 package io.balsa.raft.runtime.consensus;
 
+import java.util.function.Supplier;
 import io.balsa.raft.Divergence;
 import io.balsa.raft.MembershipPolicy;
 import io.balsa.raft.cluster.Member;
@@ -31,29 +32,27 @@ final class PolicyRunner {
     private final MembershipPolicy policy;
     private final Admission admission;
     private final Observer observer;
-    private final ReadyDispatcher dispatcher;
     private final AdminRequests admin;
-    private final NodeMessageRouter router;
+    private final Supplier<List<Divergence>> divergences;
     private final Duration notableSilence;
     private List<String> pending = List.of();
     private long nextNanos;
     private boolean ownChange; // whether the admin request under way is the policy's
 
     PolicyRunner(
+            RaftCore core,
             GroupLog log,
             NodeParts parts,
             Admission admission,
-            ReadyDispatcher dispatcher,
             AdminRequests admin,
-            NodeMessageRouter router,
+            Supplier<List<Divergence>> divergences,
             long nowNanos) {
         this.log = log;
         this.parts = parts;
         this.admission = admission;
-        this.dispatcher = dispatcher;
         this.admin = admin;
-        this.router = router;
-        core = router.core();
+        this.divergences = divergences;
+        this.core = core;
         policy = parts.options().selfManaged().orElseThrow().policy();
         observer = new Observer(core, parts.config().electionTimeout().toNanos());
         Duration threshold = parts.config().silenceThreshold();
@@ -68,19 +67,21 @@ final class PolicyRunner {
     }
 
     /** Needs no timer, because a leader has a full cycle for each heartbeat. The core must have no Ready pending. */
-    void poll(long nowNanos) {
+    void poll(Cycle cycle) {
+        long nowNanos = cycle.nowNanos();
         observer.trackDemotions();
         if (core.role() != RaftRole.LEADER) {
             pending = List.of();
             ownChange = false;
         } else if (nowNanos - nextNanos >= 0) {
             nextNanos = nowNanos + core.heartbeatIntervalNanos() / 2;
-            evaluate(nowNanos);
+            evaluate(cycle);
         }
     }
 
-    private void evaluate(long nowNanos) {
-        Set<NodeId> diverged = router.divergence().divergences().stream()
+    private void evaluate(Cycle cycle) {
+        long nowNanos = cycle.nowNanos();
+        Set<NodeId> diverged = divergences.get().stream()
                 .map(Divergence::server)
                 .collect(Collectors.toSet());
         Planner planner = new Planner(policy, core.membership(), observer.observe(diverged, nowNanos));
@@ -95,7 +96,7 @@ final class PolicyRunner {
         }
         pending = Stream.concat(sentences.stream(), outdatedMembers().stream()).toList();
         if (isSettled() && admin.isIdle() && !log.isPolicyPaused()) {
-            carryOut(planner.decide(joiner));
+            carryOut(planner.decide(joiner), cycle);
         }
     }
 
@@ -119,21 +120,18 @@ final class PolicyRunner {
     }
 
     /** The core appends such a change at once or refuses it. A refused one is planned again, and has no event. */
-    private void carryOut(List<Decision> decisions) {
+    private void carryOut(List<Decision> decisions, Cycle cycle) {
         if (decisions.isEmpty()) {
             return;
         }
         long index = core.membershipIndex();
         MembershipChange change = Decision.changeOf(decisions, index);
-        dispatcher.step(admin.ask(AdminRequest.Change.once(inEffect -> change), core.membership()));
+        cycle.step(admin.ask(AdminRequest.Change.once(inEffect -> change), core.membership()));
         if (core.membershipIndex() != index) {
             ownChange = true;
             decisions.forEach(this::announce);
         }
-        Ready ready = dispatcher.takeReady();
-        if (ready != null) {
-            dispatcher.dispatch(ready);
-        }
+        cycle.dispatch();
     }
 
     private void announce(Decision decision) {

@@ -1,5 +1,7 @@
 package io.balsa.raft.runtime.consensus;
 
+import java.util.List;
+import java.util.function.BooleanSupplier;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.RaftRole;
@@ -27,11 +29,12 @@ import java.util.function.Consumer;
  * Stops an idle group's timers and restarts them when anything happens (ADR 0071). Only timers depend on it, so a mistake costs
  * availability and never safety. Consensus thread only.
  */
-final class Quiescence {
+public final class Quiescence implements Duty, InputObserver, ProposalHook {
 
     private final RaftCore core;
     private final Hosting host;
-    private final RemovalWatch removal;
+    private final BooleanSupplier obsolete;
+    private final List<Duty> periodic;
     private final Consumer<Input> step;
     private final OverloadGrace grace;
     private final long idleNanos;
@@ -47,22 +50,30 @@ final class Quiescence {
     private long offeredNanos;
     private long round; // at the end of the last cycle
 
-    Quiescence(RaftCore core, Hosting host, RaftConfig config, RemovalWatch removal, Consumer<Input> step) {
+    /**
+     * @param obsolete whether the replica has been removed from its group
+     * @param periodic the duties that rely on the cycles of heartbeats while they are not steady
+     * @param step steps the core without calling {@link #beforeStep}
+     */
+    public Quiescence(RaftCore core, Hosting host, RaftConfig config, BooleanSupplier obsolete, List<Duty> periodic, Consumer<Input> step) {
         this.core = core;
         this.host = host;
-        this.removal = removal;
+        this.obsolete = obsolete;
+        this.periodic = periodic;
         this.step = step;
         grace = new OverloadGrace(core, host, config.electionTimeout().toNanos(), step);
         idleNanos = config.heartbeatInterval().toNanos() * 3 / 2;
         patienceNanos = config.electionTimeout().toNanos() / 2;
     }
 
-    void takeSignals() {
+    @Override
+    public void beforeInputs() {
         signals = host.takeSignals();
     }
 
     /** Restarts the timers if this input needs them. */
-    void beforeStep(Input input) {
+    @Override
+    public void beforeStep(Input input) {
         if (input instanceof Input.TimePassed time) {
             nowNanos = time.nowNanos();
             grace.beforeTime(nowNanos);
@@ -81,8 +92,9 @@ final class Quiescence {
         }
     }
 
-    void beforeProposals(long nanos) {
-        nowNanos = nanos;
+    @Override
+    public void beforeProposals(Cycle cycle) {
+        nowNanos = cycle.nowNanos();
         resume(true);
     }
 
@@ -121,12 +133,20 @@ final class Quiescence {
         host.onQuiescence(Optional.empty());
     }
 
-    /**
-     * Ends a cycle.
-     *
-     * @param settled whether the rest of the runtime can do without periodic cycles
-     */
-    void poll(boolean settled) {
+    @Override
+    public void poll(Cycle cycle) {
+        boolean settled = true;
+        for (int i = 0; i < periodic.size(); i++) {
+            settled &= periodic.get(i).isSteady();
+        }
+        decide(settled);
+        for (int i = 0; core.isQuiescent() && i < periodic.size(); i++) {
+            periodic.get(i).poll(cycle); // lets the duty release memory, because no further cycle is due
+        }
+    }
+
+    /** @param settled whether the other duties can do without periodic cycles */
+    private void decide(boolean settled) {
         if (reliedLeader.isPresent() && (reliedTerm != core.currentTerm() || !reliedLeader.equals(core.leader()))) {
             reliedLeader = Optional.empty();
             host.wakePeers();
@@ -155,7 +175,7 @@ final class Quiescence {
 
     /** An obsolete replica needs no timers: only a leader that adds it again has any use for it, and its message wakes it. */
     private boolean isIdleForGood() {
-        return removal.isObsolete() && (core.role() == RaftRole.FOLLOWER || core.role() == RaftRole.LEARNER);
+        return obsolete.getAsBoolean() && (core.role() == RaftRole.FOLLOWER || core.role() == RaftRole.LEARNER);
     }
 
     private void onSignal(NodeId peer, Signal signal) {
@@ -236,13 +256,20 @@ final class Quiescence {
         return host.isOverloaded() ? OverloadGrace.MAX_TIMEOUTS * patienceNanos : patienceNanos;
     }
 
-    long earlierDeadline(long deadlineNanos) {
+    @Override
+    public boolean hasWork() {
+        return host.hasSignals();
+    }
+
+    @Override
+    public long earlierDeadline(long deadlineNanos) {
         long dueNanos = offeredNanos + patienceNanos();
         return !awaited.isEmpty() && dueNanos - deadlineNanos < 0 ? dueNanos : deadlineNanos;
     }
 
     /** Whether the replica is awake and misses no peer, so that entries and their acknowledgements change nothing here. */
-    boolean isSteady() {
+    @Override
+    public boolean isSteady() {
         return !core.isQuiescent() && absent.isEmpty();
     }
 }

@@ -1,5 +1,7 @@
 package io.balsa.raft.runtime.consensus;
 
+import io.balsa.raft.runtime.agent.Clock;
+import java.util.function.Supplier;
 import io.balsa.raft.cluster.RaftRole;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.core.Readiness;
@@ -16,13 +18,14 @@ public record ReadinessCheck(
         LongSupplier appliedIndex,
         Watchdog watchdog,
         Quarantine quarantine,
-        Seams seams,
+        Clock clock,
+        Supplier<Readiness> ofPlacement,
         ApplyPace pace) {
 
     /** Called for each Ready of a full cycle, such as one that answers a heartbeat. */
     public Readiness sample() {
         boolean behind = pace.isBehind(
-                appliedIndex.getAsLong(), core.commitIndex(), seams.clock().nanoTime());
+                appliedIndex.getAsLong(), core.commitIndex(), clock.nanoTime());
         if (core.role() == RaftRole.LEADER) {
             return Readiness.READY; // only a follower's report is read
         }
@@ -32,13 +35,6 @@ public record ReadinessCheck(
         if (behind || watchdog.isRestoring() || watchdog.isApplyStalled()) {
             return Readiness.BEHIND;
         }
-        Optional<Hosting> host = seams.hosting();
-        if (host.isEmpty()) {
-            return Readiness.READY;
-        }
-        if (host.get().stall().isPresent()) {
-            return Readiness.BEHIND;
-        }
-        return host.get().isDraining() ? Readiness.DRAINING : Readiness.READY;
+        return ofPlacement.get();
     }
 }

@@ -1,5 +1,6 @@
 package io.balsa.raft.runtime.consensus;
 
+import java.util.function.Consumer;
 import io.balsa.raft.cluster.RaftRole;
 import io.balsa.raft.core.Input;
 import io.balsa.raft.core.Notice;
@@ -20,13 +21,9 @@ import org.jspecify.annotations.Nullable;
 /** Steps the core, and distributes each {@link Ready} to the transport and the other agents in a safe order. Consensus thread only. */
 public final class ReadyDispatcher {
 
-    /** The parts of the node that carry out a Ready. */
-    public record Targets(
-            Sender sender, LogAgent log, FollowerLoader loader, SnapshotAgent snapshots, ApplyAgent apply) {}
-
     private final RaftCore core;
     private final Probe probe;
-    private final HistoryGate gate;
+    private final Consumer<Ready> beforeSending;
     private final Sender sender;
     private final LogAgent log;
     private final FollowerLoader loader;
@@ -35,42 +32,37 @@ public final class ReadyDispatcher {
     private final Leadership leadership;
     private final Requests requests;
     private final ConsensusMonitor monitor;
-    private final StatusPublisher status;
     private final CommittedEntries committed;
     private long loadableIndex;
 
+    /** @param beforeSending sees each Ready of a full cycle before its messages are stamped and sent */
     public ReadyDispatcher(
             RaftCore core,
             Probe probe,
-            HistoryGate gate,
-            Targets targets,
+            Consumer<Ready> beforeSending,
+            Sender sender,
+            LogAgent log,
+            FollowerLoader loader,
+            SnapshotAgent snapshots,
+            ApplyAgent apply,
             Leadership leadership,
             Requests requests,
             ConsensusMonitor monitor) {
         this.core = core;
         this.probe = probe;
-        this.gate = gate;
+        this.beforeSending = beforeSending;
+        this.sender = sender;
+        this.log = log;
+        this.loader = loader;
+        this.snapshots = snapshots;
+        this.apply = apply;
         this.leadership = leadership;
         this.requests = requests;
         this.monitor = monitor;
-        sender = targets.sender;
-        log = targets.log;
-        loader = targets.loader;
-        snapshots = targets.snapshots;
-        apply = targets.apply;
-        status = monitor.status();
         committed = apply.committed();
     }
 
-    ConsensusMonitor monitor() {
-        return monitor;
-    }
-
-    FollowerLoader loader() {
-        return loader;
-    }
-
-    void step(Input input) {
+    public void step(Input input) {
         probe.onStep(core, input);
         core.step(input);
     }
@@ -106,7 +98,7 @@ public final class ReadyDispatcher {
     /** Dispatches a {@linkplain #isRoutine routine} Ready of a routine cycle. */
     void dispatchRoutine(Ready ready) {
         writeAndSend(ready);
-        status.publishIndexes(ready.commitIndex(), ready.lastIndex());
+        monitor.publishIndexes(ready);
         if (ready.role() == RaftRole.LEADER) {
             requests.onNotices(ready.notices());
             requests.settle(ready, core);
@@ -115,11 +107,11 @@ public final class ReadyDispatcher {
     }
 
     void dispatch(Ready ready) {
-        gate.onReady(ready);
+        beforeSending.accept(ready);
         // Published before the write, which may truncate or compact entries that are being loaded.
         if (ready.role() == RaftRole.LEADER) {
             leadership.leads(ready.term());
-            monitor.peers().learn(core); // or the transport would drop the first probe to a new member
+            monitor.publishPeers(); // or the transport would drop the first probe to a new member
         } else {
             leadership.doesNotLead();
         }
@@ -131,7 +123,7 @@ public final class ReadyDispatcher {
         ready.snapshots().chunk().ifPresent(snapshots::store);
         monitor.publish(ready); // before any future completes, so that its callback sees the new status
         requests.onNotices(ready.notices());
-        monitor.leaders().poll();
+        monitor.publishLeader();
         // The apply agent needs the futures and any installed snapshot before it sees the commit index.
         requests.settle(ready, core);
         ready.snapshots().install().ifPresent(apply::install);

@@ -1,5 +1,6 @@
 package io.balsa.raft.runtime.consensus;
 
+import io.balsa.raft.runtime.history.Stamp;
 import io.balsa.raft.message.RemovalReply;
 import io.balsa.raft.NodeStoppedException;
 import io.balsa.raft.RaftConfig;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Every reply to a vote or pre-vote says whether the sender's committed membership lacks the receiver. A replica that does not
  * campaign sends a {@link RemovalInquiry} instead.
  */
-public final class RemovalWatch {
+public final class RemovalWatch implements Duty, MessageFilter {
 
     private static final int CHECK_TIMEOUTS = 3; // outlasts a follower's belief in a dead leader
     private static final int FIRST_PAUSE_TIMEOUTS = 2;
@@ -49,6 +50,7 @@ public final class RemovalWatch {
 
     private final RaftCore core;
     private final Sender sender;
+    private final boolean inquires;
     private final long timeoutNanos;
     private final long intervalNanos;
     private final Inbox<CompletableFuture<Boolean>> requests = new Inbox<>(); // until their check ends
@@ -60,7 +62,9 @@ public final class RemovalWatch {
     private long pauseNanos; // between inquiries; 0 while none is due
     private long inquiryNanos;
 
-    public RemovalWatch(RaftCore core, Sender sender, RaftConfig config) {
+    /** @param inquires whether the replica sends inquiries; only hosted and self-managed replicas do */
+    public RemovalWatch(RaftCore core, Sender sender, RaftConfig config, boolean inquires) {
+        this.inquires = inquires;
         this.core = core;
         this.sender = sender;
         timeoutNanos = config.electionTimeout().toNanos();
@@ -87,8 +91,9 @@ public final class RemovalWatch {
         return future;
     }
 
-    /** Notes what a message says about this replica, and returns whether the core should see it. */
-    boolean admits(Message message) {
+    /** Notes what a message says about this replica. */
+    @Override
+    public boolean admits(Message message, Stamp stamp, Cycle cycle) {
         if (message instanceof RemovalReply reply) {
             if (check != null && reply.nonce() == check.nonce) {
                 check.removedAt.merge(reply.from(), reply.removedAt(), Math::max);
@@ -116,15 +121,17 @@ public final class RemovalWatch {
         return core.lastIndex() == 0 && !core.membership().contains(core.self());
     }
 
-    /** Ends a cycle. */
-    void poll() {
+    @Override
+    public void poll(Cycle cycle) {
         if (obsolete && (core.leader().isPresent() || !core.provesRemoval(reportedAt))) {
             obsolete = false;
         }
+        if (inquires) {
+            pollInquiries(cycle.nowNanos());
+        }
     }
 
-    /** Ends a cycle of a hosted or self-managed replica. Only those send inquiries, and only hosted ones can be deleted. */
-    void pollInquiries(long nowNanos) {
+    private void pollInquiries(long nowNanos) {
         inquireIfSilent(nowNanos);
         if (hasWork()) {
             check = new Check(RemovalInquiry.nonceOf(nowNanos), nowNanos, nowNanos + CHECK_TIMEOUTS * timeoutNanos);
@@ -203,21 +210,25 @@ public final class RemovalWatch {
         sender.flush();
     }
 
-    boolean isSteady() {
+    @Override
+    public boolean isSteady() {
         return check == null && !obsolete && !retired && pauseNanos == 0;
     }
 
-    boolean hasWork() {
+    @Override
+    public boolean hasWork() {
         return check == null && !requests.isEmpty();
     }
 
-    long earlierDeadline(long deadlineNanos) {
+    @Override
+    public long earlierDeadline(long deadlineNanos) {
         long earliest = check != null && check.repeatNanos - deadlineNanos < 0 ? check.repeatNanos : deadlineNanos;
         return pauseNanos != 0 && inquiryNanos - earliest < 0 ? inquiryNanos : earliest;
     }
 
     /** Fails the waiting checks. Also called by other threads. */
-    void stop() {
+    @Override
+    public void stop() {
         stopped = true;
         NodeStoppedException failure = new NodeStoppedException("the node has stopped");
         requests.takeAll().forEach(request -> request.completeExceptionally(failure));

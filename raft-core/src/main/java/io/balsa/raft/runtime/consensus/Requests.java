@@ -63,7 +63,7 @@ public final class Requests {
         this.admin = new AdminRequests(peers, apply);
     }
 
-    AdminRequests admin() {
+    public AdminRequests admin() {
         return admin;
     }
 

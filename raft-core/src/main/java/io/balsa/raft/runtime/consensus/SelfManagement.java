@@ -1,5 +1,8 @@
 package io.balsa.raft.runtime.consensus;
 
+import io.balsa.raft.Divergence;
+import java.util.function.Supplier;
+import java.util.function.BooleanSupplier;
 import io.balsa.raft.message.JoinMessage;
 import java.nio.ByteBuffer;
 import io.balsa.raft.transport.Frame;
@@ -39,7 +42,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * A self-managed node's part of the upkeep (ADR 112): it greets the others until it is a member, answers their greetings, and runs the
  * policy. Runs on the consensus thread, except where noted.
  */
-public final class SelfManagement implements Supervisor {
+public final class SelfManagement implements Duty, MessageFilter {
 
     /** More messages are dropped, and their senders repeat them. */
     private static final int MAX_QUEUED = 256;
@@ -57,7 +60,7 @@ public final class SelfManagement implements Supervisor {
     private final HistoryGate gate;
     private final NodeParts parts;
     private final Peers peers;
-    private final RemovalWatch removal;
+    private final BooleanSupplier obsolete; // whether a peer has reported this node's removal
     private final Member self;
     private final long incarnation;
     private final long intervalNanos;
@@ -73,20 +76,23 @@ public final class SelfManagement implements Supervisor {
     private long nextGreetingNanos;
     private volatile List<Problem> problems = List.of();
 
+    /** @param divergences the members that are known to have diverged, which the policy replaces */
     public SelfManagement(
+            RaftCore core,
             NodeParts parts,
             Seams seams,
             GroupLog log,
             HistoryGate gate,
-            ReadyDispatcher dispatcher,
-            Requests requests,
-            NodeMessageRouter router) {
+            Peers peers,
+            AdminRequests admin,
+            BooleanSupplier obsolete,
+            Supplier<List<Divergence>> divergences) {
+        this.core = core;
         this.parts = parts;
         this.log = log;
         this.gate = gate;
-        core = router.core();
-        removal = router.removal();
-        peers = dispatcher.monitor().peers();
+        this.peers = peers;
+        this.obsolete = obsolete;
         self = new Member(
                 parts.self(), parts.options().selfManaged().orElseThrow().ownAddress());
         incarnation = seams.random().nextLong();
@@ -99,7 +105,7 @@ public final class SelfManagement implements Supervisor {
         rivals = new RivalWatch(log, timeoutNanos);
         joiner = new Joiner(core, self.address(), timeoutNanos);
         admission = new Admission(core, log, parts);
-        policy = new PolicyRunner(log, parts, admission, dispatcher, requests.admin(), router, nextGreetingNanos);
+        policy = new PolicyRunner(core, log, parts, admission, admin, divergences, nextGreetingNanos);
         peers.greetAs(self);
     }
 
@@ -123,19 +129,20 @@ public final class SelfManagement implements Supervisor {
         }
     }
 
-    /** Called by any thread. */
+    @Override
     public List<Problem> problems() {
         return problems;
     }
 
     @Override
-    public boolean admits(Stamp peer, Message message, long nowNanos) {
-        return survey.admits(peer, message, nowNanos)
+    public boolean admits(Message message, Stamp peer, Cycle cycle) {
+        return survey.admits(peer, message, cycle.nowNanos())
                 || (survey.isActive() && gate.bootstrap().isRequested(message));
     }
 
     @Override
-    public void poll(long nowNanos) {
+    public void poll(Cycle cycle) {
+        long nowNanos = cycle.nowNanos();
         listening.onRunning(nowNanos);
         joiner.update();
         List<Received> arrived = inbox.takeAll();
@@ -149,8 +156,7 @@ public final class SelfManagement implements Supervisor {
         if (greets || !arrived.isEmpty()) {
             parts.transport().flush();
         }
-        removal.pollInquiries(nowNanos); // a learner that was removed while it was cut off learns of it in no other way
-        policy.poll(nowNanos);
+        policy.poll(cycle);
         publishProblems(nowNanos);
     }
 
@@ -286,7 +292,7 @@ public final class SelfManagement implements Supervisor {
                 .or(() -> atStart)
                 .filter(any -> !joiner.isRefused(nowNanos))
                 .ifPresent(found::add);
-        joiner.problem(removal.isObsolete(), nowNanos).ifPresent(found::add);
+        joiner.problem(obsolete.getAsBoolean(), nowNanos).ifPresent(found::add);
         rivals.problem(nowNanos).ifPresent(found::add);
         if (log.isPolicyPaused()) {
             found.add(PAUSED);
@@ -307,7 +313,6 @@ public final class SelfManagement implements Supervisor {
 
     @Override
     public long earlierDeadline(long deadlineNanos) {
-        long earliest = removal.earlierDeadline(deadlineNanos);
-        return greets() && nextGreetingNanos - earliest < 0 ? nextGreetingNanos : earliest;
+        return greets() && nextGreetingNanos - deadlineNanos < 0 ? nextGreetingNanos : deadlineNanos;
     }
 }

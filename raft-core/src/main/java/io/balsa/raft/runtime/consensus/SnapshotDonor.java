@@ -1,5 +1,7 @@
 package io.balsa.raft.runtime.consensus;
 
+import io.balsa.raft.runtime.history.Stamp;
+import io.balsa.raft.message.Message;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.core.Load;
 import io.balsa.raft.core.RaftCore;
@@ -18,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /** Serves a peer's {@link SnapshotFetcher}, whatever this node's role. Runs on the consensus thread. */
-public final class SnapshotDonor {
+public final class SnapshotDonor implements Duty, MessageFilter {
 
     private final RaftCore core;
     private final SnapshotPublisher publisher;
@@ -49,11 +51,23 @@ public final class SnapshotDonor {
         this.chunkBytes = chunkBytes;
     }
 
+    @Override
+    public boolean admits(Message message, Stamp stamp, Cycle cycle) {
+        if (message instanceof ReplacementRequest request) {
+            onRequest(request);
+        } else if (message instanceof ChunkRequest request) {
+            onRequest(request);
+        } else {
+            return true;
+        }
+        return false;
+    }
+
     /**
      * Offers the newest snapshot, or first takes another. If the peer has rejected this very snapshot, the fault may be here: a new
      * one makes the state machine check its data.
      */
-    void onRequest(ReplacementRequest request) {
+    private void onRequest(ReplacementRequest request) {
         SnapshotInfo corrupt = request.corrupt();
         Optional<SnapshotInfo> newest = publisher
                 .newest()
@@ -75,7 +89,7 @@ public final class SnapshotDonor {
                 .isPresent();
     }
 
-    void onRequest(ChunkRequest request) {
+    private void onRequest(ChunkRequest request) {
         NodeId peer = request.from();
         SnapshotInfo snapshot = request.snapshot();
         if (!loading.add(peer)) {
@@ -92,10 +106,27 @@ public final class SnapshotDonor {
     }
 
     /** Sends the chunks that were loaded. */
-    void poll() {
+    @Override
+    public void poll(Cycle cycle) {
         if (!loaded.isEmpty()) {
             loaded.takeAll().forEach(Runnable::run);
         }
+    }
+
+    /** A request or a loaded chunk asks for a full cycle by itself. */
+    @Override
+    public boolean isSteady() {
+        return true;
+    }
+
+    @Override
+    public boolean hasWork() {
+        return !loaded.isEmpty();
+    }
+
+    @Override
+    public long earlierDeadline(long deadlineNanos) {
+        return deadlineNanos;
     }
 
     private void send(NodeId peer, SnapshotInfo snapshot, long offset, SnapshotBytes data) {

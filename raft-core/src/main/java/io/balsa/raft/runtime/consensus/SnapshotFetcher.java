@@ -1,5 +1,7 @@
 package io.balsa.raft.runtime.consensus;
 
+import io.balsa.raft.runtime.history.Stamp;
+import io.balsa.raft.message.Message;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.core.RaftCore;
@@ -22,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * Fetches a peer's snapshot in place of a rejected one (ADR 115). It asks the members in turn, and accepts only a snapshot whose
  * entries the local log has committed, so the log never changes. Runs on the consensus thread.
  */
-public final class SnapshotFetcher {
+public final class SnapshotFetcher implements Duty, MessageFilter {
 
     /** How often a chunk is requested before another peer is asked. */
     private static final int MAX_REQUESTS = 5;
@@ -82,12 +84,19 @@ public final class SnapshotFetcher {
         publisher.whenRejected(wake);
     }
 
-    boolean isIdle() {
+    @Override
+    public boolean isSteady() {
         return !active;
     }
 
-    void poll(long nanos) {
-        nowNanos = nanos;
+    @Override
+    public boolean hasWork() {
+        return !stored.isEmpty();
+    }
+
+    @Override
+    public void poll(Cycle cycle) {
+        nowNanos = cycle.nowNanos();
         if (!stored.isEmpty()) {
             stored.takeAll().forEach(this::onStored);
         }
@@ -141,7 +150,16 @@ public final class SnapshotFetcher {
         }
     }
 
-    void onChunk(SnapshotChunk chunk) {
+    @Override
+    public boolean admits(Message message, Stamp stamp, Cycle cycle) {
+        if (message instanceof SnapshotChunk chunk) {
+            onChunk(chunk);
+            return false;
+        }
+        return true;
+    }
+
+    private void onChunk(SnapshotChunk chunk) {
         if (!active || isStoring() || !isInLog(chunk.snapshot())) {
             return;
         }
@@ -181,7 +199,8 @@ public final class SnapshotFetcher {
         }
     }
 
-    long earlierDeadline(long deadlineNanos) {
+    @Override
+    public long earlierDeadline(long deadlineNanos) {
         return active && !isStoring() && dueNanos - deadlineNanos < 0 ? dueNanos : deadlineNanos;
     }
 }

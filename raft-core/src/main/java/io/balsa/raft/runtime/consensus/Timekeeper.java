@@ -21,7 +21,7 @@ import java.util.function.Consumer;
  * is pending. Each holds the time since the previous one of its term, so a lost entry only makes log time late. Runs on the
  * consensus thread.
  */
-public final class Timekeeper {
+public final class Timekeeper implements Duty, ProposalFilter, ProposalHook {
 
     private static final long MILLI_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
@@ -37,7 +37,6 @@ public final class Timekeeper {
     private final GroupLog log;
     private final LogTime time;
     private final Clock clock;
-    private final Requests requests;
     private volatile long term; // the last in which this node counted
     private long countedMillis; // the sum of that term's entries
     private long countedUntilNanos;
@@ -49,12 +48,11 @@ public final class Timekeeper {
     private long dueNanos;
 
     /** @param wake requests a full cycle */
-    public Timekeeper(RaftCore core, GroupLog log, LogTime time, Clock clock, Requests requests, Runnable wake) {
+    public Timekeeper(RaftCore core, GroupLog log, LogTime time, Clock clock, Runnable wake) {
         this.core = core;
         this.log = log;
         this.time = time;
         this.clock = clock;
-        this.requests = requests;
         time.whenSooner(deadlineTerm -> {
             if (deadlineTerm == term) {
                 wake.run();
@@ -62,8 +60,13 @@ public final class Timekeeper {
         });
     }
 
-    /** Whether commands must wait for the first commit. A sole voter would append them, and their time entry, before it. */
-    boolean holdsCommands() {
+    /** Commands wait for the first commit. Otherwise a sole voter would append them and their time entry before that commit. */
+    @Override
+    public boolean holds(List<Proposal> proposals) {
+        return awaitsFirstCommit();
+    }
+
+    private boolean awaitsFirstCommit() {
         return core.role() == RaftRole.LEADER && core.commitIndex() == 0;
     }
 
@@ -85,7 +88,8 @@ public final class Timekeeper {
     }
 
     /** Brings the time up to date for commands that were taken, and that the core is about to be given. */
-    void beforeCommands(Consumer<Input> step) {
+    @Override
+    public void beforeProposals(Cycle cycle) {
         if (!counts()) {
             return;
         }
@@ -94,27 +98,28 @@ public final class Timekeeper {
         long nowNanos = clock.nanoTime();
         busyNanos = nowNanos;
         if (!stamped || nowNanos - countedUntilNanos >= RESOLUTION_NANOS) {
-            var unused = append(nowNanos, step); // a core that refuses it also refuses the commands
+            var unused = append(nowNanos, cycle); // a core that refuses it also refuses the commands
         }
     }
 
-    /** Appends an entry if one is due, and schedules the next. Returns whether the core was stepped. */
-    boolean poll(Consumer<Input> step) {
+    /** Appends an entry if one is due, and schedules the next. */
+    @Override
+    public void poll(Cycle cycle) {
         schedule();
         if (!scheduled) {
-            return false;
+            return;
         }
         long nowNanos = clock.nanoTime();
         if (nowNanos - dueNanos < 0) {
-            return false;
+            return;
         }
-        if (append(nowNanos, step)) {
+        if (append(nowNanos, cycle)) {
             awaitedIndex = core.lastIndex();
         } else {
             retryNanos = nowNanos + core.heartbeatIntervalNanos();
         }
         schedule();
-        return true;
+        cycle.dispatch();
     }
 
     /** While an entry is outstanding nothing is scheduled: the apply thread wakes this one when it has applied it. */
@@ -139,12 +144,9 @@ public final class Timekeeper {
         return Math.max(FIRST_IDLE_MILLIS, Math.min(MIN_IDLE_MILLIS, countedMillis));
     }
 
-    private boolean append(long nowNanos, Consumer<Input> step) {
+    private boolean append(long nowNanos, Cycle cycle) {
         long elapsedMillis = (nowNanos - countedUntilNanos) / MILLI_NANOS;
-        Proposal entry = new Tick(elapsedMillis);
-        long lastIndex = core.lastIndex();
-        step.accept(new Input.Proposed(requests.propose(List.of(entry)), entry.kind(), List.of(entry.command())));
-        if (core.lastIndex() == lastIndex) {
+        if (!cycle.append(new Tick(elapsedMillis))) {
             return false;
         }
         countedMillis += elapsedMillis;
@@ -153,7 +155,23 @@ public final class Timekeeper {
         return true;
     }
 
-    long earlierDeadline(long deadlineNanos) {
+    @Override
+    public boolean isSteady() {
+        return !awaitsFirstCommit();
+    }
+
+    @Override
+    public boolean hasWork() {
+        return false;
+    }
+
+    @Override
+    public long earlierDeadline(long deadlineNanos) {
+        return earlierEntry(deadlineNanos);
+    }
+
+    @Override
+    public long earlierEntry(long deadlineNanos) {
         return scheduled && dueNanos - deadlineNanos < 0 ? dueNanos : deadlineNanos;
     }
 

@@ -1,85 +1,63 @@
 package io.balsa.raft.runtime.consensus;
 
-import io.balsa.raft.cluster.ChangeRefusal;
-import io.balsa.raft.cluster.RaftRole;
-import io.balsa.raft.core.Input;
-import io.balsa.raft.core.RaftCore;
-import io.balsa.raft.core.Ready;
-import io.balsa.raft.message.MalformedMessageException;
-import io.balsa.raft.message.Message;
-import io.balsa.raft.message.NodeMessage;
-import io.balsa.raft.runtime.agent.Inbox;
-import io.balsa.raft.runtime.health.CatchUpWatch;
-import io.balsa.raft.runtime.history.HistoryGate;
-import io.balsa.raft.runtime.history.Stamp;
-import io.balsa.raft.runtime.request.PendingRead;
-import io.balsa.raft.runtime.request.Proposal;
-import io.balsa.raft.runtime.telemetry.DroppedFrameLog;
-import java.nio.ByteBuffer;
 import java.util.List;
+import io.balsa.raft.core.RaftCore;
 import java.util.Optional;
+import io.balsa.raft.runtime.agent.Inbox;
+import io.balsa.raft.runtime.request.PendingRead;
+import java.util.Arrays;
+import io.balsa.raft.runtime.request.Proposal;
 import java.util.function.BooleanSupplier;
-import org.jspecify.annotations.Nullable;
-
+import io.balsa.raft.cluster.ChangeRefusal;
+import io.balsa.raft.core.Input;
 /**
- * Everything that the consensus agent does besides replicating commands: elections, heartbeats, reads, admin requests, feature
- * levels, log time, forwarding, divergence checks, status, a host's timers and self-management. It runs in full cycles only, on the consensus thread. Any
- * thread may queue work, and must then ask the agent for a full cycle.
+ * Everything that the consensus agent does besides replicating commands. The upkeep itself steps time, reads and admin requests.
+ * All other work belongs to the features, which it calls through their interfaces in a fixed order. Runs in full cycles, on the
+ * consensus thread. Any thread may queue work, and must then ask the agent for a full cycle.
  */
 public final class Upkeep {
 
     private final RaftCore core;
-    private final ReadyDispatcher dispatcher;
+    private final Cycle cycle;
     private final Requests requests;
-    private final NodeMessageRouter router;
+    private final MessageGate gate;
+    private final Duty[] duties;
+    private final ProposalFilter[] proposalFilters;
+    private final ProposalHook[] proposalHooks;
     private final ConsensusMonitor monitor;
-    private final FeatureCoordinator features;
-    private final @Nullable Timekeeper timekeeper; // null if the state machine does not use time
-    private final RemovalWatch removal;
-    private final Supervisor supervisor;
-    private final DroppedFrameLog droppedFrames;
-    private final CatchUpWatch catchUp = new CatchUpWatch();
-    private final Inbox<Input> inputs = new Inbox<>();
-    private final ReadBatcher reads;
     private final CommitInquiry inquiry;
+    private final ReadBatcher reads;
+    private final Inbox<Input> inputs = new Inbox<>();
     private final Inbox<PendingRead<?>> leaseReads = new Inbox<>();
     private final Inbox<AdminRequest> adminRequests = new Inbox<>();
     private List<Input> takenInputs = List.of();
 
-    // Dequeued but not yet stepped; kept here so that stop can fail them.
+    // These requests are dequeued but not yet stepped. They are kept here so that stop can fail them.
     private volatile List<PendingRead<?>> takenReads = List.of();
     private volatile List<AdminRequest> takenAdminRequests = List.of();
 
+    /** @param watched whether any caller has a watch on this node */
     public Upkeep(
-            ReadyDispatcher dispatcher,
+            RaftCore core,
+            Cycle cycle,
             Requests requests,
-            NodeMessageRouter router,
-            FeatureCoordinator features,
-            @Nullable Timekeeper timekeeper,
-            Supervisor supervisor,
-            DroppedFrameLog droppedFrames,
+            MessageGate gate,
+            List<Duty> duties,
+            List<ProposalFilter> proposalFilters,
+            List<ProposalHook> proposalHooks,
+            ConsensusMonitor monitor,
             BooleanSupplier watched) {
-        this.dispatcher = dispatcher;
+        this.core = core;
+        this.cycle = cycle;
         this.requests = requests;
-        this.router = router;
-        this.features = features;
-        this.timekeeper = timekeeper;
-        this.supervisor = supervisor;
-        this.droppedFrames = droppedFrames;
-        monitor = dispatcher.monitor();
-        core = monitor.core();
-        removal = router.removal();
+        this.gate = gate;
+        this.duties = duties.toArray(Duty[]::new);
+        this.proposalFilters = proposalFilters.toArray(ProposalFilter[]::new);
+        this.proposalHooks = proposalHooks.toArray(ProposalHook[]::new);
+        this.monitor = monitor;
         reads = new ReadBatcher(requests.callbacks());
         inquiry = new CommitInquiry(core, requests, watched);
         inputs.put(new Input.Started());
-    }
-
-    CatchUpWatch catchUp() {
-        return catchUp;
-    }
-
-    HistoryGate gate() {
-        return features.gate();
     }
 
     void put(Input input) {
@@ -105,9 +83,9 @@ public final class Upkeep {
 
     // --- the steps of a full cycle, in order ---
 
-    /** Call before taking the frames, so that the cycle sees the heartbeat that precedes a host's signal. */
+    /** Call this before taking the frames, so that the cycle sees the heartbeat that precedes a host's signal. */
     void takeInputs() {
-        supervisor.takeSignals();
+        cycle.beforeInputs();
         takenInputs = inputs.takeAll();
         takenAdminRequests = adminRequests.takeAll();
     }
@@ -116,61 +94,38 @@ public final class Upkeep {
     int stepInputs(List<ConsensusAgent.Arrived> arrived, long nowNanos) {
         List<Input> batch = takenInputs;
         takenInputs = List.of();
-        step(new Input.TimePassed(nowNanos));
+        cycle.setTime(nowNanos);
+        cycle.step(new Input.TimePassed(nowNanos));
         for (int i = 0; i < batch.size(); i++) {
-            Input input = batch.get(i);
-            step(input);
-            if (input instanceof Input.DiskSpaceChanged change) {
+            cycle.step(batch.get(i));
+            if (batch.get(i) instanceof Input.DiskSpaceChanged change) {
                 monitor.onDiskSpace(change);
-            } else if (input instanceof Input.Unreachable unreachable) {
-                gate().onUnreachable(unreachable.peer());
             }
         }
         for (int i = 0; i < arrived.size(); i++) {
-            stepFrame(arrived.get(i).message(), arrived.get(i).frame(), nowNanos);
+            gate.receive(arrived.get(i).message(), arrived.get(i).frame(), cycle);
         }
-        List<Input> election = gate().bootstrap().takeInputs();
-        for (int i = 0; i < election.size(); i++) {
-            step(election.get(i));
-        }
+        gate.afterMessages(cycle);
         return batch.size();
     }
 
-    private void stepFrame(Message message, ByteBuffer frame, long nowNanos) {
-        Stamp stamp;
-        try {
-            stamp = Stamp.of(frame);
-        } catch (MalformedMessageException e) {
-            droppedFrames.onDropped(message.from(), frame.remaining(), e);
-            return;
+    /** Returns the proposals that this node should append: its own, unless it forwards them, and those that peers forwarded. */
+    List<Proposal> route(List<Proposal> own) {
+        List<Proposal> routed = own;
+        for (ProposalFilter filter : proposalFilters) {
+            routed = filter.route(routed, cycle);
         }
-        if (gate().mayConflict(stamp)) {
-            dispatchReady(); // the gate must see what earlier messages appended
-        }
-        if (!message.to().equals(core.self()) || !features.admits(stamp, message) || !removal.admits(message)) {
-            return;
-        }
-        if (message instanceof NodeMessage nodeMessage) {
-            router.receive(nodeMessage);
-        } else if (supervisor.admits(stamp, message, nowNanos)
-                && gate().bootstrap().admits(message)) {
-            catchUp.onMessage(message);
-            step(new Input.Received(gate().discounted(stamp, message), stamp.readiness()));
-        }
+        return routed;
     }
 
-    /** Forwards this node's proposals if appropriate, and returns those for the core, including any that peers forwarded. */
-    List<Proposal> route(List<Proposal> own, long nowNanos) {
-        return router.route(own, nowNanos);
-    }
-
-    /** Whether these proposals, and all that were held before, must wait for a new cluster's history or levels. */
+    /** Whether these proposals, and all that were held before, must wait. */
     boolean holds(List<Proposal> routed) {
-        return features.holds(routed) || holdsForTime();
-    }
-
-    private boolean holdsForTime() {
-        return timekeeper != null && timekeeper.holdsCommands();
+        for (ProposalFilter filter : proposalFilters) {
+            if (filter.holds(routed)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     boolean hasAdminRequests() {
@@ -179,16 +134,16 @@ public final class Upkeep {
 
     /** Also called in routine cycles. */
     void beforeProposals(long nowNanos) {
-        supervisor.beforeProposals(nowNanos);
-        if (timekeeper != null) {
-            timekeeper.beforeCommands(dispatcher::step);
+        cycle.setTime(nowNanos);
+        for (ProposalHook hook : proposalHooks) {
+            hook.beforeProposals(cycle);
         }
     }
 
     int stepRequests(long nowNanos) {
         Optional<Input> request = inquiry.poll(nowNanos);
         if (request.isPresent()) {
-            step(request.get());
+            cycle.step(request.get());
         }
         return stepReads(reads.due(nowNanos), false) + stepReads(leaseReads.takeAll(), true) + stepAdminRequests();
     }
@@ -198,7 +153,7 @@ public final class Upkeep {
             takenReads = batch;
             long number = requests.read(batch);
             takenReads = List.of();
-            step(new Input.ReadRequested(number, lease));
+            cycle.step(new Input.ReadRequested(number, lease));
         }
         return batch.size();
     }
@@ -207,131 +162,90 @@ public final class Upkeep {
         List<AdminRequest> batch = takenAdminRequests;
         for (int i = 0; i < batch.size(); i++) {
             takenAdminRequests = batch.subList(i + 1, batch.size());
-            if (batch.get(i) instanceof AdminRequest.Change && features.blocksMembershipChanges()) {
+            if (batch.get(i) instanceof AdminRequest.Change && blocksMembershipChanges()) {
                 requests.admin().refuse(batch.get(i), ChangeRefusal.CHANGE_IN_PROGRESS);
             } else {
-                step(requests.admin().ask(batch.get(i), core.membership()));
+                cycle.step(requests.admin().ask(batch.get(i), core.membership()));
             }
         }
         return batch.size();
     }
 
-    /** Ends the cycle. The core must have no Ready pending. */
+    private boolean blocksMembershipChanges() {
+        return Arrays.stream(proposalFilters).anyMatch(ProposalFilter::blocksMembershipChanges);
+    }
+
+    /** Ends the cycle, and returns the amount of work that was done. The core must have no Ready pending. */
     int poll(long nowNanos) {
-        int work = stepFeatures(nowNanos) + stepBootstrap(nowNanos) + stepTime() + sendForwardedReplies();
-        router.poll(nowNanos);
-        removal.poll();
-        supervisor.poll(nowNanos);
-        if (monitor.poll(nowNanos)) {
-            dispatcher.loader().releaseSnapshots(core);
-            monitor.watchdog().poll(core, nowNanos).ifPresent(inputs::put);
+        cycle.setTime(nowNanos);
+        int dispatchedBefore = cycle.dispatched();
+        for (Duty duty : duties) {
+            duty.poll(cycle);
         }
-        return work;
-    }
-
-    private int sendForwardedReplies() {
-        List<Input.CommitAwaited> awaited = router.intake().sendReplies();
-        if (awaited.isEmpty()) {
-            return 0;
-        }
-        awaited.forEach(this::step);
-        return dispatchReady();
-    }
-
-    private int stepFeatures(long nowNanos) {
-        Optional<Proposal> entry = features.poll(nowNanos);
-        if (entry.isEmpty()) {
-            return 0;
-        }
-        long lastIndex = core.lastIndex();
-        long number = requests.propose(List.of(entry.get()));
-        step(new Input.Proposed(number, entry.get().kind(), List.of(entry.get().command())));
-        if (core.lastIndex() == lastIndex) {
-            features.onRefused(nowNanos);
-        }
-        return dispatchReady();
-    }
-
-    private int stepBootstrap(long nowNanos) {
-        Optional<Input> election = features.takeElection();
-        election.ifPresent(this::step);
-        int work = election.isPresent() ? dispatchReady() : 0;
-        gate().pollBootstrap(this::step, nowNanos);
-        return work;
-    }
-
-    private int stepTime() {
-        return timekeeper != null && timekeeper.poll(this::step) ? dispatchReady() : 0;
-    }
-
-    private int dispatchReady() {
-        Ready ready = dispatcher.takeReady();
-        if (ready == null) {
-            return 0;
-        }
-        dispatcher.dispatch(ready);
-        return 1;
-    }
-
-    private void step(Input input) {
-        supervisor.beforeStep(input);
-        dispatcher.step(input);
+        monitor.poll(nowNanos).ifPresent(inputs::put);
+        return cycle.dispatched() - dispatchedBefore;
     }
 
     // --- between cycles ---
 
-    /** Whether no part has anything in progress, so that replicating commands concerns none of them. */
+    /** Whether nothing is in progress, so that the next cycles need only replicate commands. */
     boolean isSteady() {
-        return core.leader().isPresent()
+        boolean steady = core.leader().isPresent()
                 && !core.isUnderRepair()
                 && core.membershipIndex() <= core.commitIndex()
-                && (core.role() == RaftRole.LEADER || catchUp.isContacted())
+                && gate.isSteady()
                 && inputs.isEmpty()
                 && reads.isEmpty()
                 && inquiry.isIdle()
-                && features.isSteady()
-                && !holdsForTime()
-                && router.isSteady()
-                && removal.isSteady()
-                && monitor.isSteady()
-                && supervisor.isSteady();
+                && monitor.isSteady();
+        for (int i = 0; steady && i < duties.length; i++) {
+            steady = duties[i].isSteady();
+        }
+        return steady;
     }
 
     boolean hasWork() {
-        return !inputs.isEmpty()
+        boolean hasWork = !inputs.isEmpty()
                 || reads.hasWork()
                 || inquiry.hasWork()
                 || !leaseReads.isEmpty()
-                || !adminRequests.isEmpty()
-                || features.hasWork()
-                || removal.hasWork()
-                || supervisor.hasWork()
-                || router.hasWork();
+                || !adminRequests.isEmpty();
+        for (int i = 0; !hasWork && i < duties.length; i++) {
+            hasWork = duties[i].hasWork();
+        }
+        return hasWork;
     }
 
     long earlierDeadline(long deadlineNanos) {
-        long earliest = inquiry.earlierDeadline(features.earlierDeadline(deadlineNanos));
-        return supervisor.earlierDeadline(reads.earlierDeadline(router.earlierDeadline(earliest)));
+        long earliest = reads.earlierDeadline(inquiry.earlierDeadline(deadlineNanos));
+        for (Duty duty : duties) {
+            earliest = duty.earlierDeadline(earliest);
+        }
+        return earliest;
     }
 
-    /** The earlier of this and the next time entry, which a steady or quiescent leader must also append. */
-    long earlierTimeEntry(long deadlineNanos) {
-        return timekeeper == null ? deadlineNanos : timekeeper.earlierDeadline(deadlineNanos);
+    /** The earlier of the given time and the next entry of a feature, which a steady or quiescent leader must also append. */
+    long earlierEntry(long deadlineNanos) {
+        long earliest = deadlineNanos;
+        for (ProposalHook hook : proposalHooks) {
+            earliest = hook.earlierEntry(earliest);
+        }
+        return earliest;
     }
 
     void expectCycleBy(long deadlineNanos) {
-        monitor.watchdog().expectCycleBy(deadlineNanos);
+        monitor.expectCycleBy(deadlineNanos);
     }
 
     /** Fails the requests that were taken. Also called by the closing thread. */
     void stop() {
-        router.stop();
-        features.stop();
-        removal.stop();
+        for (Duty duty : duties) {
+            duty.stop();
+        }
         requests.failQueued(List.of(), takenReads);
         requests.admin().failAll();
         requests.admin().failQueued(takenAdminRequests);
-        monitor.leaders().stop();
+        monitor.stop();
     }
 
     /** Fails the requests that are queued. Called by any thread. */

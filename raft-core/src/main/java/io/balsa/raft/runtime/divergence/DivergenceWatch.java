@@ -1,5 +1,10 @@
 package io.balsa.raft.runtime.divergence;
 
+import io.balsa.raft.runtime.consensus.Cycle;
+import io.balsa.raft.runtime.history.Stamp;
+import io.balsa.raft.runtime.consensus.MessageFilter;
+import io.balsa.raft.runtime.consensus.Duty;
+import io.balsa.raft.message.Message;
 import io.balsa.raft.Divergence;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.cluster.NodeId;
@@ -27,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * Every node's side of divergence detection: reports checkpoints to the leader, enters quarantine when ordered to, and
  * then gives up leadership. Runs on the consensus thread; any thread may call {@link #divergences}.
  */
-public final class DivergenceWatch implements DivergenceJudge.Actions {
+public final class DivergenceWatch implements Duty, MessageFilter, DivergenceJudge.Actions {
 
     private final RaftCore core;
     private final int interval;
@@ -70,17 +75,20 @@ public final class DivergenceWatch implements DivergenceJudge.Actions {
         arrived.put(checkpoint);
     }
 
+    @Override
     public boolean hasWork() {
         return !arrived.isEmpty();
     }
 
-    /** Whether it can do without periodic polls. */
-    public boolean isSettled() {
+    @Override
+    public boolean isSteady() {
         return judge == null || (judge.isSettled() && !quarantine.isImposed());
     }
 
-    public boolean isInQuarantine() {
-        return quarantine.isImposed();
+    /** The judge's timeouts are checked in the full cycle that a leader has for each heartbeat. */
+    @Override
+    public long earlierDeadline(long deadlineNanos) {
+        return deadlineNanos;
     }
 
     /** The divergences found as leader, and this node's own. Called by any thread. */
@@ -91,12 +99,12 @@ public final class DivergenceWatch implements DivergenceJudge.Actions {
         return List.copyOf(all.values());
     }
 
-    /** Once in every duty cycle, after the core was stepped. */
-    public void poll(long now) {
+    @Override
+    public void poll(Cycle cycle) {
         if (interval == 0) {
             return;
         }
-        nowNanos = now;
+        nowNanos = cycle.nowNanos();
         List<Checkpoint> news = arrived.takeAll();
         for (int i = 0; i < news.size(); i++) {
             keep(news.get(i));
@@ -209,13 +217,29 @@ public final class DivergenceWatch implements DivergenceJudge.Actions {
 
     // --- messages from peers ---
 
-    public void onReport(HashReport report) {
+    @Override
+    public boolean admits(Message message, Stamp stamp, Cycle cycle) {
+        if (message instanceof HashReport report) {
+            onReport(report);
+        } else if (message instanceof HashRequest request) {
+            onHashRequest(request);
+        } else if (message instanceof HashReply reply) {
+            onHashReply(reply);
+        } else if (message instanceof StateDiverged verdict) {
+            onVerdict(verdict);
+        } else {
+            return true;
+        }
+        return false;
+    }
+
+    private void onReport(HashReport report) {
         if (judge != null) {
             judge.onReport(report.from(), report.incarnation(), report.index(), report.hash(), nowNanos);
         }
     }
 
-    public void onHashRequest(HashRequest request) {
+    private void onHashRequest(HashRequest request) {
         Checkpoint asked = kept.get(request.index());
         if (asked != null) {
             sender.accept(new HashReply(
@@ -227,7 +251,7 @@ public final class DivergenceWatch implements DivergenceJudge.Actions {
         }
     }
 
-    public void onHashReply(HashReply reply) {
+    private void onHashReply(HashReply reply) {
         if (judge != null) {
             try {
                 judge.onSpan(reply.from(), reply.incarnation(), HashSpan.decode(reply.span()));
@@ -238,7 +262,7 @@ public final class DivergenceWatch implements DivergenceJudge.Actions {
     }
 
     /** A leader's quarantine order, or the sender's confirmation of one. */
-    public void onVerdict(StateDiverged message) {
+    private void onVerdict(StateDiverged message) {
         Divergence divergence =
                 new Divergence(message.server(), message.firstIndex(), message.lastIndex(), message.index());
         if (message.server().equals(core.self())) {

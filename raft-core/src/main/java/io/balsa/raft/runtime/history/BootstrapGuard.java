@@ -1,5 +1,8 @@
 package io.balsa.raft.runtime.history;
 
+import io.balsa.raft.runtime.consensus.Cycle;
+import io.balsa.raft.runtime.consensus.MessageFilter;
+import io.balsa.raft.message.HeartbeatReply;
 import io.balsa.raft.message.LevelReply;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.RaftRole;
@@ -27,7 +30,7 @@ import java.util.TreeSet;
  * will name (ADR 25). It drops the messages of a bootstrap if the node has {@link Evidence} of an existing cluster, or waits for an
  * operator. As a candidate, it holds the votes back until the other members have been heard. Runs on the consensus thread.
  */
-public final class BootstrapGuard {
+public final class BootstrapGuard implements MessageFilter {
 
     /** How many election timeouts an automatic bootstrap waits for a member that neither replies nor is reported unreachable. */
     private static final int PATIENCE_TIMEOUTS = 2;
@@ -36,6 +39,7 @@ public final class BootstrapGuard {
     public record Setup(FirstEntries firstEntries, Evidence evidence, boolean explicit) {}
 
     private final RaftCore core;
+    private final HistoryRules rules;
     private final Clock clock;
     private final FirstEntries firstEntries;
     private final Evidence evidence;
@@ -50,8 +54,9 @@ public final class BootstrapGuard {
     private long sharedHistory; // the evidence that this process has sent to the other members
     private volatile long lostHistory; // that bootstrap's operator has given it up
 
-    BootstrapGuard(RaftCore core, Setup setup, Clock clock, long timeoutNanos) {
+    BootstrapGuard(RaftCore core, Setup setup, HistoryRules rules, Clock clock, long timeoutNanos) {
         this.core = core;
+        this.rules = rules;
         this.clock = clock;
         firstEntries = setup.firstEntries;
         evidence = setup.evidence;
@@ -152,8 +157,15 @@ public final class BootstrapGuard {
         }
     }
 
-    /** Whether the core may see the message now. A vote that is held back comes from {@link #takeInputs} later. */
-    public boolean admits(Message message) {
+    /** A vote that is held back here is stepped by {@link #afterMessages} later. */
+    @Override
+    public boolean admits(Message message, Stamp peer, Cycle cycle) {
+        if (message instanceof HeartbeatReply reply && rules.hasRivalFirstEntry(peer)) {
+            // The peer may be replying to a rival first leader. Its reply shows that it is alive, but confirms no round.
+            Message alive = new HeartbeatReply(reply.term(), reply.from(), reply.to(), 0, reply.storeId(), 0);
+            cycle.step(new Input.Received(alive, peer.readiness()));
+            return false;
+        }
         if (!isActive()) {
             return true;
         }
@@ -228,19 +240,18 @@ public final class BootstrapGuard {
         return isInRequestedElection() || clock.nanoTime() - firstHeldNanos.getAsLong() < patienceNanos;
     }
 
-    /** The first entry and the held votes, once no member is awaited any more. */
-    public List<Input> takeInputs() {
+    /** Steps the first entry and the held votes, once no member is awaited any more. */
+    @Override
+    public void afterMessages(Cycle cycle) {
         if (heldVotes.isEmpty()) {
-            return List.of();
+            return;
         }
         heldVotes.values().removeIf(vote -> vote.term() != core.currentTerm() || !isActive() || evidence.exists());
         if (heldVotes.isEmpty() || mustWait()) {
-            return List.of();
+            return;
         }
-        List<Input> inputs = new ArrayList<>();
-        inputs.add(new Input.FirstEntryChosen(firstEntries.naming(stores), /* campaign= */ false));
-        heldVotes.values().forEach(vote -> inputs.add(new Input.Received(vote)));
+        cycle.step(new Input.FirstEntryChosen(firstEntries.naming(stores), /* campaign= */ false));
+        heldVotes.values().forEach(vote -> cycle.step(new Input.Received(vote)));
         heldVotes.clear();
-        return inputs;
     }
 }

@@ -1,5 +1,8 @@
 package io.balsa.raft.runtime.history;
 
+import io.balsa.raft.runtime.consensus.Cycle;
+import io.balsa.raft.runtime.consensus.MessageFilter;
+import io.balsa.raft.runtime.consensus.InputObserver;
 import io.balsa.raft.message.HistoryMessage;
 import io.balsa.raft.message.HistoryRefusal;
 import io.balsa.raft.message.LevelReply;
@@ -47,7 +50,7 @@ import org.jspecify.annotations.Nullable;
  * Stamps outgoing frames, and keeps messages of other histories, unsupported levels and lost stores from the core. Runs on the
  * consensus thread; any thread may call {@link #stampFor} and {@link #problems}.
  */
-public final class HistoryGate {
+public final class HistoryGate implements MessageFilter, InputObserver {
 
     /** A problem is reported for this many election timeouts after it was last seen. */
     private static final int PROBLEM_TIMEOUTS = 10;
@@ -136,7 +139,7 @@ public final class HistoryGate {
         transport = parts.transport();
         this.supported = supported;
         timeoutNanos = parts.config().electionTimeout().toNanos();
-        bootstrap = new BootstrapGuard(core, setup, clock, timeoutNanos);
+        bootstrap = new BootstrapGuard(core, setup, rules, clock, timeoutNanos);
         bootstrapHealth =
                 new BootstrapHealth(core, bootstrap, setup.firstEntries().self(), timeoutNanos);
         nextRoundNanos = clock.nanoTime();
@@ -153,9 +156,9 @@ public final class HistoryGate {
      * Ends a full cycle: tells the core of the stores that a new first entry names, stores and shares new evidence, and updates the
      * health. A node with a leader stores its evidence only if entries arrive, because a snapshot makes it unnecessary.
      */
-    public void pollBootstrap(Consumer<Input> step, long nowNanos) {
+    public void pollBootstrap(Cycle cycle) {
         if (core.membershipIndex() == 0 && !core.initialStores().equals(log.initialStores())) {
-            step.accept(new Input.InitialStores(log.initialStores()));
+            cycle.step(new Input.InitialStores(log.initialStores()));
         }
         if (bootstrap.isActive() && core.leader().isEmpty()) {
             bootstrap.evidence().save();
@@ -163,7 +166,7 @@ public final class HistoryGate {
                 sendStamped(new LevelReply(core.self(), member, LevelProbe.NO_SURVEY));
             }
         }
-        bootstrapHealth.update(nowNanos);
+        bootstrapHealth.update(cycle.nowNanos());
     }
 
     /** Sets the source of the readiness that stamps report. It is asked in each {@link #onReady}. */
@@ -279,19 +282,26 @@ public final class HistoryGate {
         return Stamp.matches(frame, steadyHistory, steadyLevels);
     }
 
-    /** Whether the verdict on this sender may depend on entries that no Ready has reported yet. */
-    public boolean mayConflict(Stamp peer) {
+    /**
+     * Probes are answered here, and no {@link HistoryMessage} goes further.
+     *
+     * @throws IllegalStateException if the leader has committed levels above those this node supports
+     */
+    @Override
+    public boolean admits(Message message, Stamp peer, Cycle cycle) {
+        if (mayConflict(peer)) {
+            cycle.dispatch(); // the verdict needs the entries that earlier messages of this cycle have appended
+        }
+        return judge(peer, message) && !(message instanceof HistoryMessage);
+    }
+
+    private boolean mayConflict(Stamp peer) {
         return peer.history().exists()
                 && !(view.established
                         && peer.history().id() == view.latest.history().id());
     }
 
-    /**
-     * Whether the message may be processed. Probes are answered here.
-     *
-     * @throws IllegalStateException if the leader has committed levels above those this node supports
-     */
-    public boolean admits(Stamp peer, Message message) {
+    private boolean judge(Stamp peer, Message message) {
         if (message instanceof LevelProbe probe) {
             answer(probe);
             return false;
@@ -302,7 +312,8 @@ public final class HistoryGate {
         if (bootstrap.heardOf() != 0 && !bootstrap.evidence().permits(peer.history())) {
             return refuseOtherHistory(link, peer, message);
         }
-        if (evidenceToShare() != 0 && BootstrapGuard.supportsEmptyLog(message)) {
+        boolean lacksLeader = BootstrapGuard.supportsEmptyLog(message) || message instanceof RemovalInquiry;
+        if (lacksLeader && evidenceToShare() != 0) {
             sendNotice(link, new LevelReply(core.self(), message.from(), LevelProbe.NO_SURVEY));
         }
         HistoryRules.Verdict verdict = rules.judge(peer, message);
@@ -346,13 +357,6 @@ public final class HistoryGate {
         } else {
             sendStamped(reply);
         }
-    }
-
-    /** The admitted message as the core should see it. A peer with a rival first entry shows that it is alive, but confirms no round. */
-    public Message discounted(Stamp peer, Message message) {
-        return message instanceof HeartbeatReply reply && rules.hasRivalFirstEntry(peer)
-                ? new HeartbeatReply(reply.term(), reply.from(), reply.to(), 0, reply.storeId(), 0)
-                : message;
     }
 
     /** An empty node copies no history but the one that it has heard of. An uncommitted id may just have lost to that one. */
@@ -415,10 +419,13 @@ public final class HistoryGate {
         return true;
     }
 
-    /** The peer may come back running another release. */
-    public void onUnreachable(NodeId peer) {
-        link(peer).release = Release.UNKNOWN;
-        bootstrap.onUnreachable(peer);
+    /** An unreachable peer may come back running another release. */
+    @Override
+    public void beforeStep(Input input) {
+        if (input instanceof Input.Unreachable unreachable) {
+            link(unreachable.peer()).release = Release.UNKNOWN;
+            bootstrap.onUnreachable(unreachable.peer());
+        }
     }
 
     /** Finds members that are silent because they cannot decode stamps, and asks those that a bootstrap waits for. */

@@ -50,7 +50,7 @@ public final class ReadSlots {
     }
 
     /** A future that frees its slot before its callbacks run, so that a callback can retry the read. */
-    public sealed class Slot<T> extends CompletableFuture<T> permits Watch {
+    public class Slot<T> extends CompletableFuture<T> {
         private static final int WAITING = 0;
         private static final int CANCELLED = 1;
         private static final int RELEASED = 2;
@@ -79,10 +79,10 @@ public final class ReadSlots {
         }
 
         /** Called once, when another read may take the slot. */
-        void onFreed() {}
+        protected void onFreed() {}
 
         /** Called on the caller's thread once the future of a cancelled read is done. */
-        void onCancelled() {
+        protected void onCancelled() {
             onCancelled.run();
         }
 

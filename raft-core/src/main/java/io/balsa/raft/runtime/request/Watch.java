@@ -81,12 +81,12 @@ public final class Watch<T> extends ReadSlots.Slot<T> {
     }
 
     @Override
-    void onFreed() {
+    protected void onFreed() {
         slots.onFreed(request.query);
     }
 
     @Override
-    void onCancelled() {
+    protected void onCancelled() {
         if (taken) {
             slots.notifyApply(this);
         } else {

@@ -16,9 +16,9 @@ public final class RoleLog {
     private final boolean logsSilence;
     private boolean wasLeader;
 
-    /** A host logs a silent peer itself, once for all groups. */
-    public RoleLog(NodeIdentity identity, Optional<Hosting> hosting) {
-        this.logsSilence = hosting.isEmpty();
+    /** @param logsSilence false on a host, which logs a silent peer once for all groups */
+    public RoleLog(NodeIdentity identity, boolean logsSilence) {
+        this.logsSilence = logsSilence;
         this.log = NodeLog.of(identity);
     }
 

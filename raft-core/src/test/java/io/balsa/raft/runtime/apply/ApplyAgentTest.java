@@ -51,7 +51,7 @@ class ApplyAgentTest {
                 budget,
                 Probe.NONE,
                 StateHome.MEMORY,
-                new WatchPace(() -> 0, new TimeBudget()));
+                ParkedReads.at(new WatchPace(() -> 0, new TimeBudget())));
     }
 
     private ApplyAgent agent(CommittedEntries committed) {

@@ -71,7 +71,7 @@ class HandOverTest {
                 budget,
                 Probe.NONE,
                 StateHome.MEMORY,
-                new WatchPace(() -> 0, new TimeBudget()));
+                ParkedReads.at(new WatchPace(() -> 0, new TimeBudget())));
         EntryRun run = EntryRun.of(1, 1, EntryKind.COMMAND, List.of(bytes("a"), bytes("b"), bytes("c")));
         Proposal late = new Proposal(bytes("c"));
         committed.loadableUpTo(2);

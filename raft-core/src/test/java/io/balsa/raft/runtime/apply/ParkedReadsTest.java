@@ -50,7 +50,7 @@ class ParkedReadsTest {
             new ByteBudget(1 << 20),
             Probe.NONE,
             StateHome.MEMORY,
-            new WatchPace(() -> nowNanos, new TimeBudget()));
+            ParkedReads.at(new WatchPace(() -> nowNanos, new TimeBudget())));
     private final ReadSlots readSlots = new ReadSlots(1000, agent::onReadCancelled);
     private final WatchSlots watchSlots = new WatchSlots(readSlots, agent::onWatchCancelled);
 

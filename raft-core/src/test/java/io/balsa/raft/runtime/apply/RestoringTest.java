@@ -110,7 +110,7 @@ class RestoringTest {
                 new ByteBudget(1 << 20),
                 Probe.NONE,
                 StateHome.MEMORY,
-                new WatchPace(() -> 0, new TimeBudget()));
+                ParkedReads.at(new WatchPace(() -> 0, new TimeBudget())));
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.balsa.raft.runtime.divergence;
 
+import io.balsa.raft.runtime.apply.ParkedReads;
 import static io.balsa.raft.runtime.SteppedNode.failureOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -52,7 +53,7 @@ class QuarantineTest {
             budget,
             Probe.NONE,
             StateHome.MEMORY,
-            new WatchPace(() -> 0, new TimeBudget()));
+            ParkedReads.at(new WatchPace(() -> 0, new TimeBudget())));
 
     private void work() {
         while (agent.hasWork()) {

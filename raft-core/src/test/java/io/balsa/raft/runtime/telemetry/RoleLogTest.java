@@ -31,7 +31,7 @@ class RoleLogTest {
     private final Logger logger = (Logger) LoggerFactory.getLogger("io.balsa.raft");
     private final @Nullable Level levelBefore = logger.getLevel();
     private final ListAppender<ILoggingEvent> lines = new ListAppender<>();
-    private final RoleLog log = new RoleLog(new NodeIdentity("log-test", ONE, 7), Optional.empty());
+    private final RoleLog log = new RoleLog(new NodeIdentity("log-test", ONE, 7), /* logsSilence= */ true);
 
     @BeforeEach
     void listen() {

@@ -1,0 +1,153 @@
+package io.balsa.raft.runtime;
+
+import io.balsa.raft.core.Readiness;
+import java.time.Duration;
+import io.balsa.raft.ClientAddresses;
+import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.runtime.agent.NodeParts;
+import io.balsa.raft.RaftConfig;
+import io.balsa.raft.transport.Transport;
+import java.util.Optional;
+import io.balsa.raft.runtime.agent.Hosting;
+/** Everything that differs between a standalone node and one of the many replicas of a host. Thread-safe. */
+sealed interface Placement {
+
+    /** @param clients the node's own directory, which only a standalone node uses */
+    static Placement of(NodeParts parts, Optional<Hosting> hosting, ClientDirectory clients) {
+        return hosting.<Placement>map(Hosted::new).orElseGet(() -> new Standalone(parts.config(), clients));
+    }
+
+    /** Whether other groups use the same threads, transport and settings. */
+    boolean isShared();
+
+    /** The limits on queued bytes. Called once. */
+    Hosting.Budgets budgets();
+
+    /** How often the replica checks its own files; empty if its host does that. */
+    Optional<Duration> scrubInterval();
+
+    /** Reacts to a full disk. */
+    void onDiskFull(Runnable compact);
+
+    /** Whether another group has used the replica's state machine too. */
+    boolean sharesStateMachine();
+
+    /** Whether the replica could lead, as far as its surroundings are concerned. */
+    Readiness readiness();
+
+    /** Why shared threads cannot serve requests; empty if they can. */
+    Optional<String> stall();
+
+    /** For a peer that is quiescent with this replica, the time since its host was heard. */
+    Optional<Duration> quiescentContact(NodeId peer);
+
+    ClientAddresses clientAddresses();
+
+    /** The receiver to give to the transport. */
+    Transport.Receiver receiverFor(RunningNode node);
+
+    /** A node with its own threads, transport and storage. */
+    record Standalone(RaftConfig config, ClientDirectory clientAddresses) implements Placement {
+
+        @Override
+        public boolean isShared() {
+            return false;
+        }
+
+        @Override
+        public Hosting.Budgets budgets() {
+            return Hosting.Budgets.of(config);
+        }
+
+        @Override
+        public Optional<Duration> scrubInterval() {
+            return Optional.of(config.silenceThreshold());
+        }
+
+        @Override
+        public void onDiskFull(Runnable compact) {
+            compact.run();
+        }
+
+        @Override
+        public boolean sharesStateMachine() {
+            return false;
+        }
+
+        @Override
+        public Readiness readiness() {
+            return Readiness.READY;
+        }
+
+        @Override
+        public Optional<String> stall() {
+            return Optional.empty();
+        }
+
+        @Override
+        public Optional<Duration> quiescentContact(NodeId peer) {
+            return Optional.empty();
+        }
+
+        @Override
+        public Transport.Receiver receiverFor(RunningNode node) {
+            return clientAddresses.inFrontOf(node);
+        }
+    }
+
+    /** A replica of a multi-group host. */
+    record Hosted(Hosting host) implements Placement {
+
+        @Override
+        public boolean isShared() {
+            return true;
+        }
+
+        @Override
+        public Hosting.Budgets budgets() {
+            return host.budgets();
+        }
+
+        @Override
+        public Optional<Duration> scrubInterval() {
+            return Optional.empty();
+        }
+
+        /** The host chooses the groups to compact. */
+        @Override
+        public void onDiskFull(Runnable compact) {}
+
+        @Override
+        public boolean sharesStateMachine() {
+            return host.sharesStateMachine();
+        }
+
+        @Override
+        public Readiness readiness() {
+            if (host.stall().isPresent()) {
+                return Readiness.BEHIND;
+            }
+            return host.isDraining() ? Readiness.DRAINING : Readiness.READY;
+        }
+
+        @Override
+        public Optional<String> stall() {
+            return host.stall();
+        }
+
+        @Override
+        public Optional<Duration> quiescentContact(NodeId peer) {
+            return host.quiescentContact(peer);
+        }
+
+        @Override
+        public ClientAddresses clientAddresses() {
+            return host.clientAddresses();
+        }
+
+        @Override
+        public Transport.Receiver receiverFor(RunningNode node) {
+            return node;
+        }
+    }
+}

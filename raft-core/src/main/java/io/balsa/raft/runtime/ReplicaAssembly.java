@@ -1,0 +1,497 @@
+package io.balsa.raft.runtime;
+
+import io.balsa.raft.runtime.apply.CommittedEntries;
+import io.balsa.raft.runtime.agent.Sender;
+import io.balsa.raft.runtime.consensus.ReadinessCheck;
+import io.balsa.raft.runtime.apply.Watches;
+import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.runtime.consensus.MessageFilter;
+import io.balsa.raft.runtime.consensus.SnapshotDonor;
+import io.balsa.raft.runtime.request.PendingRead;
+import io.balsa.raft.runtime.request.Leadership;
+import io.balsa.raft.runtime.apply.Database;
+import io.balsa.raft.runtime.history.BootstrapGuard;
+import io.balsa.raft.runtime.log.LogAgent;
+import io.balsa.raft.runtime.consensus.ProposalHook;
+import io.balsa.raft.storage.StoredState;
+import io.balsa.raft.runtime.consensus.RemovalWatch;
+import io.balsa.raft.runtime.consensus.SnapshotFetcher;
+import io.balsa.raft.cluster.Membership;
+import io.balsa.raft.runtime.consensus.InputObserver;
+import io.balsa.raft.runtime.telemetry.RoleLog;
+import io.balsa.raft.runtime.snapshot.SnapshotReceiver;
+import io.balsa.raft.runtime.health.Watchdog;
+import io.balsa.raft.runtime.apply.ApplyAgent;
+import io.balsa.raft.runtime.consensus.Cycle;
+import java.util.List;
+import io.balsa.raft.runtime.history.FirstEntries;
+import io.balsa.raft.runtime.consensus.SelfManagement;
+import io.balsa.raft.runtime.request.WatchSlots;
+import io.balsa.raft.runtime.agent.Seams;
+import io.balsa.raft.runtime.consensus.Upkeep;
+import java.util.ArrayList;
+import io.balsa.raft.runtime.divergence.Checkpoint;
+import io.balsa.raft.cluster.NodeIdentity;
+import io.balsa.raft.runtime.consensus.ConsensusAgent;
+import io.balsa.raft.runtime.snapshot.SnapshotPublisher;
+import java.nio.ByteBuffer;
+import io.balsa.raft.runtime.consensus.FeatureCoordinator;
+import java.util.function.BiConsumer;
+import io.balsa.raft.runtime.consensus.Timekeeper;
+import io.balsa.raft.runtime.request.CommandCheck;
+import io.balsa.raft.runtime.consensus.MemberPublisher;
+import io.balsa.raft.runtime.telemetry.StallLog;
+import java.util.concurrent.CompletableFuture;
+import io.balsa.raft.runtime.apply.StateHome;
+import io.balsa.raft.runtime.apply.Restorer;
+import io.balsa.raft.runtime.apply.AppliedPosition;
+import io.balsa.raft.runtime.consensus.ProposalFilter;
+import io.balsa.raft.runtime.consensus.Peers;
+import io.balsa.raft.runtime.consensus.ReadyDispatcher;
+import io.balsa.raft.RaftHealth;
+import io.balsa.raft.core.Input;
+import io.balsa.raft.runtime.consensus.ForwardedIntake;
+import io.balsa.raft.runtime.history.HistoryGate;
+import io.balsa.raft.runtime.agent.StoreMark;
+import io.balsa.raft.runtime.state.TimeEntry;
+import io.balsa.raft.runtime.telemetry.DroppedFrameLog;
+import io.balsa.raft.runtime.request.Completer;
+import io.balsa.raft.runtime.consensus.Duty;
+import io.balsa.raft.runtime.snapshot.SnapshotAgent;
+import io.balsa.raft.runtime.log.LoadAgent;
+import io.balsa.raft.core.Bootstrapping;
+import io.balsa.raft.storage.SnapshotInfo;
+import io.balsa.raft.runtime.apply.WatchPace;
+import io.balsa.raft.runtime.consensus.Requests;
+import io.balsa.raft.runtime.consensus.ConsensusMonitor;
+import io.balsa.raft.runtime.request.ReadSlots;
+import io.balsa.raft.runtime.log.CorruptEntries;
+import io.balsa.raft.Levels;
+import io.balsa.raft.runtime.agent.AgentGroup;
+import io.balsa.raft.runtime.divergence.DivergenceWatch;
+import io.balsa.raft.runtime.divergence.Quarantine;
+import io.balsa.raft.runtime.consensus.MessageGate;
+import io.balsa.raft.DurableStateMachine;
+import io.balsa.raft.runtime.divergence.ResultHashes;
+import io.balsa.raft.runtime.history.Evidence;
+import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.runtime.apply.Rebuild;
+import io.balsa.raft.runtime.consensus.Quiescence;
+import io.balsa.raft.runtime.consensus.HostTurns;
+import io.balsa.raft.runtime.consensus.StatusPublisher;
+import io.balsa.raft.runtime.health.HealthCheck;
+import io.balsa.raft.runtime.health.CatchUpWatch;
+import io.balsa.raft.runtime.agent.NodeParts;
+import io.balsa.raft.runtime.consensus.Forwarder;
+import java.util.Optional;
+import io.balsa.raft.runtime.state.GroupState;
+import io.balsa.raft.SupportedLevels;
+import io.balsa.raft.runtime.consensus.LeaderWatch;
+import io.balsa.raft.runtime.divergence.DivergenceLog;
+import io.balsa.raft.runtime.apply.LocalSnapshots;
+import io.balsa.raft.RaftConfig;
+import io.balsa.raft.runtime.consensus.FollowerLoader;
+import io.balsa.raft.runtime.agent.Hosting;
+import java.util.function.Consumer;
+import io.balsa.raft.runtime.apply.SnapshotTrigger;
+import io.balsa.raft.runtime.consensus.ApplyPace;
+import io.balsa.raft.runtime.apply.ParkedReads;
+import io.balsa.raft.runtime.history.GroupLog;
+import io.balsa.raft.runtime.state.ReplicatedState;
+/**
+ * Builds the parts of one replica, and gives each part the others that it uses. This is the only class that knows every feature:
+ * {@link #plugInFeatures} lists them. {@link RunningNode} and {@link NodeRuntime} pass requests to the finished parts.
+ *
+ * <p>The agents call each other in circles. A part that needs a later one gets a lambda, which reads the field when it runs.
+ */
+final class ReplicaAssembly {
+
+    /** One load for the apply agent uses at most the memory budget divided by this. */
+    private static final int PARTS_OF_A_LOAD = 64;
+
+    final NodeIdentity identity;
+    final Hosting.Budgets budgets;
+    final ReadSlots readSlots;
+    final WatchSlots watchSlots;
+    final DroppedFrameLog droppedFrames;
+
+    // The agents.
+    final ConsensusAgent consensus;
+    final LoadAgent load;
+    final SnapshotAgent snapshots;
+    final ApplyAgent apply;
+    final AgentGroup agents;
+
+    // The state machine and its snapshots.
+    final Optional<Database> database;
+    final ReplicatedState replicated;
+    final Quarantine quarantine;
+    final Restorer restorer;
+    final LocalSnapshots localSnapshots;
+    final SnapshotService snapshotService;
+
+    // Status and health.
+    final Peers peers;
+    final StatusPublisher status;
+    final MemberPublisher members;
+    final LeaderWatch leaders;
+    final Watchdog watchdog;
+    final CatchUpWatch catchUp = new CatchUpWatch();
+
+    // The features that take requests.
+    final HistoryGate history;
+    final FeatureCoordinator groupState;
+    final RemovalWatch removal;
+    final DivergenceWatch divergence;
+
+    private final NodeParts parts;
+    private final Seams seams;
+    private final Placement placement;
+    private final RaftCore core;
+    private final GroupLog groupLog;
+    private final Sender sender;
+    private final Completer completer;
+    private final SnapshotPublisher publisher;
+    private final LogAgent log;
+    private final Optional<Rebuild> rebuild; // present if there is a database
+    private final FollowerLoader loader;
+    private final Requests requests;
+    private final ConsensusMonitor monitor;
+    private final ReadyDispatcher dispatcher;
+    private final List<Duty> duties = new ArrayList<>();
+    private BiConsumer<NodeId, ByteBuffer> joinFrames = (from, payload) -> {}; // only a self-managed node reads them
+
+    /**
+     * Wires the parts. No agent runs yet.
+     *
+     * @param levels the levels that the node supports
+     * @param lowest the lowest levels at which the group starts, if this node appends its first entry
+     * @throws StorageException if the stored state does not fit the node's configuration
+     */
+    ReplicaAssembly(
+            NodeParts parts,
+            Seams seams,
+            Placement placement,
+            StoredState stored,
+            SupportedLevels levels,
+            Levels lowest,
+            Optional<Database> database) {
+        this.parts = parts;
+        this.seams = seams;
+        this.placement = placement;
+        this.database = database;
+        RaftConfig config = parts.config();
+        identity = stored.identity();
+        budgets = placement.budgets();
+        Bootstrap bootstrap = Bootstrap.of(stored, parts, levels);
+        StoredState state = bootstrap.state();
+        quarantine = new Quarantine(seams.clock().nanoTime()); // the time differs from that of earlier incarnations
+        replicated = replicatedState(levels);
+        BootstrapGuard.Setup setup = bootstrapSetup(bootstrap, levels, lowest);
+        groupLog = new GroupLog(parts.storage(), state, database.flatMap(Database::resumable));
+        groupLog.recallCommitted(StoreMark.evidence(stored));
+        core = core(state, bootstrap.rules(setup.firstEntries(), setup.explicit()));
+        history = new HistoryGate(core, groupLog, parts, levels, setup, seams.clock());
+        sender = new Sender(parts.transport(), seams.probe(), history::stampFor);
+        droppedFrames = new DroppedFrameLog(parts.self(), seams.clock());
+        completer = new Completer(parts.callbackExecutor(), seams.probe());
+
+        publisher = new SnapshotPublisher(identity, state.snapshot());
+        log = logAgent();
+        load = loadAgent();
+        snapshots = snapshotAgent();
+        restorer = restorer(state);
+        localSnapshots = localSnapshots();
+        ApplyAgent.State applied = appliedState(state);
+        rebuild = database.map(unused -> new Rebuild(applied, publisher, parts, this::wakeApply));
+        apply = applyAgent(applied);
+        readSlots = new ReadSlots(config.maxPendingReads(), apply::onReadCancelled);
+        watchSlots = new WatchSlots(readSlots, apply::onWatchCancelled);
+        snapshotService = new SnapshotService(parts.storage(), publisher, quarantine, snapshots, localSnapshots, apply, completer);
+
+        peers = new Peers(parts.self(), parts.transport(), parts.founding(), state, parts::withOverride);
+        status = new StatusPublisher(identity, core, peers, apply::appliedIndex);
+        members = new MemberPublisher(seams.clock(), config.heartbeatInterval().toNanos(), core);
+        leaders = new LeaderWatch(status::read, apply);
+        watchdog = new Watchdog(parts, seams.clock(), apply, load, snapshots, log, restorer::isPending, this::isRebuilding);
+        Leadership leadership = new Leadership(seams.clock(), this::retryRead);
+        loader = new FollowerLoader(load, leadership, quarantine, publisher, this::step, seams.hosting());
+        requests = new Requests(peers, apply, completer, budgets.pending(), leadership);
+        monitor = monitor();
+        dispatcher = new ReadyDispatcher(core, seams.probe(), history::onReady, sender, log, loader, snapshots, apply, leadership, requests, monitor);
+
+        groupState = new FeatureCoordinator(core, groupLog, history, peers, apply, config, seams.clock());
+        removal = new RemovalWatch(core, sender, config, /* inquires= */ placement.isShared() || isSelfManaged());
+        divergence = divergenceWatch();
+        consensus = plugInFeatures();
+        agents = new AgentGroup(seams.clock(), List.of(consensus, log, load, snapshots, apply));
+    }
+
+    // --- features ---
+
+    /**
+     * Builds the consensus agent with its features. The agent calls the members of each list in the order in which they are added
+     * here. {@link MessageGate} explains the order of the message filters. A feature that is switched off is in no list.
+     */
+    private ConsensusAgent plugInFeatures() {
+        List<MessageFilter> messageFilters = new ArrayList<>(List.of(groupState, history, removal, MessageGate.knownSenders(core)));
+        List<ProposalFilter> proposalFilters = new ArrayList<>(List.of(groupState));
+        List<ProposalHook> proposalHooks = new ArrayList<>();
+        List<InputObserver> observers = new ArrayList<>(List.of(history));
+        duties.add(groupState);
+        history.announce(readinessCheck()::sample);
+
+        if (replicated.time().isUsed()) {
+            Timekeeper timekeeper = new Timekeeper(core, groupLog, replicated.time(), seams.clock(), this::wakeConsensus);
+            duties.add(timekeeper);
+            proposalFilters.add(timekeeper);
+            proposalHooks.add(timekeeper);
+        }
+
+        ForwardedIntake intake = new ForwardedIntake(core, quarantine, new CommandCheck(parts), budgets.pending(), sender, this::wakeConsensus);
+        duties.add(intake);
+        if (parts.config().forwardProposals()) {
+            Forwarder forwarder = new Forwarder(core, seams.random().nextLong(), parts.config(), sender, apply, requests, peers, budgets.pending());
+            duties.add(forwarder);
+            messageFilters.add(forwarder);
+            proposalFilters.add(forwarder);
+        }
+        proposalFilters.add(intake);
+
+        SnapshotFetcher fetcher = new SnapshotFetcher(core, parts.config(), publisher, snapshots, sender, restorer::isPending, this::wakeConsensus);
+        SnapshotDonor donor = snapshotDonor();
+        duties.addAll(List.of(divergence, fetcher, donor, removal));
+        messageFilters.addAll(List.of(intake, divergence, fetcher, donor));
+
+        if (placement instanceof Placement.Hosted hosted) {
+            Hosting host = hosted.host();
+            Quiescence quiescence = new Quiescence(core, host, parts.config(), removal::isObsolete, List.of(divergence, fetcher), dispatcher::step);
+            duties.add(new HostTurns(core, host, loader, removal::isObsolete, dispatcher::step));
+            duties.add(quiescence);
+            observers.add(quiescence);
+            proposalHooks.add(0, quiescence); // the timers restart before a time entry is appended
+        }
+
+        if (isSelfManaged()) {
+            SelfManagement management = new SelfManagement(core, parts, seams, groupLog, history, peers, requests.admin(), removal::isObsolete, divergence::divergences);
+            duties.add(management);
+            messageFilters.add(management);
+            joinFrames = (from, payload) -> {
+                management.onFrame(from, payload);
+                wakeConsensus();
+            };
+        }
+        messageFilters.add(history.bootstrap());
+
+        MessageGate gate = new MessageGate(core, messageFilters, history::sharesHistory, catchUp, droppedFrames);
+        Cycle cycle = new Cycle(core, dispatcher, requests, observers);
+        Upkeep upkeep = new Upkeep(core, cycle, requests, gate, duties, proposalFilters, proposalHooks, monitor, watchSlots::isInUse);
+        ConsensusAgent agent = new ConsensusAgent(core, seams.clock(), budgets.inbox(), parts.config().batching(), dispatcher, requests, gate, upkeep);
+        seams.hosting().ifPresent(host -> host.whenChanged(agent::requestUpkeep));
+        return agent;
+    }
+
+    private boolean isSelfManaged() {
+        return parts.options().selfManaged().isPresent();
+    }
+
+    private BootstrapGuard.Setup bootstrapSetup(Bootstrap bootstrap, SupportedLevels levels, Levels lowest) {
+        // No release without log time can run a timed state machine, so a new cluster need not survey its members.
+        int library = replicated.time().isUsed() ? Math.min(TimeEntry.LEVEL, levels.maxLibrary()) : 1;
+        Levels initial = new Levels(Math.max(lowest.library(), library), lowest.application());
+        StoredState state = bootstrap.state();
+        return new BootstrapGuard.Setup(
+                new FirstEntries(
+                        GroupState.first(state, levels, initial),
+                        identity,
+                        state.initialMembership().voters()),
+                new Evidence(bootstrap.evidence(), id -> log.replaceInitialMembership(bootstrap.withEvidence(id))),
+                parts.options().explicitBootstrap());
+    }
+
+    private ReadinessCheck readinessCheck() {
+        ApplyPace pace = new ApplyPace(parts.config().electionTimeout().toNanos());
+        return new ReadinessCheck(core, apply::appliedIndex, watchdog, quarantine, seams.clock(), placement::readiness, pace);
+    }
+
+    private DivergenceWatch divergenceWatch() {
+        return new DivergenceWatch(
+                core,
+                parts.config(),
+                quarantine,
+                sender::sendNodeMessage,
+                new DivergenceLog(identity, publisher, parts.stateMachine()),
+                apply::requestFullCycle,
+                successor -> {
+                    var unused = consensus.transfer(successor);
+                });
+    }
+
+    private void onCheckpoint(Checkpoint checkpoint) {
+        divergence.put(checkpoint);
+        wakeConsensus();
+    }
+
+    private SnapshotDonor snapshotDonor() {
+        int chunkBytes = parts.config().snapshots().chunkBytes();
+        return new SnapshotDonor(core, publisher, loader, sender, () -> snapshotService.take(Optional.empty()), chunkBytes, this::wakeConsensus);
+    }
+
+    /** Passes a frame of {@link ReleasedEncodings#JOIN_GROUP} to the feature that reads it. Called by any thread. */
+    void onJoinFrame(NodeId from, ByteBuffer payload) {
+        joinFrames.accept(from, payload);
+    }
+
+    /** The problems of the features, the sessions, the store and the snapshots. Called by any thread. */
+    List<RaftHealth.Problem> problems() {
+        List<RaftHealth.Problem> problems = new ArrayList<>();
+        duties.forEach(duty -> problems.addAll(duty.problems()));
+        problems.addAll(replicated.problems());
+        problems.addAll(members.problems(status.isUnderRepair(), identity.storeId()));
+        problems.addAll(publisher.problems(status.read().commitIndex()));
+        rebuild.flatMap(Rebuild::problem).ifPresent(problems::add);
+        if (!isSelfManaged()) { // self-management reports these itself, because a removed node may be asking to join again
+            (removal.isObsolete() ? Optional.of(HealthCheck.OBSOLETE) : history.bootstrapProblem()).ifPresent(problems::add);
+        }
+        return problems;
+    }
+
+    // --- consensus ---
+
+    private RaftCore core(StoredState state, Bootstrapping bootstrapping) {
+        RaftCore created = new RaftCore(
+                parts.self(),
+                CoreTuning.of(parts.config(), placement.isShared()),
+                state,
+                seams.random(),
+                seams.clock().nanoTime(),
+                bootstrapping);
+        database.flatMap(Database::resumable)
+                .ifPresent(saved ->
+                        created.resume(saved.last().index(), saved.progress().commitTerm()));
+        created.step(new Input.InitialStores(groupLog.initialStores()));
+        return created;
+    }
+
+    private ConsensusMonitor monitor() {
+        RoleLog roleLog = new RoleLog(identity, /* logsSilence= */ !placement.isShared());
+        StallLog stallLog = new StallLog(identity, parts.config().maxSyncDelay().toNanos());
+        return new ConsensusMonitor(core, peers, status, members, leaders, loader, roleLog, stallLog, watchdog);
+    }
+
+    private void step(Input input) {
+        consensus.put(input);
+    }
+
+    private void wakeConsensus() {
+        consensus.requestUpkeep();
+    }
+
+    private void retryRead(PendingRead<?> read) {
+        consensus.read(read);
+    }
+
+    // --- log and snapshots ---
+
+    private LogAgent logAgent() {
+        Runnable freeSpace = () -> placement.onDiskFull(() -> {
+            var unused = compact(); // a failure is logged, and the log agent asks again
+        });
+        Consumer<Input> report = input -> consensus.report(input); // may run the consensus agent on the log thread
+        return new LogAgent(parts.storage(), sender, report, seams.clock(), seams.probe(), budgets.unsynced(), freeSpace);
+    }
+
+    private LoadAgent loadAgent() {
+        CorruptEntries corrupt = new CorruptEntries(publisher, () -> apply.appliedIndex(), this::compact);
+        // A refusal is harmless, because the scrubber asks again.
+        Runnable snapshot = () -> apply.snapshot(Optional.empty(), new CompletableFuture<>());
+        return new LoadAgent(publisher, parts.storage(), seams.clock(), snapshot, corrupt, placement.scrubInterval());
+    }
+
+    private SnapshotAgent snapshotAgent() {
+        Consumer<Input> onStored = input -> {
+            if (input instanceof Input.SnapshotReceived received) {
+                groupLog.onReceived(received.snapshot());
+            }
+            step(input);
+        };
+        SnapshotReceiver receiver =
+                new SnapshotReceiver(parts.storage(), onStored, publisher, seams.clock(), seams.probe());
+        return new SnapshotAgent(
+                parts.storage(), parts.config().snapshots().compress(), this::step, publisher, receiver, seams.probe());
+    }
+
+    /** Takes a snapshot if there are new entries, and compacts the log without keeping trailing entries. */
+    CompletableFuture<SnapshotInfo> compact() {
+        return snapshotService.coverApplied().whenComplete((snapshot, cause) -> step(new Input.SpaceNeeded()));
+    }
+
+    // --- state machine ---
+
+    private ReplicatedState replicatedState(SupportedLevels levels) {
+        ReplicatedState state = new ReplicatedState(
+                parts.stateMachine(),
+                new ResultHashes(parts.config().divergenceInterval(), quarantine, this::onCheckpoint),
+                levels,
+                parts.options().sessionLimits());
+        state.time().warnTo(warning -> parts.log().warn("{}", warning));
+        return state;
+    }
+
+    private Restorer restorer(StoredState state) {
+        Optional<SnapshotInfo> first = database.map(Database::snapshotToRestore).orElse(state.snapshot());
+        publisher.whenPublished(this::wakeRestorer);
+        return new Restorer(parts.storage(), parts.stateMachine(), replicated, publisher, first);
+    }
+
+    private LocalSnapshots localSnapshots() {
+        boolean copies = parts.stateMachine() instanceof DurableStateMachine machine && machine.takesFullSnapshots();
+        SnapshotTrigger trigger = new SnapshotTrigger(
+                parts.config().snapshots(),
+                seams.clock(),
+                () -> copies ? publisher.newest().map(SnapshotInfo::sizeBytes).orElse(0L) : 0);
+        LocalSnapshots local =
+                new LocalSnapshots(parts.stateMachine(), replicated, trigger, snapshots, publisher, completer);
+        local.refuseStateIf(placement::sharesStateMachine);
+        return local;
+    }
+
+    private ApplyAgent.State appliedState(StoredState state) {
+        Membership initial = state.initialMembership();
+        AppliedPosition position = new AppliedPosition(initial, initial.contains(parts.self()));
+        return new ApplyAgent.State(replicated, position, restorer, localSnapshots, quarantine);
+    }
+
+    private ApplyAgent applyAgent(ApplyAgent.State applied) {
+        CommittedEntries committed = new CommittedEntries(budgets.committed());
+        StateHome home = database.map(durable ->
+                        durable.homeOf(applied, committed, () -> status.read().term(), rebuild.orElseThrow(), seams.probe()))
+                .orElse(StateHome.MEMORY);
+        Watches.Factory watches = ParkedReads.at(new WatchPace(seams.clock(), budgets.watches()));
+        ApplyAgent agent = new ApplyAgent(applied, committed, this::loadForApply, completer, budgets.pending(), seams.probe(), home, watches);
+        if (placement.isShared()) {
+            agent.takeTurns(seams.clock());
+        }
+        return agent;
+    }
+
+    private void loadForApply(long from, long to, int maxBytes) {
+        // What is committed is never dropped, unless a snapshot takes its place.
+        int affordable = (int) Math.min(maxBytes, parts.config().memoryBudget() / PARTS_OF_A_LOAD);
+        load.load(from, to, affordable, () -> from > loader.baseIndex(), apply::onLoaded);
+    }
+
+    private void wakeRestorer() {
+        if (restorer.isPending() || rebuild.flatMap(Rebuild::problem).isPresent()) {
+            wakeApply(); // it may wait for just this snapshot
+        }
+    }
+
+    private void wakeApply() {
+        apply.requestFullCycle();
+    }
+
+    private boolean isRebuilding() {
+        return rebuild.isPresent() && rebuild.get().isUnderWay();
+    }
+}

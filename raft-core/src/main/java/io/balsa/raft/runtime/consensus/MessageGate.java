@@ -1,0 +1,108 @@
+package io.balsa.raft.runtime.consensus;
+
+import io.balsa.raft.runtime.telemetry.DroppedFrameLog;
+import io.balsa.raft.message.MalformedMessageException;
+import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.message.NodeMessage;
+import java.util.List;
+import io.balsa.raft.runtime.health.CatchUpWatch;
+import java.util.function.Predicate;
+import io.balsa.raft.message.AppendEntries;
+import io.balsa.raft.message.AppendEntriesAccepted;
+import io.balsa.raft.cluster.RaftRole;
+import java.nio.ByteBuffer;
+import io.balsa.raft.message.Message;
+import io.balsa.raft.runtime.history.Stamp;
+import io.balsa.raft.core.Input;
+/**
+ * Decides which of the peers' messages the core may see. The core assumes that all peers belong to one cluster and never lose a
+ * disk, and the filters protect that assumption. {@code ReplicaAssembly} lists them, in this order:
+ *
+ * <ol>
+ *   <li>{@code GroupStateCoordinator} notes the replies to its level surveys. It admits every message.
+ *   <li>{@code HistoryGate} drops the messages of another history (H1), and those of a leader whose levels this node cannot run
+ *       (H2). It also drops a vote that was meant for a store which this node has lost (H4).
+ *   <li>{@code RemovalMonitor} notes reports of this replica's removal. It drops every message once the replica has agreed to be
+ *       deleted, so that no leader counts on it.
+ *   <li>{@link #knownSenders} drops the {@link NodeMessage}s of non-members. Forwarding, divergence checks and snapshot replacement
+ *       then each take their own.
+ *   <li>{@code SelfManagement}, on a self-managed node, keeps an empty node out of a bootstrap until all initial members have
+ *       reported that they have no data (N1).
+ *   <li>{@code BootstrapGuard} keeps an empty node out of a bootstrap if it has heard of a history or waits for an operator (H3). It
+ *       holds a first election's votes back until the stores of the other members are known (H4).
+ * </ol>
+ *
+ * <p>The codes name invariants in {@code docs/correctness.md}. A routine cycle skips the filters, but takes only entries and
+ * acknowledgements of the current term and history, while every feature is steady. Consensus thread only.
+ */
+public final class MessageGate {
+
+    private final RaftCore core;
+    private final MessageFilter[] filters;
+    private final Predicate<ByteBuffer> sharesHistory;
+    private final CatchUpWatch catchUp;
+    private final DroppedFrameLog droppedFrames;
+
+    /** @param sharesHistory whether a frame has this node's history and levels; it must not allocate */
+    public MessageGate(
+            RaftCore core,
+            List<MessageFilter> filters,
+            Predicate<ByteBuffer> sharesHistory,
+            CatchUpWatch catchUp,
+            DroppedFrameLog droppedFrames) {
+        this.core = core;
+        this.filters = filters.toArray(MessageFilter[]::new);
+        this.sharesHistory = sharesHistory;
+        this.catchUp = catchUp;
+        this.droppedFrames = droppedFrames;
+    }
+
+    /** A filter that admits a {@link NodeMessage} only from a member or the leader, which this node's log may not list yet. */
+    public static MessageFilter knownSenders(RaftCore core) {
+        return (message, stamp, cycle) -> !(message instanceof NodeMessage)
+                || core.membership().contains(message.from())
+                || core.leader().filter(message.from()::equals).isPresent();
+    }
+
+    /** Steps the message if every filter admits it. */
+    void receive(Message message, ByteBuffer frame, Cycle cycle) {
+        Stamp stamp;
+        try {
+            stamp = Stamp.of(frame);
+        } catch (MalformedMessageException e) {
+            droppedFrames.onDropped(message.from(), frame.remaining(), e);
+            return;
+        }
+        if (!message.to().equals(core.self())) {
+            return;
+        }
+        for (MessageFilter filter : filters) {
+            if (!filter.admits(message, stamp, cycle)) {
+                return;
+            }
+        }
+        if (!(message instanceof NodeMessage)) { // such a message is left over if its feature is switched off
+            catchUp.onMessage(message);
+            cycle.step(new Input.Received(message, stamp.readiness()));
+        }
+    }
+
+    void afterMessages(Cycle cycle) {
+        for (MessageFilter filter : filters) {
+            filter.afterMessages(cycle);
+        }
+    }
+
+    /** Whether routine cycles may skip this gate. A follower's first entries must pass it, because they show how far it lags. */
+    boolean isSteady() {
+        return core.role() == RaftRole.LEADER || catchUp.isContacted();
+    }
+
+    /** Whether a routine cycle may step this message without the filters. */
+    boolean isRoutine(Message message, ByteBuffer frame, boolean leads) {
+        return (leads ? message instanceof AppendEntriesAccepted : message instanceof AppendEntries)
+                && message.term() == core.currentTerm()
+                && message.to().equals(core.self())
+                && sharesHistory.test(frame);
+    }
+}

@@ -1,0 +1,22 @@
+package io.balsa.raft.runtime.consensus;
+
+import java.util.List;
+import io.balsa.raft.runtime.request.Proposal;
+/** Lets a feature redirect or delay requests in a full cycle. A feature that does so must not be {@linkplain Duty#isSteady steady}. */
+public interface ProposalFilter {
+
+    /** Returns the proposals that this node should append. The filter may take proposals out, or add some. */
+    default List<Proposal> route(List<Proposal> proposals, Cycle cycle) {
+        return proposals;
+    }
+
+    /** Whether these proposals, and all that were held before, must wait for a later cycle. */
+    default boolean holds(List<Proposal> proposals) {
+        return false;
+    }
+
+    /** Whether the node must refuse to change its membership for now. */
+    default boolean blocksMembershipChanges() {
+        return false;
+    }
+}
