@@ -32,6 +32,9 @@ module io.balsa.raft {
             io.balsa.raft.jackson,
             io.balsa.raft.sqlite,
             io.balsa.raft.testkit;
+    exports io.balsa.raft.level to
+            io.balsa.raft.jackson,
+            io.balsa.raft.sqlite;
     exports io.balsa.raft.session to
             io.balsa.raft.remote,
             io.balsa.raft.testkit;

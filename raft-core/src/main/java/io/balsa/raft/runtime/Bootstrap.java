@@ -1,5 +1,6 @@
 package io.balsa.raft.runtime;
 
+import io.balsa.raft.level.LibraryFeature;
 import io.balsa.raft.SupportedLevels;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
@@ -34,7 +35,7 @@ record Bootstrap(StoredState state, boolean marked, long evidence) {
     }
 
     private static boolean marksStores(SupportedLevels levels) {
-        return levels.maxLibrary() >= GroupState.STRICT_LEVEL;
+        return LibraryFeature.HISTORY_IDS.isActiveAt(levels.maxLibrary());
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.balsa.raft.runtime;
 
+import io.balsa.raft.level.LibraryFeature;
 import io.balsa.raft.runtime.apply.CommittedEntries;
 import io.balsa.raft.runtime.agent.Sender;
 import io.balsa.raft.runtime.consensus.ReadinessCheck;
@@ -297,7 +298,7 @@ final class ReplicaAssembly {
 
     private BootstrapGuard.Setup bootstrapSetup(Bootstrap bootstrap, SupportedLevels levels, Levels lowest) {
         // No release without log time can run a timed state machine, so a new cluster need not survey its members.
-        int library = replicated.time().isUsed() ? Math.min(TimeEntry.LEVEL, levels.maxLibrary()) : 1;
+        int library = replicated.time().isUsed() ? Math.min(LibraryFeature.LOG_TIME.level(), levels.maxLibrary()) : 1;
         Levels initial = new Levels(Math.max(lowest.library(), library), lowest.application());
         StoredState state = bootstrap.state();
         return new BootstrapGuard.Setup(

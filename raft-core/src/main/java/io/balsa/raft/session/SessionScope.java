@@ -1,5 +1,6 @@
 package io.balsa.raft.session;
 
+import io.balsa.raft.level.LibraryFeature;
 /**
  * The replicated state outside a {@link SessionTable} that decides what an entry does to it.
  *
@@ -8,11 +9,8 @@ package io.balsa.raft.session;
  */
 public record SessionScope(int libraryLevel, long historyId) {
 
-    /** The rules of the releases before {@link #LEVEL}. */
+    /** The rules of library level 1. */
     public static final SessionScope BASELINE = new SessionScope(1, 0);
-
-    /** The library level that changes the rules. */
-    public static final int LEVEL = 3;
 
     /** Set in every id that is bound to a history, and in no log index. */
     private static final long BOUND = 1L << 62;
@@ -21,12 +19,12 @@ public record SessionScope(int libraryLevel, long historyId) {
 
     /** Whether a command takes space from the least recently used sessions when a shared limit is reached (ADR 80). */
     public boolean reclaimsResults() {
-        return libraryLevel >= LEVEL;
+        return LibraryFeature.RECLAIMED_RESULTS.isActiveAt(libraryLevel);
     }
 
     /** Whether session ids depend on the history, and sessions end with it (ADR 81). */
     public boolean bindsSessions() {
-        return libraryLevel >= LEVEL;
+        return LibraryFeature.BOUND_SESSIONS.isActiveAt(libraryLevel);
     }
 
     /** The id of the session that is opened at this index. A history counts its ids from an offset of its own. */

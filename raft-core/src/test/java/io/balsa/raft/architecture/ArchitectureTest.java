@@ -66,7 +66,8 @@ final class ArchitectureTest {
             Map.entry("metrics", Set.of("cluster")),
             Map.entry("storage", Set.of("cluster")),
             Map.entry("transport", Set.of("cluster")),
-            Map.entry("session", Set.of()),
+            Map.entry("level", Set.of()),
+            Map.entry("session", Set.of("level")),
             Map.entry("divergence", Set.of("cluster")),
             Map.entry("message", Set.of("cluster", "storage")),
             Map.entry("core", Set.of("cluster", "storage", "message")),
@@ -83,6 +84,7 @@ final class ArchitectureTest {
                             "metrics",
                             "storage",
                             "transport",
+                            "level",
                             "session",
                             "divergence",
                             "message",
@@ -250,6 +252,9 @@ final class ArchitectureTest {
 
     @ArchTest
     static final ArchRule TRANSPORT = importsOnlyAllowed("transport");
+
+    @ArchTest
+    static final ArchRule LEVEL = importsOnlyAllowed("level");
 
     @ArchTest
     static final ArchRule SESSION = importsOnlyAllowed("session");

@@ -1,5 +1,6 @@
 package io.balsa.raft.jackson;
 
+import io.balsa.raft.level.LibraryFeature;
 import io.balsa.raft.jackson.KeyReaders.OriginalKeys;
 import io.balsa.raft.runtime.state.ApplyScope;
 import io.balsa.raft.runtime.state.ValueFormat;
@@ -18,9 +19,6 @@ import tools.jackson.databind.KeyDeserializer;
  * because every release must give them the same meaning.
  */
 final class JdkKeys extends KeyDeserializer {
-
-    /** Below it, a command must misread a stored key as the nodes of earlier releases do. */
-    private static final int EXACT_LEVEL = 4;
 
     private static final Pattern UNSIGNED_LONG_YEAR = Pattern.compile("\\d{5,}-\\d\\d");
 
@@ -62,7 +60,7 @@ final class JdkKeys extends KeyDeserializer {
     private static boolean appliesBesideEarlierReleases() {
         int level = ApplyScope.libraryLevel();
         return level > ApplyScope.OUTSIDE
-                && level < EXACT_LEVEL
+                && !LibraryFeature.EXACT_KEYS.isActiveAt(level)
                 && (ApplyScope.valueFormat() == ValueFormat.ORIGINAL || ValueFormat.at(level) == ValueFormat.STABLE);
     }
 

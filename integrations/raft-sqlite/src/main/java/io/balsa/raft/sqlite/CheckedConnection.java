@@ -1,5 +1,6 @@
 package io.balsa.raft.sqlite;
 
+import io.balsa.raft.level.LibraryFeature;
 import io.balsa.raft.Command;
 import io.balsa.raft.runtime.state.ApplyScope;
 import io.balsa.raft.sqlite.GuardedConnection.Extent;
@@ -25,7 +26,6 @@ final class CheckedConnection implements AutoCloseable {
 
     private static final int MAX_CACHED_STATEMENTS = 512;
     private static final int MAX_CACHED_CHARS = 4096;
-    private static final int REFUSES_CASCADES_FROM_LEVEL = 3;
     private static final Set<String> FILE_STATEMENTS = Set.of("ATTACH", "BACKUP", "RESTORE");
 
     /** A call of the application, what its random numbers derive from, and the log time if an entry supplies it. */
@@ -139,7 +139,7 @@ final class CheckedConnection implements AutoCloseable {
 
     /** A schema that earlier commands created is in the log, so refusing it would stop every node for good. */
     void becomeStrict(long seed) throws SQLException {
-        boolean compiles = ApplyScope.libraryLevel() >= ProgramRules.LEVEL;
+        boolean compiles = LibraryFeature.SQL_PROGRAM_CHECKS.isActiveAt(ApplyScope.libraryLevel());
         Optional<Hazard> fatal = compiles ? Optional.empty() : Strictness.fatalInSchema(db);
         if (fatal.isPresent()) {
             strictness.warn("it does not become strict, because " + fatal.get());
@@ -178,7 +178,7 @@ final class CheckedConnection implements AutoCloseable {
     /** Called before a work that writes in a batch. */
     void prepare() throws SQLException {
         int level = ApplyScope.libraryLevel();
-        if (level >= ProgramRules.LEVEL) {
+        if (LibraryFeature.SQL_PROGRAM_CHECKS.isActiveAt(level)) {
             programs.prepare();
         } else if (strictness.isStrict() && programs.hasTemporaryTables()) {
             throw Strictness.refusal(new Hazard("CREATE TEMP", Hazard.Reason.UNREPLICATED));
@@ -190,7 +190,7 @@ final class CheckedConnection implements AutoCloseable {
         random.restart(strictness.seed(), work.origin());
         time.set(work.time());
         failingWrites = 0;
-        WorkGuard guard = new WorkGuard(work.scope(), ApplyScope.libraryLevel() >= ProgramRules.LEVEL);
+        WorkGuard guard = new WorkGuard(work.scope(), LibraryFeature.SQL_PROGRAM_CHECKS.isActiveAt(ApplyScope.libraryLevel()));
         if (guard.enforcesPrograms) {
             pageLimit.lift();
         }
@@ -232,7 +232,7 @@ final class CheckedConnection implements AutoCloseable {
             Sql.step(release);
             holdsSavepoint = false;
         }
-        if (ApplyScope.libraryLevel() >= ProgramRules.LEVEL) {
+        if (LibraryFeature.SQL_PROGRAM_CHECKS.isActiveAt(ApplyScope.libraryLevel())) {
             programs.settle(hasVirtualTables);
         } else {
             programs.forget();
@@ -291,7 +291,7 @@ final class CheckedConnection implements AutoCloseable {
     private boolean wouldCascade(Hazard hazard) {
         return rules.foreignKeys()
                 && hazard.name().equals("PRAGMA foreign_keys")
-                && ApplyScope.libraryLevel() >= REFUSES_CASCADES_FROM_LEVEL;
+                && LibraryFeature.SQL_CASCADE_CHECK.isActiveAt(ApplyScope.libraryLevel());
     }
 
     private Verdict cachedVerdict(String sql) {

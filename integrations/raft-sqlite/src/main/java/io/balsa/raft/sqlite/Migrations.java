@@ -1,5 +1,6 @@
 package io.balsa.raft.sqlite;
 
+import io.balsa.raft.level.LibraryFeature;
 import io.balsa.raft.runtime.state.ApplyScope;
 import io.balsa.raft.sqlite.CheckedConnection.Work;
 import java.io.IOException;
@@ -28,7 +29,7 @@ final class Migrations {
      */
     static void run(Connector connector, Path file, Path copy, int level, SqliteMigration migration)
             throws SQLException {
-        if (ApplyScope.libraryLevel() < ProgramRules.LEVEL) {
+        if (!LibraryFeature.SQL_PROGRAM_CHECKS.isActiveAt(ApplyScope.libraryLevel())) {
             runBelowLevel4(connector, file, level, migration);
             return;
         }
@@ -81,7 +82,7 @@ final class Migrations {
                 }
             }
         }
-        ApplyScope.enter(ProgramRules.LEVEL);
+        ApplyScope.enter(LibraryFeature.SQL_PROGRAM_CHECKS.level());
         try (CheckedConnection connection = connector.connect(file)) {
             attempt(connection, level, migration);
         } finally {

@@ -20,9 +20,6 @@ import java.util.function.Predicate;
  */
 record ProgramRules(Catalog catalog, SqlRules text, Predicate<String> isFilled) {
 
-    /** The library level from which these rules replace {@link SqlRules}. */
-    static final int LEVEL = 4;
-
     /** Returns the hazards in an order that does not depend on the query plan. */
     List<Hazard> check(SqlStatement sql, Program program, Scope scope) throws SQLException {
         List<Hazard> hazards = new ArrayList<>();

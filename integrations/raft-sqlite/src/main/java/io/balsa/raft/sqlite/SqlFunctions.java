@@ -1,5 +1,6 @@
 package io.balsa.raft.sqlite;
 
+import io.balsa.raft.level.LibraryFeature;
 import io.balsa.raft.runtime.state.ApplyScope;
 import java.nio.ByteBuffer;
 import java.sql.Connection;
@@ -165,7 +166,7 @@ final class SqlFunctions implements AutoCloseable {
 
         // SQLite ignores the modifier utc for a time with a zone.
         private boolean needsNoTimeZone() throws SQLException {
-            return ApplyScope.libraryLevel() >= ProgramRules.LEVEL
+            return LibraryFeature.SQL_PROGRAM_CHECKS.isActiveAt(ApplyScope.libraryLevel())
                     && argument(name.equals("STRFTIME") ? 1 : 0) instanceof String time
                     && WITH_ZONE.matcher(time).matches()
                     && !db.unguarded(plain -> mayBeInDefinition());

@@ -1,5 +1,6 @@
 package io.balsa.raft.sqlite;
 
+import io.balsa.raft.level.LibraryFeature;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -166,7 +167,7 @@ final class Strictness {
 
     /** The first hazard outside a command since the data was replaced. It ran before the log could tell that the database is new. */
     Optional<Hazard> foundInSetup(int libraryLevel) {
-        return libraryLevel >= ProgramRules.LEVEL ? foundInProgram : foundInText;
+        return LibraryFeature.SQL_PROGRAM_CHECKS.isActiveAt(libraryLevel) ? foundInProgram : foundInText;
     }
 
     void forgetSetup() {

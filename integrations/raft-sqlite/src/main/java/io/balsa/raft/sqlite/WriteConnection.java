@@ -1,5 +1,6 @@
 package io.balsa.raft.sqlite;
 
+import io.balsa.raft.level.LibraryFeature;
 import io.balsa.raft.RecordChanges;
 import io.balsa.raft.RecordSink;
 import io.balsa.raft.runtime.state.ApplyScope;
@@ -159,7 +160,7 @@ final class WriteConnection implements SQLiteCommitListener, LateChecks.Transact
     <T> T write(Work<T> work) throws SQLException {
         reconnectIfSpent();
         begin();
-        if (ApplyScope.libraryLevel() >= ProgramRules.LEVEL) {
+        if (LibraryFeature.SQL_PROGRAM_CHECKS.isActiveAt(ApplyScope.libraryLevel())) {
             if (lateChecks == null) {
                 lateChecks = new LateChecks(checked, this);
             }

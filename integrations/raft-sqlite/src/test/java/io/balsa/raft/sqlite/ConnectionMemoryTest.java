@@ -1,5 +1,6 @@
 package io.balsa.raft.sqlite;
 
+import io.balsa.raft.level.LibraryFeature;
 import static io.balsa.raft.sqlite.Script.query;
 import static io.balsa.raft.sqlite.Script.run;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -31,7 +32,7 @@ final class ConnectionMemoryTest {
 
     @BeforeEach
     void enterLevel() {
-        ApplyScope.enter(ProgramRules.LEVEL);
+        ApplyScope.enter(LibraryFeature.SQL_PROGRAM_CHECKS.level());
     }
 
     @AfterEach

@@ -1,5 +1,6 @@
 package io.balsa.raft.sqlite;
 
+import io.balsa.raft.level.LibraryFeature;
 import static io.balsa.raft.sqlite.Script.query;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -41,7 +42,7 @@ final class LateChecksTest {
 
     @BeforeEach
     void enterLevel() {
-        ApplyScope.enter(ProgramRules.LEVEL);
+        ApplyScope.enter(LibraryFeature.SQL_PROGRAM_CHECKS.level());
     }
 
     @AfterEach

@@ -1,5 +1,6 @@
 package io.balsa.raft.sqlite;
 
+import io.balsa.raft.level.LibraryFeature;
 import static io.balsa.raft.sqlite.Script.query;
 import static io.balsa.raft.sqlite.Script.run;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -107,7 +108,7 @@ final class ProgramRulesTest {
 
     @BeforeEach
     void enterLevel() {
-        ApplyScope.enter(ProgramRules.LEVEL);
+        ApplyScope.enter(LibraryFeature.SQL_PROGRAM_CHECKS.level());
     }
 
     @AfterEach

@@ -1,5 +1,6 @@
 package io.balsa.raft.sqlite;
 
+import io.balsa.raft.level.LibraryFeature;
 import static io.balsa.raft.sqlite.Script.query;
 import static io.balsa.raft.sqlite.Script.run;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -34,7 +35,7 @@ final class SqliteErrorsTest {
 
     @BeforeEach
     void enterLevel() {
-        ApplyScope.enter(ProgramRules.LEVEL);
+        ApplyScope.enter(LibraryFeature.SQL_PROGRAM_CHECKS.level());
     }
 
     @AfterEach

@@ -1,5 +1,6 @@
 package io.balsa.raft.runtime.consensus;
 
+import io.balsa.raft.level.LibraryFeature;
 import io.balsa.raft.RaftHealth;
 import io.balsa.raft.message.HistoryMessage;
 import io.balsa.raft.message.LevelReply;
@@ -81,7 +82,7 @@ public final class FeatureCoordinator implements Duty, MessageFilter, ProposalFi
 
         /** Applications name the library level that they were written for, which a new cluster passes by itself. */
         void keepLibraryLevelOf(Levels active) {
-            if (levels.library() >= GroupState.STRICT_LEVEL && levels.library() < active.library()) {
+            if (LibraryFeature.HISTORY_IDS.isActiveAt(levels.library()) && levels.library() < active.library()) {
                 levels = new Levels(active.library(), levels.application());
             }
         }
@@ -283,7 +284,7 @@ public final class FeatureCoordinator implements Duty, MessageFilter, ProposalFi
             complete(request, request.levels);
         } else if (request.levels.equals(current.levels())) {
             return confirm(request);
-        } else if (request.levels.library() < GroupState.STRICT_LEVEL) {
+        } else if (!LibraryFeature.HISTORY_IDS.isActiveAt(request.levels.library())) {
             refuse(request, ChangeRefusal.LEVEL_NOT_SUPPORTED, "an application level above 1 needs library level 2");
         } else if (survey.isComplete() || survey.isExpired()) {
             return begin(request, survey);
@@ -310,7 +311,7 @@ public final class FeatureCoordinator implements Duty, MessageFilter, ProposalFi
     /** The survey only limits the wait, during which a new cluster may still raise its level. */
     private Optional<Proposal> advance(Pause request, LevelSurvey survey) {
         GroupState current = log.committed();
-        boolean supported = current.levels().library() >= GroupState.PAUSE_LEVEL;
+        boolean supported = LibraryFeature.POLICY_PAUSE.isActiveAt(current.levels().library());
         if (core.role() != RaftRole.LEADER) {
             fail(request, peers.notLeader());
         } else if (supported && current.confirmed() && isSettled()) {
@@ -324,7 +325,7 @@ public final class FeatureCoordinator implements Duty, MessageFilter, ProposalFi
                             ? new ChangeRefusedException(ChangeRefusal.CHANGE_IN_PROGRESS)
                             : new ChangeRefusedException(
                                     ChangeRefusal.LEVEL_NOT_SUPPORTED,
-                                    "pausing the membership policy needs library level " + GroupState.PAUSE_LEVEL
+                                    "pausing the membership policy needs library level " + LibraryFeature.POLICY_PAUSE.level()
                                             + " ('features activate')"));
         }
         return Optional.empty();

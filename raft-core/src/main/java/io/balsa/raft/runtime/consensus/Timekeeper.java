@@ -1,5 +1,6 @@
 package io.balsa.raft.runtime.consensus;
 
+import io.balsa.raft.level.LibraryFeature;
 import io.balsa.raft.Applied;
 import io.balsa.raft.RaftException;
 import io.balsa.raft.cluster.RaftRole;
@@ -75,7 +76,7 @@ public final class Timekeeper implements Duty, ProposalFilter, ProposalHook {
         if (core.role() != RaftRole.LEADER) {
             return false;
         }
-        if (term != core.currentTerm() && log.libraryLevelAt(core.commitIndex()) >= TimeEntry.LEVEL) {
+        if (term != core.currentTerm() && LibraryFeature.LOG_TIME.isActiveAt(log.libraryLevelAt(core.commitIndex()))) {
             countedUntilNanos = clock.nanoTime();
             busyNanos = countedUntilNanos;
             retryNanos = countedUntilNanos;

@@ -1,5 +1,6 @@
 package io.balsa.raft.runtime.history;
 
+import io.balsa.raft.level.LibraryFeature;
 import io.balsa.raft.message.LevelReply;
 import io.balsa.raft.FeatureStatus;
 import io.balsa.raft.Levels;
@@ -98,7 +99,7 @@ public final class LevelSurvey {
         // An earlier release cannot decode a pinned original format, so it has no say once that is in the log.
         boolean settled = current.pinnedFormat() && current.valueFormat() == ValueFormat.ORIGINAL;
         return enrolling(current, levels)
-                .keeping(current.valueFormat(), settled ? GroupState.PINNING_LEVEL : commonLibrary());
+                .keeping(current.valueFormat(), settled ? LibraryFeature.PINNED_VALUE_FORMAT.level() : commonLibrary());
     }
 
     /**
@@ -107,7 +108,7 @@ public final class LevelSurvey {
      */
     public Optional<GroupState> withoutPin(GroupState current) {
         int common = commonLibrary();
-        return current.pinnedFormat() && common >= GroupState.STRICT_LEVEL && common < GroupState.PINNING_LEVEL
+        return current.pinnedFormat() && LibraryFeature.HISTORY_IDS.isActiveAt(common) && !LibraryFeature.PINNED_VALUE_FORMAT.isActiveAt(common)
                 ? Optional.of(current.keeping(current.valueFormat(), common))
                 : Optional.empty();
     }

@@ -1,5 +1,6 @@
 package io.balsa.raft.runtime.history;
 
+import io.balsa.raft.level.LibraryFeature;
 import io.balsa.raft.Levels;
 import io.balsa.raft.SupportedLevels;
 import io.balsa.raft.cluster.Member;
@@ -108,7 +109,7 @@ public record Stamp(
     }
 
     boolean isStrict() {
-        return levels.library() >= GroupState.STRICT_LEVEL;
+        return LibraryFeature.HISTORY_IDS.isActiveAt(levels.library());
     }
 
     public ByteBuffer encode() {

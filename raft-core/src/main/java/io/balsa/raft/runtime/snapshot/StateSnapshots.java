@@ -1,5 +1,6 @@
 package io.balsa.raft.runtime.snapshot;
 
+import io.balsa.raft.level.LibraryFeature;
 import io.balsa.raft.FileCapture;
 import io.balsa.raft.FileSnapshots;
 import io.balsa.raft.Levels;
@@ -16,9 +17,6 @@ import java.util.Optional;
 
 /** Captures and restores a state machine as either a stream or a file set. Apply thread only. */
 public final class StateSnapshots {
-
-    /** Below this level a member may run, or be rolled back to, a release that cannot read file sets. */
-    private static final int FILE_SET_LEVEL = 2;
 
     private StateSnapshots() {}
 
@@ -38,7 +36,7 @@ public final class StateSnapshots {
 
     /** Captures the state in the form that the levels at the applied index allow. */
     public static Optional<SnapshotWriter> capture(StateMachine machine, Levels levels) {
-        if (machine instanceof FileSnapshots files && levels.library() >= FILE_SET_LEVEL && files.capturesFiles()) {
+        if (machine instanceof FileSnapshots files && LibraryFeature.FILE_SETS.isActiveAt(levels.library()) && files.capturesFiles()) {
             try {
                 return Optional.of(new FileSet(files.capture()));
             } catch (IOException e) {

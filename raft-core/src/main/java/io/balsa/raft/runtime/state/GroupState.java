@@ -1,5 +1,6 @@
 package io.balsa.raft.runtime.state;
 
+import io.balsa.raft.level.LibraryFeature;
 import io.balsa.raft.Levels;
 import io.balsa.raft.SupportedLevels;
 import io.balsa.raft.cluster.NodeId;
@@ -24,8 +25,8 @@ import java.util.TreeMap;
  * @param enrolled the members' store ids when library level 2 was activated: those stores may hold data without a history id.
  *     In the first entry, and until the log has a membership entry, it holds the initial stores instead (ADR 25)
  * @param initial whether this is the activation, not yet confirmed, by which a cluster's first leader raised it to
- *     {@link #BOOTSTRAP_LEVEL} or above
- * @param policyPaused whether an operator has paused the membership policy; only from {@link #PAUSE_LEVEL}
+ *     the level of {@link LibraryFeature#NEW_CLUSTER_MARK} or above
+ * @param policyPaused whether an operator has paused the membership policy; only with {@link LibraryFeature#POLICY_PAUSE}
  * @param pinnedFormat whether the group's {@link #valueFormat} is not the one of its library level
  */
 public record GroupState(
@@ -39,18 +40,6 @@ public record GroupState(
 
     public static final GroupState BASELINE =
             new GroupState(Levels.BASELINE, History.NONE, true, Collections.emptySortedMap());
-
-    /** The library level from which every frame must be stamped. */
-    public static final int STRICT_LEVEL = 2;
-
-    /** The library level from which the log records that a cluster is new. */
-    private static final int BOOTSTRAP_LEVEL = 3;
-
-    /** The library level from which the log can record a pause of the membership policy. */
-    public static final int PAUSE_LEVEL = 3;
-
-    /** Only releases that support this library level obey a pinned format. */
-    public static final int PINNING_LEVEL = 4;
 
     /**
      * Stands for the flag {@link #PINNED} below level 3. A member of an earlier release may still join there, which would refuse an
@@ -78,11 +67,11 @@ public record GroupState(
      * @param lowest the levels to start at or above, which the caller knows that all initial members support
      */
     public static Optional<GroupState> first(StoredState stored, SupportedLevels supported, Levels lowest) {
-        if (supported.maxLibrary() < STRICT_LEVEL) {
+        if (!LibraryFeature.HISTORY_IDS.isActiveAt(supported.maxLibrary())) {
             return Optional.empty();
         }
         int application = Math.max(supported.minApplication(), lowest.application());
-        int common = Math.max(lowest.library(), application > 1 ? STRICT_LEVEL : 1);
+        int common = Math.max(lowest.library(), application > 1 ? LibraryFeature.HISTORY_IDS.level() : 1);
         int library = stored.initialMembership().members().size() == 1 ? supported.maxLibrary() : common;
         Levels levels = new Levels(library, application);
         // A leader that crashes can lose a first entry that others have, but not its term, so its next entry gets
@@ -120,7 +109,7 @@ public record GroupState(
     }
 
     public boolean isStrict() {
-        return levels.library() >= STRICT_LEVEL;
+        return LibraryFeature.HISTORY_IDS.isActiveAt(levels.library());
     }
 
     SessionScope sessionScope() {
@@ -147,19 +136,19 @@ public record GroupState(
      * @param commonLibrary the highest library level that all members support, as far as is known
      */
     public GroupState keeping(ValueFormat format, int commonLibrary) {
-        boolean pinned = commonLibrary >= PINNING_LEVEL && format != ValueFormat.at(levels.library());
+        boolean pinned = LibraryFeature.PINNED_VALUE_FORMAT.isActiveAt(commonLibrary) && format != ValueFormat.at(levels.library());
         return new GroupState(levels, history, confirmed, enrolled, initial, policyPaused, pinned);
     }
 
     /** This activation as the cluster's first leader appends it, on top of {@code current}. */
     public GroupState byFirstLeader(GroupState current) {
-        boolean crosses = current.levels.library() < BOOTSTRAP_LEVEL && levels.library() >= BOOTSTRAP_LEVEL;
+        boolean crosses = !LibraryFeature.NEW_CLUSTER_MARK.isActiveAt(current.levels.library()) && LibraryFeature.NEW_CLUSTER_MARK.isActiveAt(levels.library());
         return new GroupState(levels, history, confirmed, enrolled, crosses, policyPaused, pinnedFormat);
     }
 
     /** Whether the entry at {@code index}, which holds this state, shows that no earlier release has ever run the cluster. */
     boolean completesBootstrap(long index) {
-        return initial || (index == 1 && levels.library() >= BOOTSTRAP_LEVEL);
+        return initial || (index == 1 && LibraryFeature.NEW_CLUSTER_MARK.isActiveAt(levels.library()));
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.balsa.raft.runtime.state;
 
+import io.balsa.raft.level.LibraryFeature;
 import io.balsa.raft.RaftHealth;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.TimedStateMachine;
@@ -121,7 +122,7 @@ public final class LogTime {
         changed = false;
         long next = machine == null ? TimedStateMachine.NO_DEADLINE : machine.nextDeadline();
         long millis = next == TimedStateMachine.NO_DEADLINE ? next : Math.max(0, next) - termStart;
-        inactive = next != TimedStateMachine.NO_DEADLINE && libraryLevel < TimeEntry.LEVEL;
+        inactive = next != TimedStateMachine.NO_DEADLINE && !LibraryFeature.LOG_TIME.isActiveAt(libraryLevel);
         Deadline before = deadline;
         boolean sooner = term != before.term || timeIndex != before.timeIndex || millis < before.millis;
         if (sooner || millis != before.millis) {
@@ -139,7 +140,7 @@ public final class LogTime {
         }
         return Optional.of(new RaftHealth.Problem(
                 RaftHealth.Kind.TIME_INACTIVE,
-                "the state machine has a deadline, but log time stands still below library level " + TimeEntry.LEVEL
+                "the state machine has a deadline, but log time stands still below library level " + LibraryFeature.LOG_TIME.level()
                         + ". Upgrade all members and activate that level ('features activate')"));
     }
 }

@@ -1,5 +1,6 @@
 package io.balsa.raft.runtime.state;
 
+import io.balsa.raft.level.LibraryFeature;
 import io.balsa.raft.ApplyFailedException;
 import io.balsa.raft.BatchStateMachine;
 import io.balsa.raft.Command;
@@ -136,7 +137,7 @@ public final class ReplicatedState {
         if (run.kind() == EntryKind.COMMAND) {
             return apply(new Command(run, index, time.now()));
         }
-        if (TimeEntry.isAt(run, index) && group.levels().library() >= TimeEntry.LEVEL) {
+        if (TimeEntry.isAt(run, index) && LibraryFeature.LOG_TIME.isActiveAt(group.levels().library())) {
             return advance(index, TimeEntry.elapsedMillis(run, index));
         }
         SessionAnswer answer = sessions.apply(
@@ -192,7 +193,7 @@ public final class ReplicatedState {
                 RaftHealth.Kind.SESSIONS_FULL,
                 "sessions have nearly used up their shared limit of " + sessionLimits.maxUnacknowledgedInAll()
                         + " unacknowledged results, beyond which all their commands are refused. Killed clients never"
-                        + " release theirs. Upgrade all members and activate library level " + SessionScope.LEVEL
+                        + " release theirs. Upgrade all members and activate library level " + LibraryFeature.RECLAIMED_RESULTS.level()
                         + " ('features activate'), which reclaims them"));
     }
 

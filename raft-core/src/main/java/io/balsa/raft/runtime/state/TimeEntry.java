@@ -14,9 +14,6 @@ import java.nio.ByteBuffer;
  */
 public final class TimeEntry {
 
-    /** The library level from which the log may contain time entries. */
-    public static final int LEVEL = 3;
-
     private static final byte VERSION = 3;
     private static final int BYTES = 1 + Long.BYTES;
 

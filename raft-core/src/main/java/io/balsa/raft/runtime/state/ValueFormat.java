@@ -1,5 +1,6 @@
 package io.balsa.raft.runtime.state;
 
+import io.balsa.raft.level.LibraryFeature;
 /** The bytes that the JSON codec gives the keys and values that a group's application stores (ADR 96). */
 public enum ValueFormat {
     /** Those of the first codec, which earlier releases write below library level 3. */
@@ -9,6 +10,6 @@ public enum ValueFormat {
 
     /** The format that earlier releases use at this library level. */
     public static ValueFormat at(int libraryLevel) {
-        return libraryLevel < 3 ? ORIGINAL : STABLE;
+        return LibraryFeature.STABLE_VALUES.isActiveAt(libraryLevel) ? STABLE : ORIGINAL;
     }
 }

@@ -1,0 +1,48 @@
+package io.balsa.raft.level;
+
+/**
+ * The behaviors that older releases could not follow, each with the library level that switches it on. A released level never
+ * changes. {@code docs/upgrades.md} has the same table for users.
+ */
+public enum LibraryFeature {
+    /** Every frame must carry a stamp with the history id, and application levels can be raised (ADR 57). */
+    HISTORY_IDS(2),
+    /** Snapshots can be file sets. Below this level a member may run a release that cannot read them. */
+    FILE_SETS(2),
+    /** The log may contain time entries (ADR 108). */
+    LOG_TIME(3),
+    /** The log can record a pause of the membership policy. */
+    POLICY_PAUSE(3),
+    /** A command can take the space for its result from idle sessions (ADR 80). */
+    RECLAIMED_RESULTS(3),
+    /** Session ids depend on the history, and sessions end with it (ADR 81). */
+    BOUND_SESSIONS(3),
+    /** The log records that a cluster is new, which makes its database strict (ADR 90). */
+    NEW_CLUSTER_MARK(3),
+    /** The SQLite adapter refuses a migration that would delete rows through a foreign key's cascade. */
+    SQL_CASCADE_CHECK(3),
+    /** The JSON codec writes the same bytes on every JDK, unless the group keeps the original format (ADR 96). */
+    STABLE_VALUES(3),
+    /** A group can keep a value format other than the one that its level implies (ADR 96). */
+    PINNED_VALUE_FORMAT(4),
+    /** The JSON codec reads every stored map key exactly. Below this level a command must misread some, as earlier releases do. */
+    EXACT_KEYS(4),
+    /** The SQLite adapter checks compiled programs instead of SQL text. */
+    SQL_PROGRAM_CHECKS(4);
+
+    private final int level;
+
+    LibraryFeature(int level) {
+        this.level = level;
+    }
+
+    /** The lowest library level at which the feature is active. */
+    public int level() {
+        return level;
+    }
+
+    /** Whether a group at this library level has the feature, or a release that supports this level knows it. */
+    public boolean isActiveAt(int libraryLevel) {
+        return libraryLevel >= level;
+    }
+}

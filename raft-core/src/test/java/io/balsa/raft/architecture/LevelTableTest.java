@@ -1,0 +1,53 @@
+package io.balsa.raft.architecture;
+
+import java.util.List;
+import java.util.Arrays;
+import io.balsa.raft.Levels;
+import io.balsa.raft.level.LibraryFeature;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Compares the table of levels in {@code docs/upgrades.md} with {@link LibraryFeature}. */
+final class LevelTableTest {
+
+    private final List<String> rows = Page.read(SourceFile.reactorRoot().resolve("docs/upgrades.md")).prose().stream()
+            .dropWhile(line -> !line.startsWith("| Library level |"))
+            .skip(2)
+            .takeWhile(line -> line.startsWith("|"))
+            .toList();
+
+    @Test
+    void theTableEndsAtTheLatestLevel() {
+        assertThat(rows).hasSize(Levels.LATEST_LIBRARY);
+        assertThat(Arrays.stream(LibraryFeature.values()).mapToInt(LibraryFeature::level).max())
+                .hasValue(Levels.LATEST_LIBRARY);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void eachFeatureIsInTheRowOfItsLevel(LibraryFeature feature) {
+        assertThat(rows.get(feature.level() - 1))
+                .startsWith("| " + feature.level() + " |")
+                .contains(wordsFor(feature));
+    }
+
+    private static String wordsFor(LibraryFeature feature) {
+        return switch (feature) {
+            case HISTORY_IDS -> "must carry the history id";
+            case FILE_SETS -> "file sets";
+            case LOG_TIME -> "Log time";
+            case POLICY_PAUSE -> "can be paused";
+            case RECLAIMED_RESULTS -> "reclaimed";
+            case BOUND_SESSIONS -> "bound to the history";
+            case NEW_CLUSTER_MARK -> "a new cluster's SQLite database";
+            case SQL_CASCADE_CHECK -> "cascade";
+            case STABLE_VALUES -> "the same bytes on every JDK";
+            case PINNED_VALUE_FORMAT -> "keep its value format";
+            case EXACT_KEYS -> "map keys exactly";
+            case SQL_PROGRAM_CHECKS -> "check compiled programs";
+        };
+    }
+}
