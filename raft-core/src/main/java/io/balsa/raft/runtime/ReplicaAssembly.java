@@ -222,7 +222,7 @@ final class ReplicaAssembly {
         dispatcher = new ReadyDispatcher(core, seams.probe(), history::onReady, sender, log, loader, snapshots, apply, leadership, requests, monitor);
 
         groupState = new FeatureCoordinator(core, groupLog, history, peers, apply, config, seams.clock());
-        removal = new RemovalWatch(core, sender, config, /* inquires= */ placement.isShared() || isSelfManaged());
+        removal = new RemovalWatch(core, sender, config);
         divergence = divergenceWatch();
         consensus = plugInFeatures();
         agents = new AgentGroup(seams.clock(), List.of(consensus, log, load, snapshots, apply));
@@ -267,6 +267,7 @@ final class ReplicaAssembly {
         if (placement instanceof Placement.Hosted hosted) {
             Hosting host = hosted.host();
             Quiescence quiescence = new Quiescence(core, host, parts.config(), removal::isObsolete, List.of(divergence, fetcher), dispatcher::step);
+            duties.add(removal.inquiries());
             duties.add(new HostTurns(core, host, loader, removal::isObsolete, dispatcher::step));
             duties.add(quiescence);
             observers.add(quiescence);
@@ -276,6 +277,7 @@ final class ReplicaAssembly {
         if (isSelfManaged()) {
             SelfManagement management = new SelfManagement(core, parts, seams, groupLog, history, peers, requests.admin(), removal::isObsolete, divergence::divergences);
             duties.add(management);
+            duties.add(removal.inquiries());
             messageFilters.add(management);
             joinFrames = (from, payload) -> {
                 management.onFrame(from, payload);

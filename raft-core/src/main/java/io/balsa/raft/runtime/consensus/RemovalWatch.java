@@ -50,7 +50,6 @@ public final class RemovalWatch implements Duty, MessageFilter {
 
     private final RaftCore core;
     private final Sender sender;
-    private final boolean inquires;
     private final long timeoutNanos;
     private final long intervalNanos;
     private final Inbox<CompletableFuture<Boolean>> requests = new Inbox<>(); // until their check ends
@@ -62,9 +61,7 @@ public final class RemovalWatch implements Duty, MessageFilter {
     private long pauseNanos; // between inquiries; 0 while none is due
     private long inquiryNanos;
 
-    /** @param inquires whether the replica sends inquiries; only hosted and self-managed replicas do */
-    public RemovalWatch(RaftCore core, Sender sender, RaftConfig config, boolean inquires) {
-        this.inquires = inquires;
+    public RemovalWatch(RaftCore core, Sender sender, RaftConfig config) {
         this.core = core;
         this.sender = sender;
         timeoutNanos = config.electionTimeout().toNanos();
@@ -126,19 +123,26 @@ public final class RemovalWatch implements Duty, MessageFilter {
         if (obsolete && (core.leader().isPresent() || !core.provesRemoval(reportedAt))) {
             obsolete = false;
         }
-        if (inquires) {
-            pollInquiries(cycle.nowNanos());
-        }
     }
 
-    private void pollInquiries(long nowNanos) {
-        inquireIfSilent(nowNanos);
-        if (hasWork()) {
-            check = new Check(RemovalInquiry.nonceOf(nowNanos), nowNanos, nowNanos + CHECK_TIMEOUTS * timeoutNanos);
-        }
-        if (check != null) {
-            advance(check, nowNanos);
-        }
+    @Override
+    public boolean isSteady() {
+        return !obsolete && !retired;
+    }
+
+    @Override
+    public boolean hasWork() {
+        return false;
+    }
+
+    @Override
+    public long earlierDeadline(long deadlineNanos) {
+        return deadlineNanos;
+    }
+
+    /** The duty that sends the inquiries. Only hosted and self-managed replicas have it, and only hosted ones can be deleted. */
+    public Duty inquiries() {
+        return new Inquiries();
     }
 
     /** A voter finds out by campaigning. Any other replica without a leader asks, ever less often. */
@@ -210,27 +214,42 @@ public final class RemovalWatch implements Duty, MessageFilter {
         sender.flush();
     }
 
-    @Override
-    public boolean isSteady() {
-        return check == null && !obsolete && !retired && pauseNanos == 0;
-    }
-
-    @Override
-    public boolean hasWork() {
-        return check == null && !requests.isEmpty();
-    }
-
-    @Override
-    public long earlierDeadline(long deadlineNanos) {
-        long earliest = check != null && check.repeatNanos - deadlineNanos < 0 ? check.repeatNanos : deadlineNanos;
-        return pauseNanos != 0 && inquiryNanos - earliest < 0 ? inquiryNanos : earliest;
-    }
-
     /** Fails the waiting checks. Also called by other threads. */
     @Override
     public void stop() {
         stopped = true;
         NodeStoppedException failure = new NodeStoppedException("the node has stopped");
         requests.takeAll().forEach(request -> request.completeExceptionally(failure));
+    }
+
+    private final class Inquiries implements Duty {
+
+        @Override
+        public void poll(Cycle cycle) {
+            long nowNanos = cycle.nowNanos();
+            inquireIfSilent(nowNanos);
+            if (hasWork()) {
+                check = new Check(RemovalInquiry.nonceOf(nowNanos), nowNanos, nowNanos + CHECK_TIMEOUTS * timeoutNanos);
+            }
+            if (check != null) {
+                advance(check, nowNanos);
+            }
+        }
+
+        @Override
+        public boolean isSteady() {
+            return check == null && pauseNanos == 0;
+        }
+
+        @Override
+        public boolean hasWork() {
+            return check == null && !requests.isEmpty();
+        }
+
+        @Override
+        public long earlierDeadline(long deadlineNanos) {
+            long earliest = check != null && check.repeatNanos - deadlineNanos < 0 ? check.repeatNanos : deadlineNanos;
+            return pauseNanos != 0 && inquiryNanos - earliest < 0 ? inquiryNanos : earliest;
+        }
     }
 }
