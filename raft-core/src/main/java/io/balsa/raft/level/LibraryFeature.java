@@ -19,8 +19,8 @@ public enum LibraryFeature {
     BOUND_SESSIONS(3),
     /** The log records that a cluster is new, which makes its database strict (ADR 90). */
     NEW_CLUSTER_MARK(3),
-    /** The SQLite adapter refuses a migration that would delete rows through a foreign key's cascade. */
-    SQL_CASCADE_CHECK(3),
+    /** The SQLite adapter refuses {@code PRAGMA foreign_keys} in a migration, where the pragma has no effect. */
+    SQL_FOREIGN_KEY_CHECK(3),
     /** The JSON codec writes the same bytes on every JDK, unless the group keeps the original format (ADR 96). */
     STABLE_VALUES(3),
     /** A group can keep a value format other than the one that its level implies (ADR 96). */

@@ -43,7 +43,7 @@ final class LevelTableTest {
             case RECLAIMED_RESULTS -> "reclaimed";
             case BOUND_SESSIONS -> "bound to the history";
             case NEW_CLUSTER_MARK -> "a new cluster's SQLite database";
-            case SQL_CASCADE_CHECK -> "cascade";
+            case SQL_FOREIGN_KEY_CHECK -> "PRAGMA foreign_keys";
             case STABLE_VALUES -> "the same bytes on every JDK";
             case PINNED_VALUE_FORMAT -> "keep its value format";
             case EXACT_KEYS -> "map keys exactly";

@@ -291,7 +291,7 @@ final class CheckedConnection implements AutoCloseable {
     private boolean wouldCascade(Hazard hazard) {
         return rules.foreignKeys()
                 && hazard.name().equals("PRAGMA foreign_keys")
-                && LibraryFeature.SQL_CASCADE_CHECK.isActiveAt(ApplyScope.libraryLevel());
+                && LibraryFeature.SQL_FOREIGN_KEY_CHECK.isActiveAt(ApplyScope.libraryLevel());
     }
 
     private Verdict cachedVerdict(String sql) {
