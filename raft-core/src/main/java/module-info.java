@@ -24,6 +24,8 @@ module io.balsa.raft {
             io.balsa.raft.testkit;
     exports io.balsa.raft.runtime.agent to
             io.balsa.raft.testkit;
+    exports io.balsa.raft.runtime.feature.watch to
+            io.balsa.raft.remote;
     exports io.balsa.raft.runtime.host to
             io.balsa.raft.testkit;
     exports io.balsa.raft.runtime.request to
@@ -37,7 +39,5 @@ module io.balsa.raft {
             io.balsa.raft.sqlite;
     exports io.balsa.raft.session to
             io.balsa.raft.remote,
-            io.balsa.raft.testkit;
-    exports io.balsa.raft.divergence to
             io.balsa.raft.testkit;
 }

@@ -9,7 +9,7 @@ import io.balsa.raft.core.Bootstrapping;
 import io.balsa.raft.runtime.agent.NodeParts;
 import io.balsa.raft.runtime.agent.StoreMark;
 import io.balsa.raft.runtime.health.AddressReport;
-import io.balsa.raft.runtime.history.FirstEntries;
+import io.balsa.raft.runtime.feature.history.FirstEntries;
 import io.balsa.raft.runtime.state.GroupState;
 import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.StorageException;

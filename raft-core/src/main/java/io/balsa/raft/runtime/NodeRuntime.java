@@ -40,15 +40,15 @@ import io.balsa.raft.runtime.agent.NodeParts;
 import io.balsa.raft.runtime.agent.Probe;
 import io.balsa.raft.runtime.agent.Seams;
 import io.balsa.raft.runtime.agent.Startup;
-import io.balsa.raft.runtime.consensus.FeatureCoordinator;
+import io.balsa.raft.runtime.feature.history.FeatureCoordinator;
 import io.balsa.raft.runtime.health.AddressReport;
 import io.balsa.raft.runtime.health.HealthCheck;
 import io.balsa.raft.runtime.health.TransportChecks;
 import io.balsa.raft.runtime.request.CommandCheck;
 import io.balsa.raft.runtime.request.Proposal;
-import io.balsa.raft.runtime.request.Watch;
-import io.balsa.raft.runtime.request.Watchable;
-import io.balsa.raft.runtime.request.WatchedQuery;
+import io.balsa.raft.runtime.feature.watch.Watch;
+import io.balsa.raft.runtime.feature.watch.Watchable;
+import io.balsa.raft.runtime.feature.watch.WatchedQuery;
 import io.balsa.raft.runtime.telemetry.EventProbe;
 import io.balsa.raft.runtime.telemetry.FlightRecorderProbe;
 import io.balsa.raft.runtime.telemetry.Meter;
@@ -508,7 +508,7 @@ public final class NodeRuntime implements RaftNode, Watchable {
         return map(ask(node -> node.askFeatures(features -> features.pausePolicy(paused))), active -> null);
     }
 
-    /** Checks whether a hosted replica may be deleted: see {@link io.balsa.raft.runtime.consensus.RemovalWatch#retire}. */
+    /** Checks whether a hosted replica may be deleted: see {@link io.balsa.raft.runtime.feature.removal.RemovalWatch#retire}. */
     public CompletableFuture<Boolean> retire() {
         return ask(RunningNode::retire);
     }

@@ -9,7 +9,7 @@ import io.balsa.raft.StateDivergedException;
 import io.balsa.raft.cluster.ChangeRefusal;
 import io.balsa.raft.runtime.apply.ApplyAgent;
 import io.balsa.raft.runtime.apply.LocalSnapshots;
-import io.balsa.raft.runtime.divergence.Quarantine;
+import io.balsa.raft.runtime.state.Quarantine;
 import io.balsa.raft.runtime.request.Completer;
 import io.balsa.raft.runtime.snapshot.SnapshotAgent;
 import io.balsa.raft.runtime.snapshot.SnapshotExport;

@@ -1,5 +1,6 @@
 package io.balsa.raft.architecture;
 
+import io.balsa.raft.core.RaftCore;
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
@@ -55,6 +56,7 @@ final class ArchitectureTest {
 
     static final String ROOT = "io.balsa.raft";
 
+    private static final String RUNTIME_ROOT = ROOT + ".runtime";
     private static final String API = "api";
 
     /** Allowed imports. A package that is missing here fails {@link #EVERY_PACKAGE_IS_LISTED}. */
@@ -68,7 +70,6 @@ final class ArchitectureTest {
             Map.entry("transport", Set.of("cluster")),
             Map.entry("level", Set.of()),
             Map.entry("session", Set.of("level")),
-            Map.entry("divergence", Set.of("cluster")),
             Map.entry("message", Set.of("cluster", "storage")),
             Map.entry("core", Set.of("cluster", "storage", "message")),
             Map.entry(API, Set.of("async", "cluster", "event", "metrics", "storage", "transport", "session")),
@@ -86,7 +87,6 @@ final class ArchitectureTest {
                             "transport",
                             "level",
                             "session",
-                            "divergence",
                             "message",
                             "core",
                             API)));
@@ -100,29 +100,52 @@ final class ArchitectureTest {
             Map.entry("health", Set.of("agent")),
             Map.entry("snapshot", Set.of("agent")),
             Map.entry("log", Set.of("agent", "snapshot")),
-            Map.entry("divergence", Set.of("snapshot")),
-            Map.entry("state", Set.of("snapshot", "divergence")),
-            Map.entry("history", Set.of("agent", "snapshot", "state")),
-            Map.entry("membership", Set.of("agent", "health", "state", "history")),
-            Map.entry("apply", Set.of("agent", "request", "snapshot", "divergence", "state")),
-            Map.entry(
-                    "consensus",
-                    Set.of(
-                            "agent",
-                            "request",
-                            "telemetry",
-                            "health",
-                            "snapshot",
-                            "log",
-                            "divergence",
-                            "state",
-                            "history",
-                            "membership",
-                            "apply")));
+            Map.entry("state", Set.of("snapshot")),
+            Map.entry("apply", Set.of("agent", "request", "snapshot", "state")),
+            Map.entry("consensus", Set.of("agent", "request", "telemetry", "health", "snapshot", "log", "state", "apply")),
+            Map.entry("feature.history", Set.of("agent", "request", "snapshot", "state", "apply", "consensus")),
+            Map.entry("feature.forwarding", Set.of("agent", "request", "state", "apply", "consensus")),
+            Map.entry("feature.divergence", Set.of("snapshot", "state", "consensus")),
+            Map.entry("feature.removal", Set.of("agent", "consensus")),
+            Map.entry("feature.replacement", Set.of("agent", "snapshot", "consensus")),
+            Map.entry("feature.selfmanaged", Set.of("agent", "health", "state", "consensus", "feature.history")),
+            Map.entry("feature.time", Set.of("agent", "request", "state", "consensus", "feature.history")),
+            Map.entry("feature.watch", Set.of("agent", "request", "state", "apply")),
+            Map.entry("feature.quiescence", Set.of("agent", "consensus")));
+
+    @ArchTest
+    static final ArchRule REPLICATION_KNOWS_NO_FEATURE = noClasses()
+            .that()
+            .resideInAnyPackage(packageOf("core"), RUNTIME_ROOT + ".consensus", RUNTIME_ROOT + ".log", RUNTIME_ROOT + ".apply")
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage(RUNTIME_ROOT + ".feature..")
+            .because("a reader of the replication path must not need to read any feature");
+
+    @ArchTest
+    static final ArchRule ONE_CLASS_KNOWS_SELF_MANAGEMENT = noClasses()
+            .that()
+            .resideOutsideOfPackage(RUNTIME_ROOT + ".feature.selfmanaged")
+            .and()
+            .doNotHaveSimpleName("ReplicaAssembly")
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage(RUNTIME_ROOT + ".feature.selfmanaged");
+
+    @ArchTest
+    static final ArchRule FEATURES_ONLY_READ_THE_CORE = noClasses()
+            .that()
+            .resideInAPackage(RUNTIME_ROOT + ".feature..")
+            .should()
+            .accessTargetWhere(describe(
+                    "the target changes the core",
+                    access -> access.getTargetOwner().isEquivalentTo(RaftCore.class)
+                            && access.getName().matches("step|takeReady|resume|on[A-Z].*")))
+            .because("inputs must pass the observers and the probe: use Cycle");
 
     @ArchTest
     static void runtimePackagesImportInOneDirection(JavaClasses classes) {
-        String runtime = ROOT + ".runtime";
+        String runtime = RUNTIME_ROOT;
         LayeredArchitecture layers = layeredArchitecture()
                 .consideringOnlyDependenciesInLayers()
                 .layer("root")
@@ -260,9 +283,6 @@ final class ArchitectureTest {
     static final ArchRule SESSION = importsOnlyAllowed("session");
 
     @ArchTest
-    static final ArchRule DIVERGENCE = importsOnlyAllowed("divergence");
-
-    @ArchTest
     static final ArchRule MESSAGE = importsOnlyAllowed("message");
 
     @ArchTest
@@ -355,7 +375,9 @@ final class ArchitectureTest {
     @ArchTest
     static final ArchRule REPLICATED_STATE_IS_A_FUNCTION_OF_THE_LOG = noClasses()
             .that()
-            .resideInAnyPackage(packageOf("session"), packageOf("divergence"))
+            .resideInAPackage(packageOf("session"))
+            .or()
+            .haveNameMatching(".*[.](RollingHash|HashWindow|HashSpan|IndexRange|DivergenceCheck|FirstDifference|Verdict)([$].*)?")
             .should()
             .dependOnClassesThat(resideInAnyPackage("java.time..", "java.util.concurrent..", "java.util.random..")
                     .or(belongToAnyOf(

@@ -14,7 +14,7 @@ import io.balsa.raft.message.MessageCodec;
 import io.balsa.raft.message.RequestVote;
 import io.balsa.raft.message.RequestVoteReply;
 import io.balsa.raft.runtime.agent.Sender;
-import io.balsa.raft.runtime.history.Stamp;
+import io.balsa.raft.runtime.consensus.Stamp;
 import io.balsa.raft.runtime.state.History;
 import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.transport.Frame;

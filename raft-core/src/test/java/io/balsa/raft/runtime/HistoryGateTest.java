@@ -16,7 +16,7 @@ import io.balsa.raft.message.Heartbeat;
 import io.balsa.raft.message.Message;
 import io.balsa.raft.message.MessageCodec;
 import io.balsa.raft.runtime.agent.Sender;
-import io.balsa.raft.runtime.history.Stamp;
+import io.balsa.raft.runtime.consensus.Stamp;
 import io.balsa.raft.runtime.state.History;
 import io.balsa.raft.transport.Frame;
 import io.balsa.raft.transport.Lane;

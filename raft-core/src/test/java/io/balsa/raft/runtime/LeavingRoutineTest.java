@@ -21,7 +21,7 @@ import io.balsa.raft.message.MessageCodec;
 import io.balsa.raft.message.RequestVoteReply;
 import io.balsa.raft.message.SnapshotBytes;
 import io.balsa.raft.runtime.agent.Sender;
-import io.balsa.raft.runtime.history.Stamp;
+import io.balsa.raft.runtime.consensus.Stamp;
 import io.balsa.raft.runtime.snapshot.SnapshotContent;
 import io.balsa.raft.runtime.state.GroupState;
 import io.balsa.raft.runtime.state.History;

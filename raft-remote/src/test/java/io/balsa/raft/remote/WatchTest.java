@@ -16,7 +16,7 @@ import io.balsa.raft.remote.http.Response;
 import io.balsa.raft.remote.protocol.Batch;
 import io.balsa.raft.remote.protocol.Item;
 import io.balsa.raft.remote.protocol.WatchBatch;
-import io.balsa.raft.runtime.request.Watch;
+import io.balsa.raft.runtime.feature.watch.Watch;
 import io.balsa.raft.testkit.junit.RaftCluster;
 import io.balsa.raft.typed.Codec;
 import java.io.IOException;

@@ -14,8 +14,6 @@ import io.balsa.raft.remote.protocol.Item;
 import io.balsa.raft.remote.protocol.Reply;
 import io.balsa.raft.remote.protocol.ReplyDecoder;
 import io.balsa.raft.remote.protocol.ResultWithHistory;
-import io.balsa.raft.runtime.divergence.Quarantine;
-import io.balsa.raft.runtime.divergence.ResultHashes;
 import io.balsa.raft.session.SessionLimits;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;

@@ -10,7 +10,7 @@ import io.balsa.raft.runtime.request.CallbackRequests;
 import io.balsa.raft.runtime.request.Completer;
 import io.balsa.raft.runtime.request.Leadership;
 import io.balsa.raft.runtime.request.PendingRead;
-import io.balsa.raft.runtime.request.Watch;
+import io.balsa.raft.runtime.feature.watch.Watch;
 import io.balsa.raft.runtime.state.ApplyScope;
 import io.balsa.raft.runtime.state.ValueFormat;
 import java.util.ArrayList;

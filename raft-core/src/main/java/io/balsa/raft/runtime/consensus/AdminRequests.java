@@ -29,13 +29,13 @@ public final class AdminRequests {
         this.apply = apply;
     }
 
-    Input ask(AdminRequest request, Membership inEffect) {
+    public Input ask(AdminRequest request, Membership inEffect) {
         waiting.put(++lastRequest, request);
         return request.toInput(lastRequest, inEffect);
     }
 
     /** Whether every request that the core took has its result. */
-    boolean isIdle() {
+    public boolean isIdle() {
         return waiting.isEmpty();
     }
 

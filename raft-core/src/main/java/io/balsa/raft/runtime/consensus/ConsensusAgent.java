@@ -19,7 +19,7 @@ import io.balsa.raft.runtime.agent.Clock;
 import io.balsa.raft.runtime.agent.Inbox;
 import io.balsa.raft.runtime.agent.Seams;
 import io.balsa.raft.runtime.health.CatchUpWatch;
-import io.balsa.raft.runtime.history.HistoryGate;
+import io.balsa.raft.runtime.feature.history.HistoryGate;
 import io.balsa.raft.runtime.request.CallbackRequests;
 import io.balsa.raft.runtime.request.DeferredWakeups;
 import io.balsa.raft.runtime.request.PendingRead;

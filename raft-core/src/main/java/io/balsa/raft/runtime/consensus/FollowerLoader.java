@@ -7,7 +7,7 @@ import io.balsa.raft.core.PeerProgress;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.message.SnapshotBytes;
 import io.balsa.raft.runtime.agent.Hosting;
-import io.balsa.raft.runtime.divergence.Quarantine;
+import io.balsa.raft.runtime.state.Quarantine;
 import io.balsa.raft.runtime.log.LoadAgent;
 import io.balsa.raft.runtime.request.Leadership;
 import io.balsa.raft.runtime.snapshot.SnapshotPublisher;
@@ -73,7 +73,7 @@ public final class FollowerLoader {
     }
 
     /** Passes the chunk to the reader, on this thread or the load thread; empty if it is unreadable or must not be sent. */
-    void read(Load.Chunk chunk, Consumer<Optional<SnapshotBytes>> reader) {
+    public void read(Load.Chunk chunk, Consumer<Optional<SnapshotBytes>> reader) {
         if (maySend(chunk.snapshot())) {
             agent.load(chunk, data -> reader.accept(data.map(SnapshotBytes::of)));
         } else {
@@ -82,13 +82,13 @@ public final class FollowerLoader {
     }
 
     /** Diverged or corrupt state must not spread. */
-    boolean maySend(SnapshotInfo snapshot) {
+    public boolean maySend(SnapshotInfo snapshot) {
         return quarantine.allowsSnapshot(snapshot.index())
                 && publisher.distrust().isEmpty();
     }
 
     /** Returns the slots of transfers that have completed, or whose follower or leadership is gone. */
-    void releaseSlots(RaftCore core) {
+    public void releaseSlots(RaftCore core) {
         if (transfers.isEmpty()) {
             return;
         }
@@ -98,7 +98,7 @@ public final class FollowerLoader {
         ended.forEach(hosting.orElseThrow()::endTransfer);
     }
 
-    boolean holdsSlots() {
+    public boolean holdsSlots() {
         return !transfers.isEmpty();
     }
 

@@ -1,7 +1,6 @@
 package io.balsa.raft.runtime.consensus;
 
 import io.balsa.raft.message.Message;
-import io.balsa.raft.runtime.history.Stamp;
 /** Lets a feature take a peer's message, or keep the message from the core. {@link MessageGate} explains the order of the filters. */
 @FunctionalInterface
 public interface MessageFilter {

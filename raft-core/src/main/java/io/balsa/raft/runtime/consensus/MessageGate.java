@@ -12,7 +12,6 @@ import io.balsa.raft.message.AppendEntriesAccepted;
 import io.balsa.raft.cluster.RaftRole;
 import java.nio.ByteBuffer;
 import io.balsa.raft.message.Message;
-import io.balsa.raft.runtime.history.Stamp;
 import io.balsa.raft.core.Input;
 /**
  * Decides which of the peers' messages the core may see. The core assumes that all peers belong to one cluster and never lose a

@@ -98,13 +98,13 @@ public final class Peers {
     }
 
     /** Advertises this address whatever the membership says, and keeps the seeds listed. Called before the first announcement. */
-    void greetAs(Member member) {
+    public void greetAs(Member member) {
         configured = Optional.of(member);
         greeting = true;
     }
 
     /** The seeds that are not members are dialled only while they are greeted. */
-    void setGreeting(boolean on) {
+    public void setGreeting(boolean on) {
         if (greeting != on) {
             greeting = on;
             announce();
@@ -143,14 +143,14 @@ public final class Peers {
         }
     }
 
-    Optional<Member> member(NodeId id) {
+    public Optional<Member> member(NodeId id) {
         return membership
                 .member(id)
                 .or(() -> Optional.ofNullable(known.get(id)))
                 .map(overrides);
     }
 
-    NotLeaderException notLeader() {
+    public NotLeaderException notLeader() {
         return new NotLeaderException(leader.filter(id -> !id.equals(self)).flatMap(this::member));
     }
 }

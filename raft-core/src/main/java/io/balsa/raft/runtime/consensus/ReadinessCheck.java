@@ -7,7 +7,7 @@ import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.core.Readiness;
 import io.balsa.raft.runtime.agent.Hosting;
 import io.balsa.raft.runtime.agent.Seams;
-import io.balsa.raft.runtime.divergence.Quarantine;
+import io.balsa.raft.runtime.state.Quarantine;
 import io.balsa.raft.runtime.health.Watchdog;
 import java.util.Optional;
 import java.util.function.LongSupplier;

@@ -11,7 +11,7 @@ import io.balsa.raft.runtime.agent.Probe;
 import io.balsa.raft.runtime.agent.Sender;
 import io.balsa.raft.runtime.apply.ApplyAgent;
 import io.balsa.raft.runtime.apply.CommittedEntries;
-import io.balsa.raft.runtime.history.HistoryGate;
+import io.balsa.raft.runtime.feature.history.HistoryGate;
 import io.balsa.raft.runtime.log.LogAgent;
 import io.balsa.raft.runtime.request.Leadership;
 import io.balsa.raft.runtime.snapshot.SnapshotAgent;

@@ -235,7 +235,7 @@ public final class Requests {
         fail(batch.proposals(), new OutcomeUnknownException(message));
     }
 
-    void fail(List<Proposal> proposals, RaftException failure) {
+    public void fail(List<Proposal> proposals, RaftException failure) {
         if (!proposals.isEmpty()) {
             apply.execute(() -> proposals.forEach(proposal -> {
                 pendingBytes.release(proposal.sizeBytes());

@@ -33,7 +33,7 @@ public final class ReadSlots {
     }
 
     /** Counts one more slot as taken, if one is free. */
-    boolean tryReserve() {
+    public boolean tryReserve() {
         if (waiting.incrementAndGet() > limit || cancelled.get() > Math.max(limit, MIN_CANCELLED)) {
             waiting.decrementAndGet();
             return false;
@@ -41,7 +41,7 @@ public final class ReadSlots {
         return true;
     }
 
-    int limit() {
+    public int limit() {
         return limit;
     }
 

@@ -9,7 +9,6 @@ import io.balsa.raft.Levels;
 import io.balsa.raft.RaftHealth;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.SupportedLevels;
-import io.balsa.raft.runtime.divergence.ResultHashes;
 import io.balsa.raft.runtime.snapshot.SnapshotContent;
 import io.balsa.raft.session.SessionAnswer;
 import io.balsa.raft.session.SessionLimits;

@@ -4,7 +4,6 @@ import io.balsa.raft.Divergence;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.NodeIdentity;
-import io.balsa.raft.runtime.divergence.ResultHashes;
 import io.balsa.raft.session.SessionTable;
 import io.balsa.raft.storage.LogPosition;
 import java.io.DataInput;

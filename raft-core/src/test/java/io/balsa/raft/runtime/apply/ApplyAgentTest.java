@@ -1,5 +1,7 @@
 package io.balsa.raft.runtime.apply;
 
+import io.balsa.raft.runtime.feature.watch.WatchPace;
+import io.balsa.raft.runtime.feature.watch.ParkedReads;
 import static io.balsa.raft.runtime.SteppedNode.bytes;
 import static io.balsa.raft.runtime.SteppedNode.failureOf;
 import static org.assertj.core.api.Assertions.assertThat;

@@ -1,5 +1,7 @@
 package io.balsa.raft.runtime.apply;
 
+import io.balsa.raft.runtime.feature.watch.WatchPace;
+import io.balsa.raft.runtime.feature.watch.ParkedReads;
 import static io.balsa.raft.runtime.SteppedNode.ONE;
 import static io.balsa.raft.runtime.SteppedNode.THREE;
 import static io.balsa.raft.runtime.SteppedNode.TWO;

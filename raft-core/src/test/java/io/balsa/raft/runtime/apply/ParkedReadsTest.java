@@ -1,5 +1,7 @@
 package io.balsa.raft.runtime.apply;
 
+import io.balsa.raft.runtime.feature.watch.WatchPace;
+import io.balsa.raft.runtime.feature.watch.ParkedReads;
 import static io.balsa.raft.runtime.SteppedNode.bytes;
 import static io.balsa.raft.runtime.SteppedNode.failureOf;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -14,9 +16,9 @@ import io.balsa.raft.runtime.agent.Probe;
 import io.balsa.raft.runtime.agent.TimeBudget;
 import io.balsa.raft.runtime.request.Completer;
 import io.balsa.raft.runtime.request.ReadSlots;
-import io.balsa.raft.runtime.request.Watch;
-import io.balsa.raft.runtime.request.WatchSlots;
-import io.balsa.raft.runtime.request.WatchedQuery;
+import io.balsa.raft.runtime.feature.watch.Watch;
+import io.balsa.raft.runtime.feature.watch.WatchSlots;
+import io.balsa.raft.runtime.feature.watch.WatchedQuery;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
 import java.util.ArrayList;

@@ -1,5 +1,7 @@
 package io.balsa.raft.runtime.apply;
 
+import io.balsa.raft.runtime.feature.watch.WatchPace;
+import io.balsa.raft.runtime.feature.watch.ParkedReads;
 import static io.balsa.raft.runtime.SteppedNode.ONE;
 import static io.balsa.raft.runtime.SteppedNode.at;
 import static io.balsa.raft.runtime.SteppedNode.bytes;
@@ -14,8 +16,8 @@ import io.balsa.raft.runtime.SteppedNode;
 import io.balsa.raft.runtime.agent.ByteBudget;
 import io.balsa.raft.runtime.agent.Probe;
 import io.balsa.raft.runtime.agent.TimeBudget;
-import io.balsa.raft.runtime.divergence.Quarantine;
-import io.balsa.raft.runtime.divergence.ResultHashes;
+import io.balsa.raft.runtime.state.Quarantine;
+import io.balsa.raft.runtime.state.ResultHashes;
 import io.balsa.raft.runtime.request.Completer;
 import io.balsa.raft.runtime.request.PendingRead;
 import io.balsa.raft.runtime.snapshot.SnapshotAgent;

@@ -7,8 +7,6 @@ import io.balsa.raft.BatchStateMachine;
 import io.balsa.raft.Command;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.SupportedLevels;
-import io.balsa.raft.runtime.divergence.Quarantine;
-import io.balsa.raft.runtime.divergence.ResultHashes;
 import io.balsa.raft.session.SessionLimits;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;

@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
 import io.balsa.raft.SupportedLevels;
-import io.balsa.raft.runtime.divergence.Quarantine;
-import io.balsa.raft.runtime.divergence.ResultHashes;
 import io.balsa.raft.runtime.snapshot.SnapshotContent;
 import io.balsa.raft.session.SessionLimits;
 import io.balsa.raft.session.SessionRequest;

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 import io.balsa.raft.RecordChanges;
 import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.runtime.SteppedNode;
-import io.balsa.raft.runtime.divergence.ResultHashes;
 import io.balsa.raft.session.SessionRequest;
 import io.balsa.raft.session.SessionTable;
 import io.balsa.raft.storage.LogPosition;

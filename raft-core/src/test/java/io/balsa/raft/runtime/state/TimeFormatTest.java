@@ -8,8 +8,6 @@ import io.balsa.raft.Levels;
 import io.balsa.raft.SupportedLevels;
 import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.runtime.SteppedNode;
-import io.balsa.raft.runtime.divergence.Quarantine;
-import io.balsa.raft.runtime.divergence.ResultHashes;
 import io.balsa.raft.runtime.snapshot.SnapshotContent;
 import io.balsa.raft.session.SessionLimits;
 import io.balsa.raft.session.SessionTable;

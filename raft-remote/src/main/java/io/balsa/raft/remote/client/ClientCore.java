@@ -4,7 +4,7 @@ import io.balsa.raft.Applied;
 import io.balsa.raft.NodeStoppedException;
 import io.balsa.raft.ProposalRefusedException;
 import io.balsa.raft.remote.protocol.Item;
-import io.balsa.raft.runtime.request.Watch;
+import io.balsa.raft.runtime.feature.watch.Watch;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.balsa.raft.remote.protocol;
 
-import io.balsa.raft.runtime.request.Watch;
+import io.balsa.raft.runtime.feature.watch.Watch;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -11,7 +11,7 @@ import io.balsa.raft.remote.protocol.Item;
 import io.balsa.raft.remote.protocol.Reply;
 import io.balsa.raft.remote.protocol.Reply.Status;
 import io.balsa.raft.remote.protocol.WatchBatch;
-import io.balsa.raft.runtime.request.Watchable;
+import io.balsa.raft.runtime.feature.watch.Watchable;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

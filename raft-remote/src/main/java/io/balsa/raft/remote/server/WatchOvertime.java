@@ -5,7 +5,7 @@ import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.remote.http.HttpProblem;
 import io.balsa.raft.remote.protocol.Batch;
 import io.balsa.raft.remote.protocol.Reply;
-import io.balsa.raft.runtime.request.Watch;
+import io.balsa.raft.runtime.feature.watch.Watch;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

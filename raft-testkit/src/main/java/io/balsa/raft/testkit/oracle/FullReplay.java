@@ -2,7 +2,7 @@ package io.balsa.raft.testkit.oracle;
 
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.cluster.NodeId;
-import io.balsa.raft.divergence.RollingHash;
+import io.balsa.raft.runtime.state.RollingHash;
 import io.balsa.raft.runtime.state.RecordJournal;
 import io.balsa.raft.session.SessionAnswer;
 import io.balsa.raft.session.SessionLimits;

@@ -12,7 +12,7 @@ import static io.balsa.raft.fuzzing.Samples.TWO;
 
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
-import io.balsa.raft.divergence.HashSpan;
+import io.balsa.raft.runtime.state.HashSpan;
 import io.balsa.raft.message.AppendEntries;
 import io.balsa.raft.message.AppendEntriesAccepted;
 import io.balsa.raft.message.AppendEntriesRejected;
@@ -44,7 +44,7 @@ import io.balsa.raft.message.SnapshotBytes;
 import io.balsa.raft.message.SnapshotChunk;
 import io.balsa.raft.message.StateDiverged;
 import io.balsa.raft.message.TimeoutNow;
-import io.balsa.raft.runtime.history.Stamp;
+import io.balsa.raft.runtime.consensus.Stamp;
 import io.balsa.raft.runtime.host.HostTargets;
 import io.balsa.raft.runtime.state.GroupState;
 import io.balsa.raft.runtime.state.TimeEntry;

@@ -1,0 +1,248 @@
+package io.balsa.raft.runtime.feature.divergence;
+
+import io.balsa.raft.runtime.state.HashSpan;
+import io.balsa.raft.cluster.Membership;
+import io.balsa.raft.cluster.NodeId;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Compares the hashes that servers report at checkpoints. A leader has one instance per term, which receives all
+ * reports, including the leader's own.
+ *
+ * <p>The correct hash is the one that a quorum of voters reports. A majority of the reports so far is not enough: a
+ * diverged server is quarantined, and later reports could reverse the result. Learners are checked, but do not count
+ * toward the quorum.
+ *
+ * <p>Only the last {@value #MAX_CHECKPOINTS} checkpoints are kept, so a lagging server is compared once it has caught
+ * up. That misses nothing, because a difference persists in all later hashes.
+ *
+ * <p>Not thread-safe.
+ */
+public final class DivergenceCheck {
+
+    /** The number of checkpoints whose reports are kept. */
+    public static final int MAX_CHECKPOINTS = 8;
+
+    /** The reports of a checkpoint. */
+    private static final class Reports {
+        private final NavigableMap<NodeId, Long> hashes = new TreeMap<>();
+        private boolean isDecided;
+    }
+
+    /** A server that was found to have diverged. */
+    private static final class DivergedServer {
+        private long firstMismatch;
+        private @Nullable HashSpan span;
+        private boolean isLocated; // its first differing entry has been searched for
+
+        DivergedServer(long firstMismatch) {
+            this.firstMismatch = firstMismatch;
+        }
+    }
+
+    private final int interval;
+    private Membership membership;
+    private final NavigableMap<Long, Reports> recentReports = new TreeMap<>();
+    private final NavigableMap<NodeId, DivergedServer> divergedServers = new TreeMap<>();
+    private final NavigableMap<NodeId, Long> equalUpTo = new TreeMap<>();
+    // For a server whose state was replaced, the last checkpoint whose report may still describe the old state.
+    private final NavigableMap<NodeId, Long> replacedAt = new TreeMap<>();
+    private @Nullable NodeId referenceServer;
+    private @Nullable HashSpan reference;
+    private long discardedUpTo;
+
+    /** Creates a check without reports. */
+    public DivergenceCheck(Membership membership, int interval) {
+        this.membership = Objects.requireNonNull(membership, "membership");
+        this.interval = interval;
+    }
+
+    /** Sets the membership whose quorum decides later reports, and forgets removed members. */
+    public void membership(Membership next) {
+        membership = Objects.requireNonNull(next, "next");
+        SortedSet<NodeId> removed = new TreeSet<>(equalUpTo.keySet());
+        removed.addAll(divergedServers.keySet());
+        recentReports.values().forEach(reports -> removed.addAll(reports.hashes.keySet()));
+        removed.addAll(replacedAt.keySet());
+        removed.removeIf(next::contains);
+        removed.forEach(this::resetIgnoringDelayedReports);
+        removed.forEach(replacedAt::remove);
+    }
+
+    /**
+     * Records a server's hash at a checkpoint. A report is ignored if it is a duplicate, comes from a non-member, or
+     * names a discarded checkpoint or an index that is not a checkpoint.
+     *
+     * @param hash empty if the server does not know its hash; the report is then ignored
+     * @return the verdict, if the report leads to a new one
+     */
+    public Optional<Verdict> onReport(NodeId server, long checkpoint, OptionalLong hash) {
+        if (!membership.contains(server) || checkpoint < 1 || checkpoint % interval != 0) {
+            return Optional.empty();
+        }
+        if (hash.isEmpty()) {
+            return Optional.empty();
+        }
+        if (checkpoint <= Math.max(discardedUpTo, replacedAt.getOrDefault(server, 0L))) {
+            return Optional.empty();
+        }
+        Reports reports = recentReports.computeIfAbsent(checkpoint, at -> new Reports());
+        Long before = reports.hashes.put(server, hash.getAsLong());
+        if (before != null && before == hash.getAsLong()) {
+            return Optional.empty();
+        }
+        if (recentReports.size() > MAX_CHECKPOINTS) {
+            discardedUpTo = recentReports.pollFirstEntry().getKey();
+        }
+        return checkpoint <= discardedUpTo ? Optional.empty() : decide(checkpoint, reports);
+    }
+
+    private Optional<Verdict> decide(long checkpoint, Reports reports) {
+        Long quorumHash = hashOfQuorum(reports.hashes);
+        if (quorumHash == null) {
+            boolean quorumReported = isQuorum(reports.hashes.keySet());
+            return quorumReported ? Optional.of(new Verdict.Undecidable(checkpoint, reports.hashes)) : Optional.empty();
+        }
+        SortedSet<NodeId> majority = new TreeSet<>();
+        SortedSet<NodeId> newlyDiverged = new TreeSet<>();
+        reports.hashes.forEach((server, hash) -> {
+            if (hash.equals(quorumHash)) {
+                majority.add(server);
+                recordMatch(server, checkpoint);
+            } else if (recordMismatch(server, checkpoint)) {
+                newlyDiverged.add(server);
+            }
+        });
+        boolean newlyDecided = !reports.isDecided;
+        reports.isDecided = true;
+        if (!newlyDiverged.isEmpty()) {
+            return Optional.of(new Verdict.Diverged(checkpoint, newlyDiverged, majority));
+        }
+        return newlyDecided ? Optional.of(new Verdict.Agreed(checkpoint)) : Optional.empty();
+    }
+
+    private void recordMatch(NodeId server, long checkpoint) {
+        equalUpTo.merge(server, checkpoint, Math::max);
+        DivergedServer diverged = divergedServers.get(server);
+        if (diverged != null && diverged.firstMismatch < checkpoint) {
+            divergedServers.remove(server); // its state was replaced: otherwise its hash could not match again
+        }
+    }
+
+    /** Records a mismatch, and returns whether the server has newly diverged. */
+    private boolean recordMismatch(NodeId server, long checkpoint) {
+        if (equalUpTo(server) >= checkpoint) {
+            return false; // a late report from before its state was replaced
+        }
+        DivergedServer diverged = divergedServers.get(server);
+        if (diverged == null) {
+            divergedServers.put(server, new DivergedServer(checkpoint));
+            return true;
+        }
+        diverged.firstMismatch = Math.min(diverged.firstMismatch, checkpoint);
+        return false;
+    }
+
+    private @Nullable Long hashOfQuorum(NavigableMap<NodeId, Long> hashes) {
+        for (long hash : new TreeSet<>(hashes.values())) {
+            SortedSet<NodeId> same = new TreeSet<>(hashes.keySet());
+            same.removeIf(server -> !Long.valueOf(hash).equals(hashes.get(server)));
+            if (isQuorum(same)) {
+                return hash;
+            }
+        }
+        return null;
+    }
+
+    private boolean isQuorum(Set<NodeId> servers) {
+        return isMajority(membership.voters(), servers)
+                && (!membership.isJoint() || isMajority(membership.outgoingVoters(), servers));
+    }
+
+    private static boolean isMajority(SortedSet<NodeId> voters, Set<NodeId> servers) {
+        return voters.stream().filter(servers::contains).count() > voters.size() / 2;
+    }
+
+    /**
+     * Records a server's recent hashes. Those of a server that has not diverged serve as the reference to compare with.
+     *
+     * @return the newly located first differences. Locating one needs the diverged server's span, and the span of a
+     *     server that agreed with the quorum at the checkpoint of the divergence
+     */
+    public List<FirstDifference> onSpan(NodeId server, HashSpan span) {
+        DivergedServer diverged = divergedServers.get(server);
+        if (diverged != null) {
+            diverged.span = span;
+        } else if (!divergedServers.isEmpty()) {
+            referenceServer = server;
+            reference = span;
+        }
+        List<FirstDifference> found = new ArrayList<>();
+        divergedServers.forEach((other, state) -> locate(other, state).ifPresent(found::add));
+        if (divergedServers.values().stream().allMatch(state -> state.isLocated)) {
+            referenceServer = null;
+            reference = null;
+        }
+        return found;
+    }
+
+    private Optional<FirstDifference> locate(NodeId server, DivergedServer diverged) {
+        HashSpan divergedSpan = diverged.span;
+        HashSpan referenceSpan = reference;
+        if (divergedSpan == null || referenceSpan == null || referenceServer == null || diverged.isLocated) {
+            return Optional.empty();
+        }
+        if (equalUpTo(referenceServer) < diverged.firstMismatch) {
+            return Optional.empty(); // the reference is not verified up to that checkpoint
+        }
+        diverged.isLocated = true;
+        diverged.span = null;
+        return referenceSpan
+                .firstDifference(divergedSpan, equalUpTo(server), diverged.firstMismatch)
+                .map(indexes -> new FirstDifference(server, indexes));
+    }
+
+    private long equalUpTo(NodeId server) {
+        return equalUpTo.getOrDefault(server, 0L);
+    }
+
+    /**
+     * Discards a server's reports because its state was replaced. Its reports for the checkpoints known so far may be
+     * delayed ones and are ignored, so comparison resumes at the next checkpoint.
+     */
+    public void resetIgnoringDelayedReports(NodeId server) {
+        reset(server);
+        replacedAt.put(server, recentReports.isEmpty() ? discardedUpTo : recentReports.lastKey());
+    }
+
+    /**
+     * Discards a server's reports because its state was replaced. Unlike with {@link #resetIgnoringDelayedReports}, new
+     * reports count immediately, so the caller must filter out those of the old state.
+     */
+    public void reset(NodeId server) {
+        replacedAt.remove(server);
+        divergedServers.remove(server);
+        equalUpTo.remove(server);
+        recentReports.values().forEach(reports -> reports.hashes.remove(server));
+        if (server.equals(referenceServer)) {
+            referenceServer = null;
+            reference = null;
+        }
+    }
+
+    /** The servers that diverged, and have neither agreed again nor been forgotten since. */
+    public SortedSet<NodeId> diverged() {
+        return Collections.unmodifiableSortedSet(new TreeSet<>(divergedServers.keySet()));
+    }
+}

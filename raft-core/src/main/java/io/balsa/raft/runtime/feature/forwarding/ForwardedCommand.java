@@ -1,0 +1,35 @@
+package io.balsa.raft.runtime.feature.forwarding;
+
+import io.balsa.raft.Applied;
+import io.balsa.raft.RaftException;
+import io.balsa.raft.message.ForwardedProposal;
+import io.balsa.raft.runtime.request.Completer;
+import io.balsa.raft.runtime.request.Proposal;
+
+/** A proposal forwarded by a follower, which receives the result. */
+final class ForwardedCommand extends Proposal {
+
+    private final ForwardedProposal request;
+    private final ForwardedIntake intake;
+
+    ForwardedCommand(ForwardedProposal request, ForwardedIntake intake) {
+        super(request.kind(), request.command());
+        this.request = request;
+        this.intake = intake;
+    }
+
+    ForwardedProposal request() {
+        return request;
+    }
+
+    /** Bypasses the callback executor: no user future is involved. */
+    @Override
+    public void complete(Applied applied, Completer completer) {
+        intake.applied(request, applied);
+    }
+
+    @Override
+    public void fail(RaftException failure, Completer completer) {
+        intake.failed(request, failure);
+    }
+}

@@ -1,0 +1,228 @@
+package io.balsa.raft.runtime.feature.forwarding;
+
+import io.balsa.raft.runtime.consensus.ProposalFilter;
+import io.balsa.raft.runtime.consensus.MessageFilter;
+import io.balsa.raft.runtime.consensus.Duty;
+import io.balsa.raft.runtime.consensus.Cycle;
+import io.balsa.raft.runtime.consensus.Stamp;
+import io.balsa.raft.message.Message;
+import io.balsa.raft.runtime.request.Proposal;
+import io.balsa.raft.runtime.state.Quarantine;
+import io.balsa.raft.Applied;
+import io.balsa.raft.NotLeaderException;
+import io.balsa.raft.ProposalRefusedException;
+import io.balsa.raft.RaftException;
+import io.balsa.raft.cluster.Member;
+import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.cluster.RaftRole;
+import io.balsa.raft.core.Input;
+import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.message.ForwardedFailure;
+import io.balsa.raft.message.ForwardedFailure.Reason;
+import io.balsa.raft.message.ForwardedProposal;
+import io.balsa.raft.message.ForwardedResult;
+import io.balsa.raft.message.NodeMessage;
+import io.balsa.raft.runtime.agent.ByteBudget;
+import io.balsa.raft.runtime.agent.Inbox;
+import io.balsa.raft.runtime.agent.Sender;
+import io.balsa.raft.runtime.request.CommandCheck;
+import io.balsa.raft.storage.LogPosition;
+import io.balsa.raft.transport.Frame;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * The leader's side of forwarding. A forwarded proposal is appended at most once: only the leader of its term accepts
+ * it, and {@link SeenForwards} filters duplicates. A refusal means that it was not and never will be appended. Runs on
+ * the consensus thread unless noted.
+ */
+public final class ForwardedIntake implements Duty, MessageFilter, ProposalFilter {
+
+    /** An upper bound on a reply's headers. */
+    private static final int OVERHEAD_BYTES = 1 << 10;
+
+    private final RaftCore core;
+    private final NodeId self;
+    private final Quarantine quarantine;
+    private final CommandCheck check;
+    private final ByteBudget pendingBytes;
+    private final Sender sender;
+    private final Runnable wake;
+    private final Inbox<NodeMessage> replies = new Inbox<>();
+    private List<ForwardedCommand> taken = new ArrayList<>();
+    private SeenForwards seen = new SeenForwards();
+    private long seenTerm; // the last term in which this node received one as leader; 0 if none
+    private volatile long term;
+
+    /** @param wake wakes the consensus agent */
+    public ForwardedIntake(RaftCore core, Quarantine quarantine, CommandCheck check, ByteBudget pendingBytes, Sender sender, Runnable wake) {
+        this.core = core;
+        self = core.self();
+        this.quarantine = quarantine;
+        this.check = check;
+        this.pendingBytes = pendingBytes;
+        this.sender = sender;
+        this.wake = wake;
+    }
+
+    @Override
+    public boolean admits(Message message, Stamp stamp, Cycle cycle) {
+        if (message instanceof ForwardedProposal request) {
+            receive(request);
+            return false;
+        }
+        return true;
+    }
+
+    private void receive(ForwardedProposal request) {
+        term = core.currentTerm();
+        boolean leads = core.role() == RaftRole.LEADER;
+        if (leads && request.term() == term && seenTerm != term) {
+            seen = new SeenForwards(); // earlier terms are no longer accepted
+            seenTerm = term;
+        }
+        if (request.term() > term || request.from().equals(self)) {
+            return; // this node cannot have led a term it has not seen
+        }
+        if (request.term() != seenTerm) {
+            // It may have accepted the proposal before a restart, so it refuses only if another node leads that term.
+            boolean ledByAnother = request.term() == term
+                    && core.leader().isPresent()
+                    && !core.leader().equals(Optional.of(self));
+            fail(request, ledByAnother ? Reason.NOT_LEADER : Reason.UNKNOWN, core.leader());
+            return;
+        }
+        switch (seen.add(request.from(), request.id())) {
+            case SEEN -> {} // the first copy gets the reply
+            case NO_ROOM -> fail(request, Reason.OVERLOADED, Optional.empty());
+            case NEW -> {
+                if (leads && request.term() == term && quarantine.isImposed()) { // this node is giving up its leadership
+                    fail(request, Reason.TRANSFER_IN_PROGRESS, Optional.empty());
+                } else if (leads && request.term() == term) {
+                    take(request);
+                } else {
+                    fail(request, Reason.NOT_LEADER, core.leader());
+                }
+            }
+        }
+    }
+
+    private void take(ForwardedProposal request) {
+        Optional<ProposalRefusedException> refusal;
+        try {
+            refusal = check.refusalOf(request.kind(), request.command());
+        } catch (IllegalArgumentException e) {
+            return; // malformed
+        }
+        ForwardedCommand command = new ForwardedCommand(request, this);
+        if (refusal.isPresent() && refusal.get().reason() == ProposalRefusedException.Reason.INVALID) {
+            reply(ForwardedFailure.invalid(term, self, request.from(), request.id()));
+        } else if (refusal.isPresent()) {
+            fail(request, Reason.TOO_LARGE, Optional.empty());
+        } else if (!pendingBytes.tryReserve(command.sizeBytes())) {
+            fail(request, Reason.OVERLOADED, Optional.empty());
+        } else {
+            taken.add(command);
+        }
+    }
+
+    /** Adds the accepted proposals, unless this node has lost its leadership since. Must run after the {@link Forwarder}. */
+    @Override
+    public List<Proposal> route(List<Proposal> own, Cycle cycle) {
+        if (taken.isEmpty()) {
+            return own;
+        }
+        List<ForwardedCommand> all = taken;
+        taken = new ArrayList<>();
+        if (core.role() == RaftRole.LEADER && core.currentTerm() == seenTerm) {
+            List<Proposal> together = new ArrayList<>(all);
+            together.addAll(own);
+            return together;
+        }
+        for (ForwardedCommand command : all) {
+            pendingBytes.release(command.sizeBytes());
+            fail(command.request(), Reason.NOT_LEADER, core.leader());
+        }
+        return own;
+    }
+
+    // --- replies ---
+
+    /** Called on the apply agent's thread. */
+    void applied(ForwardedProposal request, Applied applied) {
+        byte[] result = applied.result();
+        if (result.length > Frame.MAX_BYTES - OVERHEAD_BYTES) {
+            fail(request, Reason.UNKNOWN, Optional.empty()); // too large for a frame
+            return;
+        }
+        reply(new ForwardedResult(
+                term, self, request.from(), request.id(), new LogPosition(applied.index(), applied.term()), result));
+    }
+
+    /** Called on the apply agent's thread. */
+    void failed(ForwardedProposal request, RaftException failure) {
+        if (failure instanceof NotLeaderException notLeader) {
+            fail(request, Reason.NOT_LEADER, notLeader.leader().map(Member::id));
+        } else if (failure instanceof ProposalRefusedException refused) {
+            fail(request, reasonOf(refused), Optional.empty());
+        } else {
+            fail(request, Reason.UNKNOWN, Optional.empty());
+        }
+    }
+
+    private static Reason reasonOf(ProposalRefusedException refused) {
+        return switch (refused.reason()) {
+            case TRANSFER_IN_PROGRESS -> Reason.TRANSFER_IN_PROGRESS;
+            case DISK_FULL -> Reason.DISK_FULL;
+            default -> Reason.OVERLOADED;
+        };
+    }
+
+    private void fail(ForwardedProposal request, Reason reason, Optional<NodeId> leader) {
+        reply(new ForwardedFailure(term, self, request.from(), request.id(), reason, leader));
+    }
+
+    private void reply(NodeMessage reply) {
+        replies.put(reply);
+        wake.run();
+    }
+
+    /** Sends the queued replies. Each follower must then apply its commands to complete them, so it gets the commit index at once. */
+    @Override
+    public void poll(Cycle cycle) {
+        if (replies.isEmpty()) {
+            return;
+        }
+        SortedMap<NodeId, Long> awaited = new TreeMap<>();
+        for (NodeMessage reply : replies.takeAll()) {
+            sender.send(reply);
+            if (reply instanceof ForwardedResult result) {
+                awaited.merge(result.to(), result.entry().index(), Math::max);
+            }
+        }
+        sender.flush();
+        if (!awaited.isEmpty()) {
+            awaited.forEach((follower, index) -> cycle.step(new Input.CommitAwaited(follower, index)));
+            cycle.dispatch();
+        }
+    }
+
+    /** A new request or a queued reply asks for a full cycle by itself. */
+    @Override
+    public boolean isSteady() {
+        return true;
+    }
+
+    @Override
+    public boolean hasWork() {
+        return !replies.isEmpty();
+    }
+
+    @Override
+    public long earlierDeadline(long deadlineNanos) {
+        return deadlineNanos;
+    }
+}

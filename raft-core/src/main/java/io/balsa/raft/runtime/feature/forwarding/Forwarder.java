@@ -1,0 +1,231 @@
+package io.balsa.raft.runtime.feature.forwarding;
+
+import io.balsa.raft.runtime.consensus.Requests;
+import io.balsa.raft.runtime.consensus.ProposalFilter;
+import io.balsa.raft.runtime.consensus.Peers;
+import io.balsa.raft.runtime.consensus.MessageFilter;
+import io.balsa.raft.runtime.consensus.Duty;
+import io.balsa.raft.runtime.consensus.Cycle;
+import io.balsa.raft.runtime.consensus.Stamp;
+import io.balsa.raft.RaftConfig;
+import io.balsa.raft.message.Message;
+import io.balsa.raft.cluster.RaftRole;
+import io.balsa.raft.Applied;
+import io.balsa.raft.NotLeaderException;
+import io.balsa.raft.OutcomeUnknownException;
+import io.balsa.raft.ProposalRefusedException;
+import io.balsa.raft.RaftException;
+import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.message.ForwardId;
+import io.balsa.raft.message.ForwardedFailure;
+import io.balsa.raft.message.ForwardedProposal;
+import io.balsa.raft.message.ForwardedResult;
+import io.balsa.raft.runtime.agent.ByteBudget;
+import io.balsa.raft.runtime.agent.Sender;
+import io.balsa.raft.runtime.apply.ApplyAgent;
+import io.balsa.raft.runtime.request.PendingRead;
+import io.balsa.raft.runtime.request.Proposal;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
+
+/**
+ * The follower's side of forwarding: sends each proposal to the leader once, without retries. The future completes when
+ * this node has applied the command too, so callers read their own writes. After a leader change, or two election
+ * timeouts without a reply, the outcome is unknown. Runs on the consensus thread.
+ */
+public final class Forwarder implements Duty, MessageFilter, ProposalFilter {
+
+    private final RaftCore core;
+    private final NodeId self;
+    private final long incarnation;
+    private final long timeoutNanos;
+    private final ByteBudget inFlight;
+    private final Sender sender;
+    private final ApplyAgent apply;
+    private final Requests requests;
+    private final Peers peers;
+    private final ByteBudget pendingBytes;
+    private final NavigableMap<Long, Waiting> waiting = new ConcurrentSkipListMap<>(); // in deadline order
+    private long lastNumber;
+
+    private record Waiting(Proposal proposal, NodeId leader, long term, long giveUpNanos) {}
+
+    /** @param incarnation a random id of this incarnation */
+    public Forwarder(
+            RaftCore core,
+            long incarnation,
+            RaftConfig config,
+            Sender sender,
+            ApplyAgent apply,
+            Requests requests,
+            Peers peers,
+            ByteBudget pendingBytes) {
+        this.core = core;
+        self = core.self();
+        this.incarnation = incarnation;
+        timeoutNanos = 2 * config.electionTimeout().toNanos();
+        // Beyond this limit the transport would drop acknowledgements too.
+        inFlight = new ByteBudget(config.maxInflightBytes() / 4);
+        this.sender = sender;
+        this.apply = apply;
+        this.requests = requests;
+        this.peers = peers;
+        this.pendingBytes = pendingBytes;
+    }
+
+    /** Takes the proposals of a follower that knows its leader. */
+    @Override
+    public List<Proposal> route(List<Proposal> own, Cycle cycle) {
+        if (own.isEmpty() || core.role() == RaftRole.LEADER || core.leader().isEmpty()) {
+            return own;
+        }
+        poll(cycle); // first fail the proposals that went to a former leader
+        forward(own, core.leader().get(), core.currentTerm(), cycle.nowNanos());
+        return List.of();
+    }
+
+    @Override
+    public boolean admits(Message message, Stamp stamp, Cycle cycle) {
+        if (message instanceof ForwardedResult reply) {
+            onResult(reply);
+        } else if (message instanceof ForwardedFailure reply) {
+            onFailure(reply);
+        } else {
+            return true;
+        }
+        return false;
+    }
+
+    private void forward(List<Proposal> proposals, NodeId leader, long term, long nowNanos) {
+        for (Proposal proposal : proposals) {
+            if (!inFlight.tryReserve(proposal.sizeBytes())) {
+                fail(proposal, refused(ProposalRefusedException.Reason.OVERLOADED, "forwarding queue is full"));
+                continue;
+            }
+            long number = ++lastNumber;
+            waiting.put(number, new Waiting(proposal, leader, term, nowNanos + timeoutNanos));
+            sender.send(new ForwardedProposal(
+                    term, self, leader, new ForwardId(incarnation, number), proposal.kind(), proposal.command()));
+        }
+        sender.flush();
+    }
+
+    /** The leader has applied the command; its future completes when this node has too. */
+    private void onResult(ForwardedResult reply) {
+        take(reply.id(), reply.from()).ifPresent(proposal -> {
+            Applied applied = new Applied(reply.entry().index(), reply.entry().term(), reply.result());
+            CompletableFuture<Applied> here = new CompletableFuture<>();
+            var unused = here.whenComplete((done, failure) -> {
+                if (failure == null) {
+                    proposal.future().complete(done);
+                } else {
+                    // The read's own failure would wrongly claim that the command was not applied.
+                    proposal.future()
+                            .completeExceptionally(new OutcomeUnknownException(
+                                    "the node stopped before it applied the command, which its leader has applied"));
+                }
+            });
+            Runnable release = () -> pendingBytes.release(proposal.sizeBytes());
+            apply.readAt(applied.index(), new PendingRead<>(index -> applied, here, release, applied.index(), false));
+        });
+    }
+
+    private void onFailure(ForwardedFailure reply) {
+        take(reply.id(), reply.from()).ifPresent(proposal -> fail(proposal, failureOf(reply)));
+    }
+
+    private RaftException failureOf(ForwardedFailure reply) {
+        if (reply.isInvalid()) {
+            return refused(
+                    ProposalRefusedException.Reason.INVALID,
+                    "invalid command: the validator of leader " + reply.from()
+                            + " rejected it; propose it there to see why");
+        }
+        return switch (reply.reason()) {
+            case UNKNOWN ->
+                new OutcomeUnknownException("the leader cannot report the outcome of the forwarded command");
+            case NOT_LEADER -> new NotLeaderException(reply.leader().flatMap(peers::member));
+            case OVERLOADED -> refused(ProposalRefusedException.Reason.OVERLOADED, "the leader is overloaded");
+            case DISK_FULL -> refused(ProposalRefusedException.Reason.DISK_FULL, "the leader's disk is full");
+            case TRANSFER_IN_PROGRESS ->
+                refused(ProposalRefusedException.Reason.TRANSFER_IN_PROGRESS, "leadership transfer in progress");
+            case TOO_LARGE ->
+                refused(ProposalRefusedException.Reason.TOO_LARGE, "the command exceeds the leader's maxCommandBytes");
+        };
+    }
+
+    private static ProposalRefusedException refused(ProposalRefusedException.Reason reason, String message) {
+        return new ProposalRefusedException(reason, message);
+    }
+
+    private Optional<Proposal> take(ForwardId id, NodeId from) {
+        Waiting asked = id.incarnation() == incarnation ? waiting.get(id.number()) : null;
+        if (asked == null || !asked.leader.equals(from)) {
+            return Optional.empty();
+        }
+        waiting.remove(id.number());
+        inFlight.release(asked.proposal.sizeBytes());
+        return Optional.of(asked.proposal);
+    }
+
+    /** Fails proposals that timed out or were sent to a former leader. */
+    @Override
+    public void poll(Cycle cycle) {
+        if (waiting.isEmpty()) {
+            return;
+        }
+        // All pending proposals share one leader and term.
+        Waiting any = waiting.firstEntry().getValue();
+        if (any.term != core.currentTerm() || !core.leader().equals(Optional.of(any.leader))) {
+            failAll("the leader was lost before it replied to the forwarded command");
+            return;
+        }
+        while (!waiting.isEmpty() && cycle.nowNanos() - waiting.firstEntry().getValue().giveUpNanos >= 0) {
+            giveUp(
+                    waiting.pollFirstEntry().getValue().proposal,
+                    "the leader did not reply to the forwarded command in time");
+        }
+    }
+
+    @Override
+    public boolean isSteady() {
+        return waiting.isEmpty();
+    }
+
+    @Override
+    public boolean hasWork() {
+        return false;
+    }
+
+    @Override
+    public long earlierDeadline(long deadlineNanos) {
+        if (waiting.isEmpty()) {
+            return deadlineNanos;
+        }
+        long giveUp = waiting.firstEntry().getValue().giveUpNanos;
+        return giveUp - deadlineNanos < 0 ? giveUp : deadlineNanos;
+    }
+
+    @Override
+    public void stop() {
+        failAll("the node stopped; the command may still commit");
+    }
+
+    private void failAll(String message) {
+        waiting.values().forEach(asked -> giveUp(asked.proposal, message));
+        waiting.clear();
+    }
+
+    private void giveUp(Proposal proposal, String message) {
+        inFlight.release(proposal.sizeBytes());
+        fail(proposal, new OutcomeUnknownException(message));
+    }
+
+    private void fail(Proposal proposal, RaftException failure) {
+        requests.fail(List.of(proposal), failure);
+    }
+}

@@ -1,0 +1,523 @@
+package io.balsa.raft.runtime.feature.history;
+
+import io.balsa.raft.runtime.consensus.ProposalFilter;
+import io.balsa.raft.runtime.consensus.Peers;
+import io.balsa.raft.runtime.consensus.MessageFilter;
+import io.balsa.raft.runtime.consensus.Duty;
+import io.balsa.raft.runtime.consensus.Cycle;
+import io.balsa.raft.level.LibraryFeature;
+import io.balsa.raft.RaftHealth;
+import io.balsa.raft.message.HistoryMessage;
+import io.balsa.raft.message.LevelReply;
+import io.balsa.raft.Applied;
+import io.balsa.raft.ChangeRefusedException;
+import io.balsa.raft.FeatureStatus;
+import io.balsa.raft.Levels;
+import io.balsa.raft.NodeStoppedException;
+import io.balsa.raft.OutcomeUnknownException;
+import io.balsa.raft.ProposalRefusedException;
+import io.balsa.raft.RaftConfig;
+import io.balsa.raft.RaftException;
+import io.balsa.raft.SupportedLevels;
+import io.balsa.raft.cluster.ChangeRefusal;
+import io.balsa.raft.cluster.RaftRole;
+import io.balsa.raft.core.Input;
+import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.message.LevelProbe;
+import io.balsa.raft.message.Message;
+import io.balsa.raft.message.PreVoteReply;
+import io.balsa.raft.runtime.agent.Clock;
+import io.balsa.raft.runtime.apply.ApplyAgent;
+import io.balsa.raft.runtime.consensus.Stamp;
+import io.balsa.raft.runtime.request.Completer;
+import io.balsa.raft.runtime.request.Proposal;
+import io.balsa.raft.runtime.state.GroupState;
+import io.balsa.raft.session.SessionRequest;
+import io.balsa.raft.storage.EntryKind;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Appends the entries that change the {@link GroupState}: it serves {@code FeatureAdmin} requests, starts an operator's bootstrap, pauses the membership policy and raises the library level of a new cluster. An activation surveys the members, appends the
+ * new state, and appends it again once it is committed. Runs on the consensus thread; any thread may submit requests or stop it.
+ */
+public final class FeatureCoordinator implements Duty, MessageFilter, ProposalFilter {
+
+    private static final int MAX_REQUESTS = 64;
+
+    private abstract static class Request<T> {
+        final CompletableFuture<T> future = new CompletableFuture<>();
+
+        @Nullable
+        LevelSurvey survey;
+    }
+
+    private static final class StatusRequest extends Request<FeatureStatus> {}
+
+    private static final class BootstrapRequest extends Request<String> {
+        private final RequestedBootstrap progress;
+
+        BootstrapRequest(RequestedBootstrap progress) {
+            this.progress = progress;
+        }
+    }
+
+    private static final class Pause extends Request<Levels> {
+        private final boolean paused;
+
+        Pause(boolean paused) {
+            this.paused = paused;
+        }
+    }
+
+    private static final class Activation extends Request<Levels> {
+        private Levels levels;
+        private volatile long appendedInTerm; // 0 until then
+
+        Activation(Levels levels) {
+            this.levels = levels;
+        }
+
+        /** Applications name the library level that they were written for, which a new cluster passes by itself. */
+        void keepLibraryLevelOf(Levels active) {
+            if (LibraryFeature.HISTORY_IDS.isActiveAt(levels.library()) && levels.library() < active.library()) {
+                levels = new Levels(active.library(), levels.application());
+            }
+        }
+    }
+
+    private final RaftCore core;
+    private final GroupLog log;
+    private final HistoryGate gate;
+    private final Peers peers;
+    private final ApplyAgent apply;
+    private final long timeoutNanos;
+    private final ConcurrentLinkedQueue<Request<?>> requests = new ConcurrentLinkedQueue<>();
+    private @Nullable LevelSurvey automatic;
+    private Optional<Input> election = Optional.empty(); // of an operator's bootstrap, until the core takes it
+    private long bootstrapTerm; // in which this node appended the first entry; 0 once it has surveyed the members
+    private long surveyedTerm; // in which the first round of the automatic survey has ended
+    private boolean holdsForLevel;
+    private long nextAutomaticNanos;
+    private long lastNonce;
+    private volatile boolean hasWork;
+    private volatile boolean stopped;
+
+    public FeatureCoordinator(
+            RaftCore core,
+            GroupLog log,
+            HistoryGate gate,
+            Peers peers,
+            ApplyAgent apply,
+            RaftConfig config,
+            Clock clock) {
+        this.core = core;
+        this.log = log;
+        this.gate = gate;
+        this.peers = peers;
+        this.apply = apply;
+        timeoutNanos = config.electionTimeout().toNanos();
+        nextAutomaticNanos = clock.nanoTime();
+        lastNonce = nextAutomaticNanos ^ gate.stamp(core.self()).storeId(); // differs between stores and restarts
+    }
+
+    public CompletableFuture<FeatureStatus> status() {
+        return submit(new StatusRequest());
+    }
+
+    public CompletableFuture<Levels> activate(Levels levels) {
+        return submit(new Activation(levels));
+    }
+
+    /** Completes with the active levels once the pause or resumption is applied. */
+    public CompletableFuture<Levels> pausePolicy(boolean paused) {
+        return submit(new Pause(paused));
+    }
+
+    /** Completes with the history id. {@code despite} is the id of a history that the operator has given up, or 0. */
+    public CompletableFuture<String> bootstrap(long despite) {
+        return submit(new BootstrapRequest(new RequestedBootstrap(core, gate.bootstrap(), despite)));
+    }
+
+    private synchronized boolean offer(Request<?> request) {
+        return requests.size() < MAX_REQUESTS && requests.add(request);
+    }
+
+    private <T> CompletableFuture<T> submit(Request<T> request) {
+        if (!offer(request)) {
+            return CompletableFuture.failedFuture(new ProposalRefusedException(
+                    ProposalRefusedException.Reason.OVERLOADED,
+                    MAX_REQUESTS + " feature requests are already pending"));
+        }
+        hasWork = true;
+        if (stopped) {
+            stop();
+        }
+        return request.future;
+    }
+
+    /** Notes the replies to the surveys, even those of a peer that the {@link HistoryGate} refuses afterwards. */
+    @Override
+    public boolean admits(Message message, Stamp stamp, Cycle cycle) {
+        if (message instanceof LevelReply reply) {
+            if (automatic != null) {
+                automatic.onReply(reply, stamp);
+            }
+            for (Request<?> request : requests) {
+                if (request.survey != null) {
+                    request.survey.onReply(reply, stamp);
+                }
+            }
+        }
+        return true;
+    }
+
+    /**
+     * Whether these proposals, and all that were held before, must wait. A session that is opened before a new cluster has raised its
+     * level gets an id that other histories also give out, so it waits for the first round of the survey. So do a database's commands,
+     * which would otherwise escape the rules of a new database (ADR 90).
+     */
+    @Override
+    public boolean holds(List<Proposal> arrived) {
+        boolean awaitsSurvey =
+                surveyedTerm != core.currentTerm() && core.role() == RaftRole.LEADER && isNewCluster(log.latest());
+        boolean awaitsHistory = holdsProposals();
+        holdsForLevel = (awaitsHistory || awaitsSurvey)
+                && (holdsForLevel || arrived.stream().anyMatch(this::needsLevel));
+        return awaitsHistory || holdsForLevel;
+    }
+
+    private boolean needsLevel(Proposal proposal) {
+        return apply.hasDatabase()
+                || (proposal.kind() == EntryKind.SESSION && SessionRequest.isOpen(proposal.command()));
+    }
+
+    /** Until the history id is committed a leader appends no command, so a log with a command has a final id. */
+    private boolean holdsProposals() {
+        return core.role() == RaftRole.LEADER
+                && core.commitIndex() == 0
+                && !log.isEstablished()
+                && (log.isBootstrapping() || core.durableIndex() == 0);
+    }
+
+    /** A node that was added now could catch up without having been asked about the new application level. */
+    @Override
+    public boolean blocksMembershipChanges() {
+        return core.role() == RaftRole.LEADER
+                && !log.isBootstrapping()
+                && log.latest().levels().application()
+                        > log.committed().levels().application();
+    }
+
+    @Override
+    public void poll(Cycle cycle) {
+        Optional<Proposal> entry = advanceRequests(cycle.nowNanos());
+        if (entry.isPresent()) {
+            if (!cycle.append(entry.get())) {
+                nextAutomaticNanos = cycle.nowNanos() + timeoutNanos; // for instance, the disk is full
+            }
+            cycle.dispatch();
+        }
+        if (election.isPresent()) {
+            cycle.step(election.get());
+            election = Optional.empty();
+            cycle.dispatch();
+        }
+        gate.pollBootstrap(cycle);
+    }
+
+    /** Returns an entry that must be appended before the core takes any other input. */
+    private Optional<Proposal> advanceRequests(long nowNanos) {
+        hasWork = false;
+        gate.probeUnknownMembers(nowNanos);
+        if (requests.isEmpty()) {
+            return pollAutomatic(nowNanos);
+        }
+        for (Request<?> request : requests) {
+            LevelSurvey survey = request.survey == null ? newSurvey() : request.survey;
+            request.survey = survey;
+            survey.poll(nowNanos);
+            Optional<Proposal> entry = Optional.empty();
+            if (request.future.isDone()) {
+                requests.remove(request);
+            } else if (request instanceof Activation activation) {
+                entry = advance(activation, survey);
+            } else if (request instanceof Pause pause) {
+                entry = advance(pause, survey);
+            } else if (request instanceof BootstrapRequest bootstrap) {
+                advance(bootstrap, survey);
+            } else if (request instanceof StatusRequest status && (survey.isComplete() || survey.isExpired())) {
+                complete(status, survey.status(log.committed()));
+            }
+            if (entry.isPresent()) {
+                hasWork = true;
+                return entry;
+            }
+        }
+        return pollAutomatic(nowNanos);
+    }
+
+    private Optional<Proposal> advance(Activation request, LevelSurvey survey) {
+        GroupState current = log.committed();
+        request.keepLibraryLevelOf(current.levels());
+        boolean leads = core.role() == RaftRole.LEADER;
+        if (request.appendedInTerm != 0) {
+            if (!leads || core.currentTerm() != request.appendedInTerm) {
+                fail(request, new OutcomeUnknownException("the leader changed during the activation; repeat it"));
+            } else if (!log.hasPending() && current.levels().isAtLeast(request.levels)) {
+                return confirm(request);
+            }
+        } else if (!leads) {
+            fail(request, peers.notLeader());
+        } else if (!isSettled()) {
+            if (survey.isExpired()) {
+                refuse(
+                        request,
+                        ChangeRefusal.CHANGE_IN_PROGRESS,
+                        "an election, membership change or activation is not committed yet");
+            }
+        } else if (!request.levels.isAtLeast(current.levels())) {
+            refuse(request, ChangeRefusal.LEVEL_BELOW_ACTIVE, "the cluster already runs at " + current.levels());
+        } else if (request.levels.equals(Levels.BASELINE)) {
+            complete(request, request.levels);
+        } else if (request.levels.equals(current.levels())) {
+            return confirm(request);
+        } else if (!LibraryFeature.HISTORY_IDS.isActiveAt(request.levels.library())) {
+            refuse(request, ChangeRefusal.LEVEL_NOT_SUPPORTED, "an application level above 1 needs library level 2");
+        } else if (survey.isComplete() || survey.isExpired()) {
+            return begin(request, survey);
+        }
+        return Optional.empty();
+    }
+
+    private void advance(BootstrapRequest request, LevelSurvey survey) {
+        if (log.isEstablished() && request.progress.isDoneBy(log.committed().history())) {
+            complete(request, log.committed().history().toString());
+            return;
+        }
+        Optional<RaftException> failure = request.progress.refusal(log.isEstablished());
+        if (failure.isEmpty() && survey.isExpired()) {
+            failure = request.progress.afterSurvey(survey);
+            request.survey = null;
+            hasWork = true;
+        } else if (failure.isEmpty() && election.isEmpty()) {
+            election = request.progress.start(survey);
+        }
+        failure.ifPresent(reason -> fail(request, reason));
+    }
+
+    /** The survey only limits the wait, during which a new cluster may still raise its level. */
+    private Optional<Proposal> advance(Pause request, LevelSurvey survey) {
+        GroupState current = log.committed();
+        boolean supported = LibraryFeature.POLICY_PAUSE.isActiveAt(current.levels().library());
+        if (core.role() != RaftRole.LEADER) {
+            fail(request, peers.notLeader());
+        } else if (supported && current.confirmed() && isSettled()) {
+            requests.remove(request);
+            return Optional.of(
+                    new StateEntry(current.withPolicyPaused(request.paused), request.future, "pause or resumption"));
+        } else if (survey.isExpired()) {
+            fail(
+                    request,
+                    supported
+                            ? new ChangeRefusedException(ChangeRefusal.CHANGE_IN_PROGRESS)
+                            : new ChangeRefusedException(
+                                    ChangeRefusal.LEVEL_NOT_SUPPORTED,
+                                    "pausing the membership policy needs library level " + LibraryFeature.POLICY_PAUSE.level()
+                                            + " ('features activate')"));
+        }
+        return Optional.empty();
+    }
+
+    private Optional<Proposal> begin(Activation request, LevelSurvey survey) {
+        FeatureStatus status = survey.status(log.committed());
+        List<String> blockers = status.blockers(request.levels).stream()
+                .map(id -> "node " + id.value()
+                        + (status.silent().contains(id)
+                                ? " did not reply"
+                                : " supports " + status.supported().get(id)))
+                .toList();
+        if (!blockers.isEmpty()) {
+            refuse(request, ChangeRefusal.LEVEL_NOT_SUPPORTED, String.join("; ", blockers));
+            return Optional.empty();
+        }
+        request.appendedInTerm = core.currentTerm();
+        return Optional.of(new StateEntry(activation(survey, request.levels), request.future));
+    }
+
+    private GroupState activation(LevelSurvey survey, Levels levels) {
+        GroupState next = survey.activation(log.committed(), levels);
+        return bootstrapTerm == core.currentTerm() ? next.byFirstLeader(log.committed()) : next;
+    }
+
+    private Optional<Proposal> confirm(Activation request) {
+        requests.remove(request);
+        return Optional.of(new StateEntry(log.committed().confirm(), request.future));
+    }
+
+    /** Raises a new cluster to the highest library level that all its members support. */
+    private Optional<Proposal> pollAutomatic(long nowNanos) {
+        GroupState current = log.committed();
+        if (core.role() == RaftRole.LEADER && log.isBootstrapping() && core.termAt(1) == core.currentTerm()) {
+            bootstrapTerm = core.currentTerm();
+        }
+        boolean due = !current.confirmed() || isNewCluster(current);
+        if (!due || core.role() != RaftRole.LEADER || !isSettled() || nowNanos - nextAutomaticNanos < 0) {
+            automatic = null;
+            return Optional.empty();
+        }
+        if (!current.confirmed()) {
+            return Optional.of(new StateEntry(current.confirm(), new CompletableFuture<>()));
+        }
+        LevelSurvey survey = automatic == null || automatic.isExpired() ? newSurvey() : automatic;
+        automatic = survey;
+        survey.poll(nowNanos);
+        if (!survey.isComplete() && !survey.isRetrying()) {
+            return Optional.empty();
+        }
+        surveyedTerm = core.currentTerm();
+        hasWork |= holdsForLevel; // the next cycle releases it
+        holdsForLevel = false;
+        Optional<Proposal> entry = Optional.empty();
+        if (survey.isComplete()) {
+            entry = raiseToCommonLevel(current, survey);
+            bootstrapTerm = 0;
+        }
+        return entry.or(() -> survey.withoutPin(current).map(next -> new StateEntry(next, new CompletableFuture<>())));
+    }
+
+    private Optional<Proposal> raiseToCommonLevel(GroupState current, LevelSurvey survey) {
+        FeatureStatus status = survey.status(current);
+        int library = status.supported().values().stream()
+                .mapToInt(SupportedLevels::maxLibrary)
+                .min()
+                .orElse(1);
+        Levels levels = new Levels(library, current.levels().application());
+        return library > current.levels().library() && status.blockers(levels).isEmpty()
+                ? Optional.of(new StateEntry(activation(survey, levels), new CompletableFuture<>()))
+                : Optional.empty();
+    }
+
+    /**
+     * Other clusters must remain able to roll back. One that has a history id at the baseline is new. One that starts at level 2, for
+     * the sake of its application level, looks like an older release's cluster to every leader but the first.
+     */
+    private boolean isNewCluster(GroupState current) {
+        return current.history().exists() && (!current.isStrict() || bootstrapTerm == core.currentTerm());
+    }
+
+    /** Whether the leader knows the committed levels and members, and no change of either is under way. */
+    private boolean isSettled() {
+        return core.termAt(core.commitIndex()) == core.currentTerm()
+                && !log.hasPending()
+                && core.membershipIndex() <= core.commitIndex()
+                && !core.membership().isJoint();
+    }
+
+    private LevelSurvey newSurvey() {
+        return new LevelSurvey(core, gate, LevelProbe.nonceOf(++lastNonce), timeoutNanos);
+    }
+
+    /** Whether the levels and the history are final until another activation arrives. */
+    @Override
+    public boolean isSteady() {
+        GroupState current = log.committed();
+        boolean automaticIsDue = core.role() == RaftRole.LEADER && (!current.confirmed() || isNewCluster(current));
+        return !hasWork && requests.isEmpty() && !holdsForLevel && !automaticIsDue && gate.isSteady();
+    }
+
+    @Override
+    public boolean hasWork() {
+        return hasWork;
+    }
+
+    @Override
+    public long earlierDeadline(long deadlineNanos) {
+        if (requests.isEmpty()) {
+            return deadlineNanos;
+        }
+        long earliest = deadlineNanos;
+        for (Request<?> request : requests) {
+            earliest = request.survey == null ? earliest : request.survey.earlierDeadline(earliest);
+        }
+        return earliest;
+    }
+
+    @Override
+    public List<RaftHealth.Problem> problems() {
+        return gate.problems();
+    }
+
+    @Override
+    public void stop() {
+        stopped = true;
+        for (Request<?> request : requests) {
+            if (request instanceof BootstrapRequest) {
+                fail(request, new OutcomeUnknownException("the node stopped during the bootstrap; repeat it"));
+                continue;
+            }
+            fail(
+                    request,
+                    request instanceof Activation activation && activation.appendedInTerm != 0
+                            ? new OutcomeUnknownException("the node stopped during the activation; repeat it")
+                            : new NodeStoppedException("the node has stopped"));
+        }
+    }
+
+    private void refuse(Activation request, ChangeRefusal reason, String cause) {
+        fail(request, new ChangeRefusedException(reason, "cannot activate " + request.levels + ": " + cause));
+    }
+
+    private void fail(Request<?> request, RaftException failure) {
+        requests.remove(request);
+        apply.failLater(request.future, failure);
+    }
+
+    private <T> void complete(Request<T> request, T result) {
+        requests.remove(request);
+        apply.completeLater(request.future, result);
+    }
+
+    /** An activation, its confirmation or a pause. It takes no share of the budget for commands, so load cannot starve it. */
+    private static final class StateEntry extends Proposal {
+        private final GroupState state;
+        private final CompletableFuture<Levels> caller;
+        private final String purpose;
+
+        StateEntry(GroupState state, CompletableFuture<Levels> caller) {
+            this(state, caller, "activation");
+        }
+
+        StateEntry(GroupState state, CompletableFuture<Levels> caller, String purpose) {
+            super(EntryKind.SESSION, state.encode());
+            this.purpose = purpose;
+            this.state = state;
+            this.caller = caller;
+        }
+
+        @Override
+        public long sizeBytes() {
+            return 0;
+        }
+
+        @Override
+        public void complete(Applied applied, Completer completer) {
+            if (state.confirmed()) {
+                completer.complete(caller, state.levels());
+            }
+        }
+
+        @Override
+        public void fail(RaftException failure, Completer completer) {
+            completer.fail(
+                    caller,
+                    state.confirmed()
+                            ? new OutcomeUnknownException(
+                                    "the " + purpose + " was not confirmed; repeat it: " + failure.getMessage())
+                            : failure);
+        }
+    }
+}

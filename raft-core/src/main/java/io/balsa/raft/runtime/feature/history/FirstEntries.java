@@ -1,0 +1,33 @@
+package io.balsa.raft.runtime.feature.history;
+
+import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.cluster.NodeIdentity;
+import io.balsa.raft.core.Bootstrapping;
+import io.balsa.raft.runtime.state.GroupState;
+import java.util.Collections;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Makes the entry with which this node would start a log. The entry holds a new history id, and names the initial voters' stores.
+ *
+ * @param state the state that the entry sets; empty if this node supports no history ids, so that the entry is blank
+ */
+public record FirstEntries(Optional<GroupState> state, NodeIdentity self, Set<NodeId> voters) {
+
+    /** The entry that names this node's store and the given ones. The other voters get empty seats. */
+    public Bootstrapping.FirstEntry naming(Map<NodeId, Long> heard) {
+        if (state.isEmpty()) {
+            return Bootstrapping.PLAIN.firstEntry();
+        }
+        SortedMap<NodeId, Long> stores = new TreeMap<>();
+        for (NodeId voter : voters) {
+            stores.put(voter, voter.equals(self.node()) ? self.storeId() : heard.getOrDefault(voter, 0L));
+        }
+        SortedMap<NodeId, Long> named = Collections.unmodifiableSortedMap(stores);
+        return new Bootstrapping.FirstEntry(state.get().withEnrolled(named).encode(), named);
+    }
+}

@@ -1,0 +1,166 @@
+package io.balsa.raft.runtime.feature.history;
+
+import io.balsa.raft.runtime.consensus.Stamp;
+import io.balsa.raft.cluster.Membership;
+import io.balsa.raft.cluster.RaftRole;
+import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.message.AppendEntries;
+import io.balsa.raft.message.ForwardedResult;
+import io.balsa.raft.message.Heartbeat;
+import io.balsa.raft.message.InstallSnapshot;
+import io.balsa.raft.message.Message;
+import io.balsa.raft.message.ReadReply;
+import io.balsa.raft.message.RepairReply;
+import io.balsa.raft.message.RequestVote;
+import io.balsa.raft.message.StateDiverged;
+import io.balsa.raft.message.TimeoutNow;
+import io.balsa.raft.runtime.state.History;
+import io.balsa.raft.storage.LogPosition;
+import java.util.Set;
+
+/** Decides how far a node may trust a peer, from the two history ids (ADR 57). Runs on the consensus thread. */
+final class HistoryRules {
+
+    enum Verdict {
+        /** Ordinary Raft applies. */
+        TRUSTED,
+        /** The peer lacks the committed entry that names this history: it may follow and vote, but not lead. */
+        BEHIND,
+        /** The peer holds another history. */
+        FOREIGN
+    }
+
+    private final RaftCore core;
+    private final GroupLog log;
+    private final long storeId;
+    private Stamp source = Stamp.ABSENT; // of the leader whose history this node is still copying
+
+    HistoryRules(RaftCore core, GroupLog log, long storeId) {
+        this.core = core;
+        this.log = log;
+        this.storeId = storeId;
+    }
+
+    Verdict judge(Stamp peer, Message message) {
+        History own = log.latest().history();
+        History other = peer.history();
+        boolean isRival = log.isBootstrapping()
+                && other.exists()
+                && own.id() != other.id()
+                && other.forkFrom(own).isEmpty();
+        if (isRival && collides(message)) {
+            return Verdict.FOREIGN;
+        }
+        if (core.role() == RaftRole.LEADER) {
+            source = Stamp.ABSENT;
+        }
+        if (isCopying() && (other.exists() || source.isStrict())) {
+            return other.id() == source.history().id() ? Verdict.TRUSTED : judgeAgainst(source.history(), peer);
+        }
+        if (own.id() == other.id()) {
+            return Verdict.TRUSTED;
+        }
+        boolean strict = log.committed().isStrict();
+        boolean enrolled =
+                peer.enrolledStore() == storeId && !log.committed().history().exists();
+        if (!strict && (!other.exists() || enrolled)) {
+            return Verdict.TRUSTED;
+        }
+        if (log.isEstablished()) {
+            return other.forkFrom(own).filter(this::endsWithin).isPresent() ? Verdict.TRUSTED : judgeAgainst(own, peer);
+        }
+        if (log.isBootstrapping()) {
+            return Verdict.TRUSTED; // its choice of an id may lose to a rival's
+        }
+        return peer.isStrict() && !mayPrecede(other) ? Verdict.FOREIGN : Verdict.TRUSTED;
+    }
+
+    /**
+     * Whether the peer's log began with another first entry than this one's. Two first leaders can share a term, if one has lost its
+     * disk and the other has got its votes. Such a peer may be replying to the other leader.
+     */
+    boolean hasRivalFirstEntry(Stamp peer) {
+        History own = log.latest().history();
+        return isOriginal(own)
+                && isOriginal(peer.history())
+                && own.id() != peer.history().id();
+    }
+
+    private static boolean isOriginal(History history) {
+        return history.exists() && !history.upgraded() && history.forks().isEmpty();
+    }
+
+    /** Binds the node to this leader's history until its own log names it, so that it cannot copy from two at once. */
+    void onLeaderMessage(Stamp leader) {
+        if (leader.established()
+                && leader.history().id() != log.committed().history().id()) {
+            source = leader;
+        }
+    }
+
+    boolean isCopying() {
+        return !source.isAbsent()
+                && source.history().id() != log.committed().history().id();
+    }
+
+    private Verdict judgeAgainst(History own, Stamp peer) {
+        boolean mayCatchUp = !peer.established()
+                || own.forkFrom(peer.history()).isPresent()
+                || (!peer.isStrict()
+                        && log.latest().isStrict()
+                        && log.latest().enrolled().containsValue(peer.storeId()));
+        return mayCatchUp ? Verdict.BEHIND : Verdict.FOREIGN;
+    }
+
+    /** Whether this log holds nothing that the parent history can have committed beyond the fork. */
+    private boolean endsWithin(LogPosition shared) {
+        return core.lastIndex() <= shared.index() && core.termAt(core.lastIndex()) <= shared.term();
+    }
+
+    /**
+     * Within one history, logs with different first entries share no term. If these do, the consistency check would take
+     * different entries for equal.
+     */
+    private boolean collides(Message message) {
+        if (message instanceof AppendEntries append) {
+            LogPosition compared =
+                    append.previous().index() > 0 || append.runs().isEmpty()
+                            ? append.previous()
+                            : new LogPosition(1, append.runs().get(0).term());
+            if (compared.index() > 0 && core.hasEntry(compared)) {
+                return true;
+            }
+        }
+        if (message instanceof InstallSnapshot install
+                && core.hasEntry(install.snapshot().last())) {
+            return true;
+        }
+        return isFromLeader(message) && message.term() == core.termAt(core.lastIndex());
+    }
+
+    /**
+     * Whether this log, which has no id and is not enrolled, can be the start of that history. A node that joined after the
+     * activation replays entries without an id, but none of those can name its store as a voter.
+     */
+    private boolean mayPrecede(History other) {
+        Membership membership = core.membership();
+        boolean voted = membership.storeOf(core.self()) == storeId
+                || (core.membershipIndex() == 0 && membership.voters().equals(Set.of(core.self())));
+        return core.lastIndex() == 0 || (other.upgraded() && !voted);
+    }
+
+    static boolean isFromLeader(Message message) {
+        return message instanceof AppendEntries || message instanceof Heartbeat || message instanceof InstallSnapshot;
+    }
+
+    /** Whether only a leader or a candidate sends this. */
+    static boolean claimsAuthority(Message message) {
+        return isFromLeader(message)
+                || message instanceof RequestVote
+                || message instanceof TimeoutNow
+                || message instanceof ReadReply
+                || message instanceof RepairReply
+                || message instanceof ForwardedResult
+                || message instanceof StateDiverged;
+    }
+}

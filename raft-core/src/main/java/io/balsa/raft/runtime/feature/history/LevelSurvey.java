@@ -1,0 +1,151 @@
+package io.balsa.raft.runtime.feature.history;
+
+import io.balsa.raft.runtime.consensus.Stamp;
+import io.balsa.raft.level.LibraryFeature;
+import io.balsa.raft.message.LevelReply;
+import io.balsa.raft.FeatureStatus;
+import io.balsa.raft.Levels;
+import io.balsa.raft.SupportedLevels;
+import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.message.PreVoteReply;
+import io.balsa.raft.runtime.state.GroupState;
+import io.balsa.raft.runtime.state.History;
+import io.balsa.raft.runtime.state.ValueFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** One round of asking all members which levels they support. Only replies that echo its nonce count. Runs on the consensus thread. */
+public final class LevelSurvey {
+
+    private static final int ATTEMPTS = 4;
+
+    private final RaftCore core;
+    private final HistoryGate gate;
+    private final long nonce;
+    private final long retryNanos;
+    private final SortedMap<NodeId, Stamp> replies = new TreeMap<>();
+    private int rounds;
+    private long deadlineNanos;
+
+    public LevelSurvey(RaftCore core, HistoryGate gate, long nonce, long timeoutNanos) {
+        this.core = core;
+        this.gate = gate;
+        this.nonce = nonce;
+        retryNanos = timeoutNanos / ATTEMPTS;
+        replies.put(core.self(), gate.stamp(core.self()));
+    }
+
+    public void onReply(LevelReply reply, Stamp stamp) {
+        if (reply.nonce() == nonce && core.membership().contains(reply.from())) {
+            replies.put(reply.from(), stamp);
+        }
+    }
+
+    /** Probes the members that have not replied, if it is time to. */
+    public void poll(long nowNanos) {
+        if (rounds == 0 || nowNanos - deadlineNanos >= 0) {
+            rounds++;
+            deadlineNanos = nowNanos + retryNanos;
+            if (!isExpired()) {
+                silent().forEach(member -> gate.probe(member, nonce));
+            }
+        }
+    }
+
+    public long earlierDeadline(long otherNanos) {
+        return deadlineNanos - otherNanos < 0 ? deadlineNanos : otherNanos;
+    }
+
+    /** Whether some member has missed the first probe. */
+    public boolean isRetrying() {
+        return rounds > 1;
+    }
+
+    public boolean isExpired() {
+        return rounds > ATTEMPTS;
+    }
+
+    /** Judged against the current membership, so that a member added meanwhile is asked too. */
+    public boolean isComplete() {
+        return replies.keySet().containsAll(core.membership().members().keySet());
+    }
+
+    /** The stamps of the members that have replied, this node included. */
+    SortedMap<NodeId, Stamp> replies() {
+        return replies;
+    }
+
+    SortedSet<NodeId> silent() {
+        SortedSet<NodeId> silent = new TreeSet<>(core.membership().members().keySet());
+        silent.removeAll(replies.keySet());
+        return silent;
+    }
+
+    public FeatureStatus status(GroupState committed) {
+        SortedMap<NodeId, SupportedLevels> supported = new TreeMap<>();
+        replies.forEach((id, stamp) -> supported.put(id, stamp.supported()));
+        supported.keySet().retainAll(core.membership().members().keySet());
+        Optional<String> history =
+                Optional.of(committed.history()).filter(History::exists).map(History::toString);
+        return new FeatureStatus(committed.levels(), history, supported, silent());
+    }
+
+    /** The state that activating these levels leads to. A cluster without a history id gets one. */
+    public GroupState activation(GroupState current, Levels levels) {
+        // An earlier release cannot decode a pinned original format, so it has no say once that is in the log.
+        boolean settled = current.pinnedFormat() && current.valueFormat() == ValueFormat.ORIGINAL;
+        return enrolling(current, levels)
+                .keeping(current.valueFormat(), settled ? LibraryFeature.PINNED_VALUE_FORMAT.level() : commonLibrary());
+    }
+
+    /**
+     * The state in which a new cluster writes the values of an earlier release, if a member of one has replied. The first release has
+     * no JSON codec, and would stop at the entry.
+     */
+    public Optional<GroupState> withoutPin(GroupState current) {
+        int common = commonLibrary();
+        return current.pinnedFormat() && LibraryFeature.HISTORY_IDS.isActiveAt(common) && !LibraryFeature.PINNED_VALUE_FORMAT.isActiveAt(common)
+                ? Optional.of(current.keeping(current.valueFormat(), common))
+                : Optional.empty();
+    }
+
+    private int commonLibrary() {
+        return replies.entrySet().stream()
+                .filter(reply -> core.membership().contains(reply.getKey()))
+                .mapToInt(reply -> reply.getValue().supported().maxLibrary())
+                .min()
+                .orElse(1);
+    }
+
+    private GroupState enrolling(GroupState current, Levels levels) {
+        // Until a membership entry repeats the initial stores, a snapshot can get them only from the state.
+        if (current.isStrict()
+                || (core.membershipIndex() == 0 && !current.enrolled().isEmpty())) {
+            return new GroupState(levels, current.history(), false, current.enrolled())
+                    .withPolicyPaused(current.policyPaused());
+        }
+        History history = current.history().exists() ? current.history() : adoptOrCreateHistory();
+        SortedMap<NodeId, Long> enrolled = new TreeMap<>();
+        replies.forEach((id, stamp) -> {
+            if (!stamp.history().exists() || stamp.history().id() == history.id()) {
+                enrolled.put(id, stamp.storeId());
+            }
+        });
+        return new GroupState(levels, history, false, enrolled);
+    }
+
+    /** In a cluster bootstrapped beside an older release, that release's snapshots drop the id on some nodes only. */
+    private History adoptOrCreateHistory() {
+        return replies.values().stream()
+                .filter(stamp -> stamp.established() && !stamp.isStrict())
+                .map(stamp ->
+                        new History(stamp.history().id(), true, stamp.history().forks()))
+                .findFirst()
+                .orElse(new History(nonce, true, List.of()));
+    }
+}

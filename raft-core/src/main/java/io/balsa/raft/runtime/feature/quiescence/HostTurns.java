@@ -1,0 +1,69 @@
+package io.balsa.raft.runtime.feature.quiescence;
+
+import io.balsa.raft.runtime.consensus.FollowerLoader;
+import io.balsa.raft.runtime.consensus.Duty;
+import io.balsa.raft.runtime.consensus.Cycle;
+import io.balsa.raft.core.RaftCore;
+import java.util.function.BooleanSupplier;
+import io.balsa.raft.core.Input;
+import io.balsa.raft.runtime.agent.Hosting;
+import java.util.function.Consumer;
+/** Takes and returns what a host grants to its replicas in turn: the right to campaign, and the slots for snapshot transfers. */
+public final class HostTurns implements Duty {
+
+    private final RaftCore core;
+    private final Hosting host;
+    private final FollowerLoader loader;
+    private final BooleanSupplier obsolete;
+    private final Consumer<Input> step;
+    private boolean mayCampaign;
+    private boolean wantedElection;
+
+    /**
+     * @param obsolete whether the replica has been removed from its group
+     * @param step steps the core without waking a quiescent replica
+     */
+    public HostTurns(RaftCore core, Hosting host, FollowerLoader loader, BooleanSupplier obsolete, Consumer<Input> step) {
+        this.core = core;
+        this.host = host;
+        this.loader = loader;
+        this.obsolete = obsolete;
+        this.step = step;
+    }
+
+    @Override
+    public void poll(Cycle cycle) {
+        pollElectionTurn();
+        loader.releaseSlots(core);
+    }
+
+    /** The core starts elections only during the turns that the host grants. */
+    private void pollElectionTurn() {
+        boolean wants = !obsolete.getAsBoolean()
+                && (core.awaitsElectionTurn() || (mayCampaign && core.leader().isEmpty() && host.mayCampaign()));
+        if (wants || wantedElection) {
+            host.wantsElection(wants);
+        }
+        wantedElection = wants;
+        if (mayCampaign != host.mayCampaign()) {
+            mayCampaign = !mayCampaign;
+            step.accept(new Input.ElectionsAllowed(mayCampaign));
+        }
+    }
+
+    @Override
+    public boolean isSteady() {
+        return !wantedElection && !loader.holdsSlots();
+    }
+
+    /** The host asks for a full cycle when it grants a turn. */
+    @Override
+    public boolean hasWork() {
+        return false;
+    }
+
+    @Override
+    public long earlierDeadline(long deadlineNanos) {
+        return deadlineNanos;
+    }
+}

@@ -1,0 +1,100 @@
+package io.balsa.raft.runtime.feature.selfmanaged;
+
+import io.balsa.raft.message.GreetingReply;
+import io.balsa.raft.RaftHealth.Kind;
+import io.balsa.raft.RaftHealth.Problem;
+import io.balsa.raft.cluster.Member;
+import io.balsa.raft.cluster.RaftRole;
+import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.runtime.health.AddressReport;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides for how long a node asks to join: from its start until a leader has confirmed that it is a member, and its own log agrees.
+ * A node that is removed later stays out until it restarts. Runs on the consensus thread.
+ */
+public final class Joiner {
+
+    /** A refusal is reported for this many election timeouts after it was last given. */
+    private static final int REFUSAL_TIMEOUTS = 4;
+
+    private final RaftCore core;
+    private final String ownAddress;
+    private final long refusalNanos;
+    private boolean asking = true;
+    private boolean answered; // by a node with data
+    private boolean confirmed;
+    private @Nullable GreetingReply refused;
+
+    public Joiner(RaftCore core, String ownAddress, long timeoutNanos) {
+        this.core = core;
+        this.ownAddress = ownAddress;
+        refusalNanos = REFUSAL_TIMEOUTS * timeoutNanos;
+    }
+
+    public boolean isAsking() {
+        return asking;
+    }
+
+    /**
+     * The log alone is not enough: a leader goes on replicating to a node that it has just removed, so a node that starts then replays
+     * memberships that still list it.
+     */
+    public void update() {
+        if (asking
+                && (confirmed || core.role() == RaftRole.LEADER)
+                && core.leader().isPresent()
+                && isMember()
+                && core.termAt(core.commitIndex()) == core.currentTerm()) {
+            asking = false;
+        }
+    }
+
+    private boolean isMember() {
+        return core.membership().contains(core.self());
+    }
+
+    /** The answer must be to a greeting of this process. */
+    public void onAnswer(GreetingReply answer) {
+        confirmed |= answer.confirms();
+        answered |= answer.hasData();
+        if (answer.hasData() && !answer.refusal().isEmpty()) {
+            refused = answer;
+        }
+    }
+
+    /** Whether the cluster has recently refused this node, which shows that it has a leader. */
+    public boolean isRefused(long nowNanos) {
+        return asking && refused != null && nowNanos - refused.sentNanos() < refusalNanos;
+    }
+
+    /** Why this node is outside the cluster or at another address, given whether a peer has reported its removal. */
+    public Optional<Problem> problem(boolean reportedRemoved, long nowNanos) {
+        if (refused != null && isRefused(nowNanos)) {
+            return Optional.of(new Problem(Kind.NO_MEMBER, "this server asks to join, but " + refused.refusal()));
+        }
+        if (asking && !answered && !isMember()) {
+            return Optional.of(new Problem(
+                    Kind.NO_MEMBER,
+                    "this server asks to join, but none of the members that it knows has answered"
+                            + " that it has data; at least one must be running, self-managed and in the cluster,"
+                            + " and must be able to reach this server at " + ownAddress));
+        }
+        if (reportedRemoved || !isMember()) {
+            return Optional.of(new Problem(
+                    Kind.NO_MEMBER,
+                    asking
+                            ? "this server asks to join, and waits for a self-managed leader to add it"
+                            : "this server was removed, and asks to join again only if it is restarted"));
+        }
+        return core.membership()
+                .member(core.self())
+                .map(Member::address)
+                .filter(stored -> !AddressReport.isSame(stored, ownAddress))
+                .map(stored -> new Problem(
+                        Kind.ADDRESS,
+                        "this server is at " + ownAddress + ", but the membership lists it at " + stored
+                                + "; change its address in the membership, unless another process has this id"));
+    }
+}

@@ -1,0 +1,99 @@
+package io.balsa.raft.runtime.feature.selfmanaged;
+
+import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.core.PeerProgress;
+import io.balsa.raft.core.RaftCore;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** Follows a leader's followers through one term: how long each has been silent, and which could vote. Consensus thread only. */
+public final class Observer {
+
+    /** A learner must keep up for this many election timeouts before it is a spare, so that a flapping one gets no vote. */
+    private static final int STABLE_TIMEOUTS = 3;
+
+    /** A spare must have replied within this many heartbeat intervals. A longer silence only delays its promotion. */
+    private static final int RECENT_HEARTBEATS = 2;
+
+    private final RaftCore core;
+    private final long timeoutNanos;
+    private final Map<NodeId, Long> currentSinceNanos = new TreeMap<>();
+    private final Set<NodeId> demoted = new TreeSet<>(); // and not replaced yet
+    private Set<NodeId> voters = Set.of();
+    private long term;
+    private long sinceNanos;
+    private long lastNanos;
+    private long goalIndex; // the last index one to two election timeouts ago
+    private long nextGoalIndex;
+    private long nextGoalNanos;
+
+    public Observer(RaftCore core, long timeoutNanos) {
+        this.core = core;
+        this.timeoutNanos = timeoutNanos;
+    }
+
+    /**
+     * Notes the voters that an operator demotes. They must keep up anew and for twice as long, so that any other spare comes first.
+     * Called in every role, because a demoted leader leaves the choice to its successor.
+     */
+    public void trackDemotions() {
+        Set<NodeId> current = core.membership().voters();
+        if (current.size() < voters.size()) {
+            demoted.addAll(voters);
+            demoted.removeAll(current);
+            currentSinceNanos.keySet().removeAll(demoted);
+        } else if (current.size() > voters.size()) {
+            demoted.clear();
+        }
+        voters = current;
+    }
+
+    /** Called about once per heartbeat interval while this node leads. */
+    public Map<NodeId, Planner.Peer> observe(Set<NodeId> diverged, long nowNanos) {
+        if (term != core.currentTerm() || nowNanos - lastNanos > timeoutNanos) {
+            restart(nowNanos); // a leader that was paused has heard nobody, through no fault of theirs
+        }
+        lastNanos = nowNanos;
+        if (nowNanos - nextGoalNanos >= 0) {
+            goalIndex = nextGoalIndex;
+            nextGoalIndex = core.lastIndex();
+            nextGoalNanos = nowNanos + timeoutNanos;
+        }
+        Map<NodeId, Planner.Peer> peers = new TreeMap<>();
+        for (PeerProgress follower : core.followers()) {
+            boolean responds = follower.storeId() != 0 && follower.silentNanos() < timeoutNanos;
+            boolean stable = false;
+            if (responds && isHealthy(follower) && !diverged.contains(follower.id())) {
+                stable = nowNanos - currentSinceNanos.computeIfAbsent(follower.id(), id -> nowNanos)
+                        >= (demoted.contains(follower.id()) ? 2L : 1L) * STABLE_TIMEOUTS * timeoutNanos;
+                stable &= hasJustReplied(follower);
+            } else {
+                currentSinceNanos.remove(follower.id());
+            }
+            Duration silence = Duration.ofNanos(Math.min(follower.silentNanos(), nowNanos - sinceNanos));
+            peers.put(follower.id(), new Planner.Peer(silence, responds, stable));
+        }
+        currentSinceNanos.keySet().retainAll(peers.keySet());
+        peers.put(core.self(), new Planner.Peer(Duration.ZERO, true, true));
+        return peers;
+    }
+
+    private boolean isHealthy(PeerProgress follower) {
+        return follower.matchIndex() >= goalIndex && follower.readiness().canServe();
+    }
+
+    private boolean hasJustReplied(PeerProgress follower) {
+        return follower.silentNanos() <= RECENT_HEARTBEATS * core.heartbeatIntervalNanos();
+    }
+
+    private void restart(long nowNanos) {
+        term = core.currentTerm();
+        sinceNanos = nowNanos;
+        currentSinceNanos.clear();
+        nextGoalIndex = core.lastIndex();
+        nextGoalNanos = nowNanos;
+    }
+}

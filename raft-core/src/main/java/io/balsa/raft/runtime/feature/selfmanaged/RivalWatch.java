@@ -1,0 +1,67 @@
+package io.balsa.raft.runtime.feature.selfmanaged;
+
+import io.balsa.raft.runtime.consensus.Stamp;
+import io.balsa.raft.message.GreetingReply;
+import io.balsa.raft.message.Greeting;
+import io.balsa.raft.RaftHealth.Kind;
+import io.balsa.raft.RaftHealth.Problem;
+import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.runtime.feature.history.GroupLog;
+import io.balsa.raft.runtime.state.History;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Notices a second cluster of the same name. Its nodes need not be members of this one, so the two may exchange nothing but
+ * greetings. Runs on the consensus thread.
+ */
+public final class RivalWatch {
+
+    /** A rival is reported for this many election timeouts after it was last heard. */
+    private static final int REPORTED_TIMEOUTS = 10;
+
+    private final GroupLog log;
+    private final long reportedNanos;
+    private @Nullable Problem problem;
+    private long heardNanos;
+
+    public RivalWatch(GroupLog log, long timeoutNanos) {
+        this.log = log;
+        reportedNanos = REPORTED_TIMEOUTS * timeoutNanos;
+    }
+
+    /** A node that asks to join is refused instead, and reports that itself. */
+    public void onGreeting(Greeting greeting, long nowNanos) {
+        Stamp stamp = Stamp.of(greeting.stamp());
+        History other = stamp.history();
+        if (!greeting.joins()
+                && stamp.established()
+                && other.forkFrom(log.committed().history()).isEmpty()) {
+            compare(greeting.sender().id(), other, nowNanos);
+        }
+    }
+
+    /** An answer names no forks, so only a node that leads can tell that the other history is not the successor of its own. */
+    public void onAnswerToLeader(NodeId from, GreetingReply answer, long nowNanos) {
+        compare(from, new History(answer.historyId(), false, List.of()), nowNanos);
+    }
+
+    private void compare(NodeId peer, History other, long nowNanos) {
+        History own = log.committed().history();
+        if (log.isEstablished()
+                && other.exists()
+                && other.id() != own.id()
+                && own.forkFrom(other).isEmpty()) {
+            heardNanos = nowNanos;
+            problem = new Problem(
+                    Kind.FOREIGN_HISTORY,
+                    "node " + peer.value() + " has history " + other + " but this server has " + own
+                            + ": there are two clusters of this name. Find out which one has your data before you empty any directory");
+        }
+    }
+
+    public Optional<Problem> problem(long nowNanos) {
+        return Optional.ofNullable(problem).filter(any -> nowNanos - heardNanos < reportedNanos);
+    }
+}

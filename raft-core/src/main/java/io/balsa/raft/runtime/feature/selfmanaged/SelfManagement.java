@@ -1,0 +1,317 @@
+package io.balsa.raft.runtime.feature.selfmanaged;
+
+import io.balsa.raft.runtime.consensus.Peers;
+import io.balsa.raft.runtime.consensus.MessageFilter;
+import io.balsa.raft.runtime.consensus.Duty;
+import io.balsa.raft.runtime.consensus.Cycle;
+import io.balsa.raft.runtime.consensus.AdminRequests;
+import io.balsa.raft.Divergence;
+import java.util.function.Supplier;
+import java.util.function.BooleanSupplier;
+import io.balsa.raft.message.JoinMessage;
+import java.nio.ByteBuffer;
+import io.balsa.raft.transport.Frame;
+import io.balsa.raft.message.Greeting;
+import io.balsa.raft.transport.Lane;
+import io.balsa.raft.message.ReleasedEncodings;
+import io.balsa.raft.message.GreetingReply;
+import io.balsa.raft.RaftHealth.Kind;
+import io.balsa.raft.RaftHealth.Problem;
+import io.balsa.raft.cluster.Member;
+import io.balsa.raft.cluster.Membership;
+import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.cluster.RaftRole;
+import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.message.Message;
+import io.balsa.raft.runtime.agent.Inbox;
+import io.balsa.raft.runtime.agent.NodeParts;
+import io.balsa.raft.runtime.agent.Seams;
+import io.balsa.raft.runtime.feature.history.GroupLog;
+import io.balsa.raft.runtime.feature.history.HistoryGate;
+import io.balsa.raft.runtime.consensus.Stamp;
+import io.balsa.raft.runtime.state.History;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * A self-managed node's part of the upkeep (ADR 112): it greets the others until it is a member, answers their greetings, and runs the
+ * policy. Runs on the consensus thread, except where noted.
+ */
+public final class SelfManagement implements Duty, MessageFilter {
+
+    /** More messages are dropped, and their senders repeat them. */
+    private static final int MAX_QUEUED = 256;
+
+    private static final int GREETINGS_PER_TIMEOUT = 4;
+
+    private static final Problem PAUSED = new Problem(
+            Kind.POLICY_PAUSED,
+            "the membership policy is paused, so no node is added, replaced or removed until it is resumed");
+
+    private record Received(NodeId from, JoinMessage message) {}
+
+    private final RaftCore core;
+    private final GroupLog log;
+    private final HistoryGate gate;
+    private final NodeParts parts;
+    private final Peers peers;
+    private final BooleanSupplier obsolete; // whether a peer has reported this node's removal
+    private final Member self;
+    private final long incarnation;
+    private final long intervalNanos;
+    private final ListeningTime listening;
+    private final BootstrapSurvey survey;
+    private final Joiner joiner;
+    private final RivalWatch rivals;
+    private final Admission admission;
+    private final LateGreetings late;
+    private final PolicyRunner policy;
+    private final Inbox<Received> inbox = new Inbox<>();
+    private final AtomicInteger queued = new AtomicInteger();
+    private long nextGreetingNanos;
+    private volatile List<Problem> problems = List.of();
+
+    /** @param divergences the members that are known to have diverged, which the policy replaces */
+    public SelfManagement(
+            RaftCore core,
+            NodeParts parts,
+            Seams seams,
+            GroupLog log,
+            HistoryGate gate,
+            Peers peers,
+            AdminRequests admin,
+            BooleanSupplier obsolete,
+            Supplier<List<Divergence>> divergences) {
+        this.core = core;
+        this.parts = parts;
+        this.log = log;
+        this.gate = gate;
+        this.peers = peers;
+        this.obsolete = obsolete;
+        self = new Member(
+                parts.self(), parts.options().selfManaged().orElseThrow().ownAddress());
+        incarnation = seams.random().nextLong();
+        long timeoutNanos = parts.config().electionTimeout().toNanos();
+        intervalNanos = timeoutNanos / GREETINGS_PER_TIMEOUT;
+        nextGreetingNanos = seams.clock().nanoTime();
+        listening = new ListeningTime(parts.transport(), self, parts.founding(), timeoutNanos);
+        survey = new BootstrapSurvey(core, log, parts.founding(), timeoutNanos, listening);
+        late = new LateGreetings(timeoutNanos);
+        rivals = new RivalWatch(log, timeoutNanos);
+        joiner = new Joiner(core, self.address(), timeoutNanos);
+        admission = new Admission(core, log, parts);
+        policy = new PolicyRunner(core, log, parts, admission, admin, divergences, nextGreetingNanos);
+        peers.greetAs(self);
+    }
+
+    /**
+     * Queues the message of a frame. Called by any thread, which must then ask the consensus agent for a full cycle.
+     *
+     * @throws MalformedMessageException if the frame is invalid
+     */
+    public void onFrame(NodeId from, ByteBuffer payload) {
+        ReleasedEncodings.decodeJoinMessage(payload).ifPresent(message -> receive(from, message));
+    }
+
+    private void receive(NodeId from, JoinMessage message) {
+        if (message instanceof Greeting greeting) {
+            var unused = Stamp.of(greeting.stamp()); // an invalid stamp must not reach the consensus thread
+        }
+        if (queued.incrementAndGet() <= MAX_QUEUED) {
+            inbox.put(new Received(from, message));
+        } else {
+            queued.decrementAndGet();
+        }
+    }
+
+    @Override
+    public List<Problem> problems() {
+        return problems;
+    }
+
+    @Override
+    public boolean admits(Message message, Stamp peer, Cycle cycle) {
+        return survey.admits(peer, message, cycle.nowNanos())
+                || (survey.isActive() && gate.bootstrap().isRequested(message));
+    }
+
+    @Override
+    public void poll(Cycle cycle) {
+        long nowNanos = cycle.nowNanos();
+        listening.onRunning(nowNanos);
+        joiner.update();
+        List<Received> arrived = inbox.takeAll();
+        queued.addAndGet(-arrived.size());
+        arrived.forEach(received -> handle(received.from, received.message, nowNanos));
+        peers.setGreeting(greets());
+        boolean greets = greets() && nowNanos - nextGreetingNanos >= 0;
+        if (greets) {
+            greet(nowNanos);
+        }
+        if (greets || !arrived.isEmpty()) {
+            parts.transport().flush();
+        }
+        policy.poll(cycle);
+        publishProblems(nowNanos);
+    }
+
+    private boolean greets() {
+        return awaitsAnswers() || callsInitialMembers();
+    }
+
+    private boolean awaitsAnswers() {
+        return joiner.isAsking() || survey.isActive() || survey.lacksStoreIds();
+    }
+
+    /**
+     * Empty initial members ask only each other, so they must be told of data elsewhere: by the leader if they are not members, and by
+     * the later members if there is no leader.
+     */
+    private boolean callsInitialMembers() {
+        Membership initial = parts.founding();
+        return core.role() == RaftRole.LEADER
+                ? !core.membership()
+                        .members()
+                        .keySet()
+                        .containsAll(initial.members().keySet())
+                : core.leader().isEmpty() && !initial.contains(self.id());
+    }
+
+    private void greet(long nowNanos) {
+        nextGreetingNanos = nowNanos + intervalNanos;
+        Set<NodeId> others = new TreeSet<>(parts.founding().members().keySet());
+        if (awaitsAnswers()) {
+            others.addAll(core.membership().members().keySet());
+            survey.laterSurvivor().ifPresent(others::add);
+        } else if (core.role() == RaftRole.LEADER) {
+            others.removeAll(core.membership().members().keySet());
+        }
+        others.remove(self.id());
+        for (NodeId peer : others) {
+            send(
+                    peer,
+                    new Greeting(
+                            self,
+                            incarnation,
+                            nowNanos,
+                            joiner.isAsking(),
+                            survey.initialHash(),
+                            core.commitIndex(),
+                            gate.stamp(peer).encode()));
+        }
+    }
+
+    private void handle(NodeId from, JoinMessage message, long nowNanos) {
+        if (message instanceof GreetingReply answer && answer.incarnation() == incarnation) {
+            survey.onAnswer(from, answer);
+            gate.bootstrap().onCommittedHistory(from, answer.historyId());
+            joiner.onAnswer(answer);
+            if (core.role() == RaftRole.LEADER) {
+                rivals.onAnswerToLeader(from, answer, nowNanos);
+            }
+        } else if (message instanceof Greeting greeting) {
+            boolean direct = greeting.sender().id().equals(from);
+            if (direct) {
+                Stamp stamp = Stamp.of(greeting.stamp());
+                survey.observe(from, stamp, greeting.commitIndex());
+                gate.bootstrap().observe(from, stamp);
+                rivals.onGreeting(greeting, nowNanos);
+                answer(greeting);
+            }
+            if ((direct || core.membership().contains(from))
+                    && !late.isLate(greeting, nowNanos)
+                    && core.leader().isPresent()
+                    && admission.accepts(greeting)) {
+                if (core.role() == RaftRole.LEADER) {
+                    admission.add(greeting, nowNanos);
+                } else if (direct) {
+                    send(core.leader().get(), greeting);
+                }
+            }
+        }
+    }
+
+    /** A node without a leader refuses nothing, because its membership may be outdated. */
+    private void answer(Greeting greeting) {
+        boolean hasData = survey.hasData();
+        long historyId = log.isEstablished() ? log.committed().history().id() : heardOf(greeting);
+        String refusal = greeting.joins() && hasData && core.leader().isPresent()
+                ? admission.refusal(greeting).orElse("")
+                : evidence()
+                        .or(() -> survey.objection(greeting))
+                        .filter(any -> !hasData)
+                        .orElse("");
+        boolean confirms = core.role() == RaftRole.LEADER
+                && core.membershipIndex() <= core.commitIndex() // otherwise the next leader may overwrite it
+                && core.membership().contains(greeting.sender().id());
+        send(
+                greeting.sender().id(),
+                new GreetingReply(
+                        greeting.incarnation(),
+                        greeting.sentNanos(),
+                        hasData,
+                        historyId,
+                        refusal,
+                        confirms,
+                        survey.last()));
+    }
+
+    /**
+     * A node with entries names the history that it copied them from. An empty node names a history only to a greeter that holds its
+     * first entry, because that greeter may not know that the entry is committed.
+     */
+    private long heardOf(Greeting greeting) {
+        long heardOf = gate.evidenceToShare();
+        return survey.hasData() || heardOf == Stamp.of(greeting.stamp()).history().id() ? heardOf : 0;
+    }
+
+    /** Earlier releases do not read the evidence in a stamp, but obey a refusal. */
+    private Optional<String> evidence() {
+        long heardOf = gate.bootstrap().heardOf();
+        return heardOf == 0
+                ? Optional.empty()
+                : Optional.of(
+                        "node " + self.id().value() + " has heard of a cluster with history " + History.of(heardOf));
+    }
+
+    private void send(NodeId peer, JoinMessage message) {
+        List<ByteBuffer> payload = ReleasedEncodings.encode(self.id(), peer, message);
+        parts.transport().send(peer, new Frame(ReleasedEncodings.JOIN_GROUP, Lane.URGENT, payload));
+    }
+
+    private void publishProblems(long nowNanos) {
+        List<Problem> found = new ArrayList<>();
+        Optional<Problem> atStart = gate.bootstrapProblem();
+        survey.problem(nowNanos)
+                .filter(any -> atStart.isEmpty() || atStart.get().kind() == Kind.BOOTSTRAP_INCOMPLETE)
+                .or(() -> atStart)
+                .filter(any -> !joiner.isRefused(nowNanos))
+                .ifPresent(found::add);
+        joiner.problem(obsolete.getAsBoolean(), nowNanos).ifPresent(found::add);
+        rivals.problem(nowNanos).ifPresent(found::add);
+        if (log.isPolicyPaused()) {
+            found.add(PAUSED);
+        }
+        policy.pending().forEach(sentence -> found.add(new Problem(Kind.POLICY_PENDING, sentence)));
+        problems = found;
+    }
+
+    @Override
+    public boolean isSteady() {
+        return !awaitsAnswers(); // a leader that calls has a full cycle for each heartbeat
+    }
+
+    @Override
+    public boolean hasWork() {
+        return !inbox.isEmpty();
+    }
+
+    @Override
+    public long earlierDeadline(long deadlineNanos) {
+        return greets() && nextGreetingNanos - deadlineNanos < 0 ? nextGreetingNanos : deadlineNanos;
+    }
+}

@@ -1,0 +1,201 @@
+package io.balsa.raft.runtime.feature.time;
+
+import io.balsa.raft.runtime.consensus.ProposalHook;
+import io.balsa.raft.runtime.consensus.ProposalFilter;
+import io.balsa.raft.runtime.consensus.Duty;
+import io.balsa.raft.runtime.consensus.Cycle;
+import io.balsa.raft.level.LibraryFeature;
+import io.balsa.raft.Applied;
+import io.balsa.raft.RaftException;
+import io.balsa.raft.cluster.RaftRole;
+import io.balsa.raft.core.Input;
+import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.runtime.agent.Clock;
+import io.balsa.raft.runtime.feature.history.GroupLog;
+import io.balsa.raft.runtime.request.Completer;
+import io.balsa.raft.runtime.request.Proposal;
+import io.balsa.raft.runtime.state.LogTime;
+import io.balsa.raft.runtime.state.TimeEntry;
+import io.balsa.raft.storage.EntryKind;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * Appends a leader's time entries (ADR 108): before commands, at the state machine's deadline, and at growing intervals while that
+ * is pending. Each holds the time since the previous one of its term, so a lost entry only makes log time late. Runs on the
+ * consensus thread.
+ */
+public final class Timekeeper implements Duty, ProposalFilter, ProposalHook {
+
+    private static final long MILLI_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+
+    /** How far a command's time may lag behind its append. */
+    private static final long RESOLUTION_NANOS = 10 * MILLI_NANOS;
+
+    private static final long MIN_IDLE_MILLIS = 1000;
+
+    /** A term's first idle entries come sooner, so that time also passes while no leader lasts a second. */
+    private static final long FIRST_IDLE_MILLIS = 125;
+
+    private final RaftCore core;
+    private final GroupLog log;
+    private final LogTime time;
+    private final Clock clock;
+    private volatile long term; // the last in which this node counted
+    private long countedMillis; // the sum of that term's entries
+    private long countedUntilNanos;
+    private boolean stamped; // whether that term has a time entry
+    private long busyNanos; // when the last commands were appended
+    private long awaitedIndex; // the last entry that was appended for a deadline
+    private long retryNanos;
+    private boolean scheduled;
+    private long dueNanos;
+
+    /** @param wake requests a full cycle */
+    public Timekeeper(RaftCore core, GroupLog log, LogTime time, Clock clock, Runnable wake) {
+        this.core = core;
+        this.log = log;
+        this.time = time;
+        this.clock = clock;
+        time.whenSooner(deadlineTerm -> {
+            if (deadlineTerm == term) {
+                wake.run();
+            }
+        });
+    }
+
+    /** Commands wait for the first commit. Otherwise a sole voter would append them and their time entry before that commit. */
+    @Override
+    public boolean holds(List<Proposal> proposals) {
+        return awaitsFirstCommit();
+    }
+
+    private boolean awaitsFirstCommit() {
+        return core.role() == RaftRole.LEADER && core.commitIndex() == 0;
+    }
+
+    /** Starts to count once this node leads and the level is committed, so that an outage expires nothing. */
+    private boolean counts() {
+        if (core.role() != RaftRole.LEADER) {
+            return false;
+        }
+        if (term != core.currentTerm() && LibraryFeature.LOG_TIME.isActiveAt(log.libraryLevelAt(core.commitIndex()))) {
+            countedUntilNanos = clock.nanoTime();
+            busyNanos = countedUntilNanos;
+            retryNanos = countedUntilNanos;
+            countedMillis = 0;
+            awaitedIndex = 0;
+            stamped = false;
+            term = core.currentTerm();
+        }
+        return term == core.currentTerm();
+    }
+
+    /** Brings the time up to date for commands that were taken, and that the core is about to be given. */
+    @Override
+    public void beforeProposals(Cycle cycle) {
+        if (!counts()) {
+            return;
+        }
+        // Not the cycle's time, which was read before the commands were taken: a pause in between would shorten their
+        // leases.
+        long nowNanos = clock.nanoTime();
+        busyNanos = nowNanos;
+        if (!stamped || nowNanos - countedUntilNanos >= RESOLUTION_NANOS) {
+            var unused = append(nowNanos, cycle); // a core that refuses it also refuses the commands
+        }
+    }
+
+    /** Appends an entry if one is due, and schedules the next. */
+    @Override
+    public void poll(Cycle cycle) {
+        schedule();
+        if (!scheduled) {
+            return;
+        }
+        long nowNanos = clock.nanoTime();
+        if (nowNanos - dueNanos < 0) {
+            return;
+        }
+        if (append(nowNanos, cycle)) {
+            awaitedIndex = core.lastIndex();
+        } else {
+            retryNanos = nowNanos + core.heartbeatIntervalNanos();
+        }
+        schedule();
+        cycle.dispatch();
+    }
+
+    /** While an entry is outstanding nothing is scheduled: the apply thread wakes this one when it has applied it. */
+    private void schedule() {
+        scheduled = false;
+        if (!counts()) {
+            return;
+        }
+        LogTime.Deadline deadline = time.deadline();
+        if (deadline.term() != term || !deadline.isPending() || deadline.timeIndex() < awaitedIndex) {
+            return;
+        }
+        // Doubling keeps an idle group quiet, and an election loses at most half of the idle time.
+        long idleMillis = Math.max(minIdleMillis(), (countedUntilNanos - busyNanos) / MILLI_NANOS);
+        long waitMillis = Math.max(1, Math.min(idleMillis, deadline.millis() - countedMillis));
+        dueNanos = countedUntilNanos + waitMillis * MILLI_NANOS;
+        dueNanos = dueNanos - retryNanos < 0 ? retryNanos : dueNanos;
+        scheduled = true;
+    }
+
+    private long minIdleMillis() {
+        return Math.max(FIRST_IDLE_MILLIS, Math.min(MIN_IDLE_MILLIS, countedMillis));
+    }
+
+    private boolean append(long nowNanos, Cycle cycle) {
+        long elapsedMillis = (nowNanos - countedUntilNanos) / MILLI_NANOS;
+        if (!cycle.append(new Tick(elapsedMillis))) {
+            return false;
+        }
+        countedMillis += elapsedMillis;
+        countedUntilNanos += elapsedMillis * MILLI_NANOS; // the next entry counts the fraction
+        stamped = true;
+        return true;
+    }
+
+    @Override
+    public boolean isSteady() {
+        return !awaitsFirstCommit();
+    }
+
+    @Override
+    public boolean hasWork() {
+        return false;
+    }
+
+    @Override
+    public long earlierDeadline(long deadlineNanos) {
+        return earlierEntry(deadlineNanos);
+    }
+
+    @Override
+    public long earlierEntry(long deadlineNanos) {
+        return scheduled && dueNanos - deadlineNanos < 0 ? dueNanos : deadlineNanos;
+    }
+
+    /** A time entry has no caller, is never forwarded or retried, and takes no share of the budget for commands. */
+    private static final class Tick extends Proposal {
+
+        Tick(long elapsedMillis) {
+            super(EntryKind.SESSION, TimeEntry.encode(elapsedMillis));
+        }
+
+        @Override
+        public long sizeBytes() {
+            return 0;
+        }
+
+        @Override
+        public void complete(Applied applied, Completer completer) {}
+
+        @Override
+        public void fail(RaftException failure, Completer completer) {}
+    }
+}

@@ -1,0 +1,400 @@
+package io.balsa.raft.runtime.feature.watch;
+
+import io.balsa.raft.runtime.apply.Watches;
+import io.balsa.raft.runtime.request.PendingRead;
+import java.util.concurrent.CompletableFuture;
+import io.balsa.raft.RaftException;
+import io.balsa.raft.runtime.agent.Inbox;
+import io.balsa.raft.runtime.request.CallbackRequests;
+import io.balsa.raft.runtime.request.Completer;
+import io.balsa.raft.runtime.state.ApplyScope;
+import io.balsa.raft.runtime.state.ValueFormat;
+import java.security.MessageDigest;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The watches whose read index is applied (ADR 109). Used by the apply thread, between transactions, unless a method says otherwise.
+ *
+ * <p>Watches of equal queries form a topic, which remembers the digest of its answer and the index of its evaluation. A topic is
+ * evaluated when a watch joins it or the applied index has moved. Applying an entry therefore costs nothing here, and no change is
+ * missed however late the evaluation runs. Each step of a slice evaluates one query or settles one watch.
+ */
+public final class ParkedReads implements Watches {
+
+    private final WatchPace pace;
+    private final LongSupplier readableIndex;
+    private final Completer completer;
+    private final CallbackRequests callbacks;
+    private final Runnable onProgress;
+    private final Predicate<Throwable> awaitsRebuild;
+    private final Inbox<CompletableFuture<?>> cancelled = new Inbox<>();
+    private final Map<CompletableFuture<?>, Waiter> waiters = Collections.synchronizedMap(new LinkedHashMap<>());
+    private final Map<WatchedQuery, Topic> topics = new HashMap<>();
+    private final Set<Topic> joined = new LinkedHashSet<>(); // those with new watches
+    private final Set<Topic> evaluated = new LinkedHashSet<>(); // least recently first
+    private final Set<Topic> deferred = new LinkedHashSet<>(); // those whose query has met a corrupt database
+    private final NavigableSet<Waiter> deadlines = new TreeSet<>(); // of the parked and the deferred watches
+    private @Nullable MessageDigest digester; // loaded late, because it delays startup
+    private @Nullable Evaluation evaluation; // whose watches are being settled
+    private boolean joinedTurn;
+    private ValueFormat format = ValueFormat.STABLE;
+    private long sequence;
+    private volatile boolean stopped;
+
+    /** A factory whose watches work at this pace. */
+    public static Watches.Factory at(WatchPace pace) {
+        return (readableIndex, completer, callbacks, onProgress, awaitsRebuild) ->
+                new ParkedReads(pace, readableIndex, completer, callbacks, onProgress, awaitsRebuild);
+    }
+
+    ParkedReads(
+            WatchPace pace,
+            LongSupplier readableIndex,
+            Completer completer,
+            CallbackRequests callbacks,
+            Runnable onProgress,
+            Predicate<Throwable> awaitsRebuild) {
+        this.awaitsRebuild = awaitsRebuild;
+        this.pace = pace;
+        this.readableIndex = readableIndex;
+        this.completer = completer;
+        this.callbacks = callbacks;
+        this.onProgress = onProgress;
+    }
+
+    @Override
+    public boolean isEmpty() {
+        return topics.isEmpty();
+    }
+
+    @Override
+    public boolean takeOver(PendingRead<?> read) {
+        if (read.future() instanceof Watch<?> watch) {
+            add(watch);
+            return true;
+        }
+        return false;
+    }
+
+    void add(Watch<?> watch) {
+        watch.onTaken();
+        if (watch.isDone()) {
+            watch.release();
+            return;
+        }
+        Topic topic = topics.computeIfAbsent(watch.query(), Topic::new);
+        Waiter waiter = new Waiter(watch, topic, sequence++);
+        waiters.put(watch, waiter);
+        topic.newcomers.add(waiter);
+        topic.size++;
+        joined.add(topic);
+    }
+
+    @Override
+    public void onCancelled(CompletableFuture<?> watch) {
+        cancelled.put(watch);
+    }
+
+    @Override
+    public void collect() {
+        for (CompletableFuture<?> watch : cancelled.takeAll()) {
+            Waiter waiter = waiters.get(watch);
+            if (waiter != null) {
+                waiter.watch.release();
+                remove(waiter);
+            }
+        }
+    }
+
+    @Override
+    public boolean hasWork() {
+        return !cancelled.isEmpty() || isSliceDue();
+    }
+
+    @Override
+    public boolean isSliceDue() {
+        return !isEmpty() && nanosToDeadline() == 0;
+    }
+
+    @Override
+    public long nanosToDeadline() {
+        if (isEmpty() || stopped) {
+            return Long.MAX_VALUE;
+        }
+        long nowNanos = pace.nowNanos();
+        long restNanos = Math.max(0, pace.restNanos(nowNanos));
+        long index = readableIndex.getAsLong();
+        if (evaluation != null || (index != NO_STATE && (!joined.isEmpty() || outdated(index) != null))) {
+            return restNanos;
+        }
+        return deadlines.isEmpty() ? Long.MAX_VALUE : Math.max(restNanos, deadlines.first().deadlineNanos - nowNanos);
+    }
+
+    @Override
+    public int serve(ValueFormat current) {
+        format = current;
+        if (!isSliceDue()) {
+            return 0;
+        }
+        long index = readableIndex.getAsLong();
+        callbacks.begin();
+        pace.runSlice(nowNanos -> step(index, nowNanos));
+        callbacks.end(index);
+        return 1;
+    }
+
+    /** Does a little of both kinds of work, so that neither starves the other. */
+    private boolean step(long index, long nowNanos) {
+        boolean advanced = !stopped && advance(index);
+        boolean expired = !stopped && expire(nowNanos);
+        onProgress.run();
+        return advanced || expired;
+    }
+
+    private boolean advance(long index) {
+        Evaluation current = evaluation;
+        if (current == null) {
+            Topic topic = index == NO_STATE ? null : nextTopic(index);
+            evaluation = topic == null ? null : evaluate(topic, index);
+            return topic != null;
+        }
+        settle(current.next(), current);
+        if (current.isFinished()) {
+            evaluation = null;
+        }
+        return true;
+    }
+
+    /** Alternates between topics with new watches and outdated ones. */
+    private @Nullable Topic nextTopic(long index) {
+        Topic outdated = outdated(index);
+        joinedTurn = !joined.isEmpty() && (outdated == null || !joinedTurn);
+        return joinedTurn ? joined.iterator().next() : outdated;
+    }
+
+    private @Nullable Topic outdated(long index) {
+        Topic oldest = evaluated.isEmpty() ? null : evaluated.iterator().next();
+        return oldest == null || oldest.index == index ? null : oldest;
+    }
+
+    /** Returns null if no watch needs settling. Watches that join later wait for another evaluation: this one may precede their read index. */
+    private @Nullable Evaluation evaluate(Topic topic, long index) {
+        joined.remove(topic);
+        evaluated.remove(topic);
+        evaluated.add(topic);
+        topic.index = index;
+        Evaluation result = run(topic.query);
+        if (result.failure != null && awaitsRebuild.test(result.failure)) {
+            defer(topic, result.failure);
+            return null;
+        }
+        if (!Arrays.equals(result.digest, topic.digest) || result.failure != null) {
+            topic.digest = result.digest;
+            topic.parked = result.take(topic.parked);
+        }
+        topic.newcomers = result.take(topic.newcomers);
+        return result.isFinished() ? null : result;
+    }
+
+    /** A new watch has not been compared with any answer, so it fails if its time is up first. */
+    private void defer(Topic topic, Throwable failure) {
+        deferred.add(topic);
+        for (Waiter waiter : topic.newcomers) {
+            waiter.failure = failure;
+            deadlines.add(waiter);
+        }
+    }
+
+    @Override
+    public void resumeDeferred() {
+        if (!deferred.isEmpty()) {
+            joined.addAll(deferred);
+            deferred.clear();
+        }
+    }
+
+    private Evaluation run(WatchedQuery query) {
+        ApplyScope.enter(ApplyScope.OUTSIDE, format);
+        try {
+            if (digester == null) {
+                digester = Watch.newDigester();
+            }
+            byte[] answer = query.evaluate();
+            return new Evaluation(answer, digester.digest(answer), null);
+        } catch (Throwable e) { // fails only the watches of this query
+            return new Evaluation(new byte[0], new byte[0], e);
+        } finally {
+            ApplyScope.leave();
+        }
+    }
+
+    private void settle(Waiter waiter, Evaluation result) {
+        if (waiter.removed) {
+            return;
+        }
+        Watch<?> watch = waiter.watch;
+        callbacks.next();
+        if (result.failure != null) {
+            watch.fail(result.failure, completer);
+            remove(waiter);
+        } else if (!watch.knows(result.digest)) {
+            watch.completeChanged(result.answer, completer);
+            remove(waiter);
+        } else {
+            watch.onParked();
+            waiter.failure = null;
+            waiter.topic.parked.add(waiter);
+            deadlines.add(waiter);
+        }
+    }
+
+    private boolean expire(long nowNanos) {
+        if (deadlines.isEmpty() || deadlines.first().deadlineNanos - nowNanos > 0) {
+            return false;
+        }
+        Waiter waiter = deadlines.first();
+        callbacks.next();
+        if (waiter.failure == null) {
+            waiter.watch.completeUnchanged(completer);
+        } else {
+            waiter.watch.fail(waiter.failure, completer);
+        }
+        remove(waiter);
+        return true;
+    }
+
+    /** Called after the completion, so that another thread can still fail the watch if the callback executor hangs. */
+    private void remove(Waiter waiter) {
+        waiter.removed = true;
+        waiters.remove(waiter.watch);
+        if (waiter.watch.isParked() || waiter.failure != null) {
+            deadlines.remove(waiter);
+        }
+        Topic topic = waiter.topic;
+        topic.newcomers.remove(waiter);
+        topic.parked.remove(waiter);
+        if (--topic.size == 0) {
+            topics.remove(topic.query);
+            joined.remove(topic);
+            evaluated.remove(topic);
+            deferred.remove(topic);
+            if (isEmpty()) {
+                evaluation = null;
+            }
+        }
+    }
+
+    @Override
+    public void stop() {
+        stopped = true;
+    }
+
+    @Override
+    public void failAll(Supplier<RaftException> failure) {
+        all().forEach(waiter -> waiter.watch.fail(failure.get(), completer));
+    }
+
+    @Override
+    public int clear() {
+        List<Waiter> all = all();
+        all.forEach(this::remove);
+        return all.size();
+    }
+
+    private List<Waiter> all() {
+        return new ArrayList<>(waiters.values()); // one call of toArray, under the map's lock
+    }
+
+    /** The watches of one query. Those that an evaluation has taken are in neither set. */
+    private static final class Topic {
+        final WatchedQuery query;
+        Set<Waiter> newcomers = new LinkedHashSet<>();
+        Set<Waiter> parked = new LinkedHashSet<>(); // all know the digest
+        byte[] digest = new byte[0];
+        long index;
+        int size;
+
+        Topic(WatchedQuery query) {
+            this.query = query;
+        }
+    }
+
+    /** A watch and its place, ordered by deadline. */
+    private static final class Waiter implements Comparable<Waiter> {
+        final Watch<?> watch;
+        final Topic topic;
+        final long number;
+        final long deadlineNanos;
+        boolean removed;
+
+        @Nullable
+        Throwable failure; // while it is deferred
+
+        Waiter(Watch<?> watch, Topic topic, long number) {
+            this.watch = watch;
+            this.topic = topic;
+            this.number = number;
+            deadlineNanos = watch.deadlineNanos();
+        }
+
+        @Override
+        public int compareTo(Waiter other) {
+            int order = Long.signum(deadlineNanos - other.deadlineNanos);
+            return order != 0 ? order : Long.compare(number, other.number);
+        }
+    }
+
+    /** An answer or a failure, and the watches that must still be compared with it. The only answer that is kept between slices. */
+    private static final class Evaluation {
+        final byte[] answer;
+        final byte[] digest;
+        final @Nullable Throwable failure;
+        private final Queue<Iterator<Waiter>> unsettled = new ArrayDeque<>(2);
+
+        Evaluation(byte[] answer, byte[] digest, @Nullable Throwable failure) {
+            this.answer = answer;
+            this.digest = digest;
+            this.failure = failure;
+        }
+
+        /** Takes a set without copying it, and returns an empty one in its place. */
+        Set<Waiter> take(Set<Waiter> set) {
+            if (set.isEmpty()) {
+                return set;
+            }
+            unsettled.add(set.iterator());
+            return new LinkedHashSet<>();
+        }
+
+        boolean isFinished() {
+            return unsettled.isEmpty();
+        }
+
+        Waiter next() {
+            Iterator<Waiter> first = Objects.requireNonNull(unsettled.peek());
+            Waiter waiter = first.next();
+            if (!first.hasNext()) {
+                unsettled.remove();
+            }
+            return waiter;
+        }
+    }
+}

@@ -1,0 +1,137 @@
+package io.balsa.raft.runtime.feature.watch;
+
+import io.balsa.raft.runtime.request.ReadSlots;
+import io.balsa.raft.runtime.request.PendingRead;
+import io.balsa.raft.runtime.request.Completer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Arrays;
+import java.util.function.Function;
+
+/**
+ * The future of a read that waits while its answer is unchanged. It first travels as a linearizable read. Once its read index is
+ * applied, the apply agent takes it over and keeps it until the answer changes or the wait ends.
+ */
+public final class Watch<T> extends ReadSlots.Slot<T> {
+
+    public static final int DIGEST_BYTES = 32;
+    public static final int MAX_QUERY_BYTES = 64 << 10;
+
+    /** What a caller waits for, and how its result is formed. */
+    public static final class Request<T> {
+        private final WatchedQuery query;
+        private final byte[] knownDigest;
+        private final long deadlineNanos;
+        private final Function<byte[], T> changed;
+        private final T unchanged;
+
+        /** @param changed forms the result from an answer that other watches share */
+        public Request(
+                WatchedQuery query, byte[] knownDigest, long deadlineNanos, Function<byte[], T> changed, T unchanged) {
+            if (knownDigest.length != DIGEST_BYTES) {
+                throw new IllegalArgumentException(
+                        "a digest has " + DIGEST_BYTES + " bytes, not " + knownDigest.length);
+            }
+            this.query = query;
+            this.knownDigest = knownDigest;
+            this.deadlineNanos = deadlineNanos;
+            this.changed = changed;
+            this.unchanged = unchanged;
+        }
+
+        WatchedQuery query() {
+            return query;
+        }
+    }
+
+    private final WatchSlots slots;
+    private final Request<T> request;
+    private volatile boolean taken;
+    private volatile boolean parked;
+
+    Watch(ReadSlots readSlots, WatchSlots slots, Request<T> request) {
+        readSlots.super();
+        this.slots = slots;
+        this.request = request;
+    }
+
+    /** The SHA-256 digest of an answer. */
+    public static byte[] digest(byte[] answer) {
+        return newDigester().digest(answer);
+    }
+
+    public static MessageDigest newDigester() {
+        try {
+            return MessageDigest.getInstance("SHA-256");
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every JDK has SHA-256", e);
+        }
+    }
+
+    /** Whether the read index is applied, so that only the apply agent's pace delays the result. */
+    public boolean isTaken() {
+        return taken;
+    }
+
+    /** Whether the linearizable read has succeeded and found the answer unchanged. */
+    public boolean isParked() {
+        return parked;
+    }
+
+    /** The read that precedes the first evaluation. The apply agent recognises its future, and does not run its query. */
+    public PendingRead<T> asRead() {
+        return new PendingRead<>(index -> request.unchanged, this, this::release, 0, false);
+    }
+
+    @Override
+    protected void onFreed() {
+        slots.onFreed(request.query);
+    }
+
+    @Override
+    protected void onCancelled() {
+        if (taken) {
+            slots.notifyApply(this);
+        } else {
+            super.onCancelled();
+        }
+    }
+
+    // --- for the apply agent ---
+
+    /** From now on the apply agent is notified of changes. It must check for earlier ones after this call. */
+    public void onTaken() {
+        taken = true;
+    }
+
+    public void onParked() {
+        parked = true;
+    }
+
+    public WatchedQuery query() {
+        return request.query;
+    }
+
+    public long deadlineNanos() {
+        return request.deadlineNanos;
+    }
+
+    public boolean knows(byte[] digest) {
+        return Arrays.equals(request.knownDigest, digest);
+    }
+
+    public void completeChanged(byte[] answer, Completer completer) {
+        release();
+        completer.complete(this, request.changed.apply(answer));
+    }
+
+    public void completeUnchanged(Completer completer) {
+        release();
+        completer.complete(this, request.unchanged);
+    }
+
+    public void fail(Throwable failure, Completer completer) {
+        release();
+        completer.fail(this, failure);
+    }
+}

@@ -1,0 +1,46 @@
+package io.balsa.raft.runtime.feature.watch;
+
+import io.balsa.raft.QueryHandler;
+import java.util.Arrays;
+import java.util.Objects;
+
+/** An encoded query and its handler, as a key. It is comparable so that a hash map stays fast if clients choose colliding queries. */
+public final class WatchedQuery implements Comparable<WatchedQuery> {
+
+    private final QueryHandler handler;
+    private final byte[] bytes;
+    private final int hash;
+
+    public WatchedQuery(QueryHandler handler, byte[] bytes) {
+        this.handler = handler;
+        this.bytes = Objects.requireNonNull(bytes, "query");
+        hash = Arrays.hashCode(bytes);
+    }
+
+    public int sizeBytes() {
+        return bytes.length;
+    }
+
+    /** Runs the query on a copy of its bytes, which the handler may modify or return. */
+    public byte[] evaluate() {
+        return Objects.requireNonNull(handler.query(bytes.clone()), "the query handler returned null");
+    }
+
+    @Override
+    public int compareTo(WatchedQuery other) {
+        return Arrays.compare(bytes, other.bytes);
+    }
+
+    @Override
+    @SuppressWarnings("ReferenceEquality") // a state machine's equals may be slow, or change with its state
+    public boolean equals(Object other) {
+        return other instanceof WatchedQuery that
+                && Arrays.equals(bytes, that.bytes)
+                && (handler == that.handler || handler.equals(that.handler));
+    }
+
+    @Override
+    public int hashCode() {
+        return hash;
+    }
+}

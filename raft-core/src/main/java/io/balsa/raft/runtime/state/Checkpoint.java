@@ -1,0 +1,10 @@
+package io.balsa.raft.runtime.state;
+
+
+/**
+ * This node's result hash at a checkpoint index.
+ *
+ * @param incarnation see {@link Quarantine#incarnation}
+ * @param span the hashes leading up to {@code index}
+ */
+public record Checkpoint(long incarnation, long index, long hash, HashSpan span) {}

@@ -1,0 +1,73 @@
+package io.balsa.raft.runtime.consensus;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.raft.Levels;
+import io.balsa.raft.SupportedLevels;
+import io.balsa.raft.core.Readiness;
+import io.balsa.raft.message.MalformedMessageException;
+import io.balsa.raft.runtime.state.History;
+import io.balsa.raft.storage.LogPosition;
+import java.nio.ByteBuffer;
+import java.util.Collections;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
+
+final class StampTest {
+
+    private final SplittableRandom random = new SplittableRandom(1);
+
+    @Test
+    void matchesAFrameExactlyIfItsDecodedStampHasTheHistoryAndLevels() {
+        int matches = 0;
+        for (int i = 0; i < 10_000; i++) {
+            ByteBuffer frame = randomFrame();
+            long history = random.nextLong(1, 3);
+            Levels levels = randomLevels();
+
+            boolean matched = Stamp.matches(frame, history, Stamp.packed(levels));
+
+            assertThat(matched).as("frame %d", i).isEqualTo(decodesTo(frame, history, levels));
+            matches += matched ? 1 : 0;
+        }
+        assertThat(matches).isGreaterThan(100);
+    }
+
+    private static boolean decodesTo(ByteBuffer frame, long history, Levels levels) {
+        try {
+            Stamp stamp = Stamp.of(frame);
+            return stamp.history().id() == history && stamp.levels().equals(levels);
+        } catch (MalformedMessageException e) {
+            return false;
+        }
+    }
+
+    /** Its stamp may be missing, cut short or extended, and it starts anywhere in its buffer. */
+    private ByteBuffer randomFrame() {
+        int start = random.nextInt(8);
+        ByteBuffer frame =
+                ByteBuffer.allocate(300).position(start).put(randomStamp().encode());
+        switch (random.nextInt(4)) {
+            case 0 -> frame.put(start, (byte) 1);
+            case 1 -> frame.put(start + 1, (byte) random.nextInt(256));
+            default -> {}
+        }
+        return frame.position(start);
+    }
+
+    private Stamp randomStamp() {
+        History.Fork fork = new History.Fork(random.nextLong(), new LogPosition(7, 3));
+        return new Stamp(
+                new History(random.nextLong(3), random.nextBoolean(), Collections.nCopies(random.nextInt(9), fork)),
+                random.nextBoolean(),
+                randomLevels(),
+                SupportedLevels.DEFAULT,
+                random.nextLong(),
+                random.nextLong(),
+                random.nextBoolean() ? Readiness.READY : Readiness.BEHIND);
+    }
+
+    private Levels randomLevels() {
+        return new Levels(random.nextInt(2, 4), random.nextInt(2, 4));
+    }
+}

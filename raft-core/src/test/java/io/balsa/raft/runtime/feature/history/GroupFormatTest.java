@@ -1,0 +1,268 @@
+package io.balsa.raft.runtime.feature.history;
+
+import io.balsa.raft.runtime.consensus.Stamp;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.balsa.raft.Levels;
+import io.balsa.raft.SupportedLevels;
+import io.balsa.raft.cluster.Member;
+import io.balsa.raft.cluster.Membership;
+import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.cluster.NodeIdentity;
+import io.balsa.raft.core.Bootstrapping;
+import io.balsa.raft.core.Readiness;
+import io.balsa.raft.message.MalformedMessageException;
+import io.balsa.raft.runtime.agent.StoreMark;
+import io.balsa.raft.runtime.state.Quarantine;
+import io.balsa.raft.runtime.state.ResultHashes;
+import io.balsa.raft.runtime.state.GroupState;
+import io.balsa.raft.runtime.state.History;
+import io.balsa.raft.runtime.state.ReplicatedState;
+import io.balsa.raft.runtime.state.ValueFormat;
+import io.balsa.raft.session.SessionLimits;
+import io.balsa.raft.session.SessionRequest;
+import io.balsa.raft.storage.EntryKind;
+import io.balsa.raft.storage.EntryRun;
+import io.balsa.raft.storage.LogPosition;
+import io.balsa.raft.storage.StoredState;
+import java.nio.ByteBuffer;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+@DisplayName("The encodings of feature levels and history ids")
+final class GroupFormatTest {
+
+    private static final NodeIdentity SELF = new NodeIdentity("test", NodeId.of(1), 10);
+    private static final History HISTORY =
+            new History(0x1122334455667788L, true, List.of(new History.Fork(5, new LogPosition(6, 7))));
+    private static final String HISTORY_HEX =
+            "1122334455667788" + "0101" + "000000000000000500000000000000060000000000000007";
+    private static final GroupState STATE =
+            new GroupState(new Levels(2, 3), HISTORY, true, new TreeMap<>(Map.of(NodeId.of(8), 9L)));
+    private static final String STATE_HEX =
+            "0201" + "0000000200000003" + HISTORY_HEX + "00000001" + "00000000000000080000000000000009";
+
+    @Test
+    void theStateKeepsItsBytes() {
+        assertThat(HexFormat.of().formatHex(STATE.encode())).isEqualTo(STATE_HEX);
+        assertThat(GroupState.decode(bytes(STATE_HEX))).isEqualTo(STATE);
+    }
+
+    @Test
+    void aPauseKeepsItsBytesAndOutlastsAnActivation() {
+        GroupState paused = new GroupState(new Levels(3, 3), HISTORY, true, STATE.enrolled()).withPolicyPaused(true);
+        String hex = "0205" + "00000003" + STATE_HEX.substring(12);
+
+        assertThat(HexFormat.of().formatHex(paused.encode())).isEqualTo(hex);
+        assertThat(GroupState.decode(bytes(hex))).isEqualTo(paused);
+        assertThat(GroupState.decode(bytes("0204" + hex.substring(4))).confirm())
+                .isEqualTo(paused);
+        assertThatThrownBy(() -> GroupState.decode(bytes("0211" + hex.substring(4))))
+                .isInstanceOf(IllegalArgumentException.class);
+    }
+
+    @Test
+    void aNewClusterMarksItsStableFormatInAWayThatEarlierReleasesAccept() {
+        GroupState pinned = STATE.keeping(ValueFormat.STABLE, 4);
+        String hex = "0201" + "0000000200000003" + HISTORY_HEX + "00000002" + "00000000000000080000000000000009"
+                + "7f434f44454300000000000000000000";
+
+        assertThat(HexFormat.of().formatHex(pinned.confirm().encode())).isEqualTo(hex);
+        assertThat(GroupState.decode(bytes(hex))).isEqualTo(pinned.confirm());
+        assertThat(GroupState.decode(bytes(hex.replaceFirst("00000002", "00000003")))
+                        .valueFormat())
+                .isEqualTo(ValueFormat.STABLE);
+    }
+
+    @Test
+    void anUpgradedClusterFlagsItsOriginalFormat() {
+        GroupState pinned =
+                new GroupState(new Levels(4, 3), HISTORY, true, STATE.enrolled()).keeping(ValueFormat.ORIGINAL, 4);
+        String hex = "0209" + "0000000400000003" + HISTORY_HEX + "00000001" + "00000000000000080000000000000009";
+
+        assertThat(HexFormat.of().formatHex(pinned.encode())).isEqualTo(hex);
+        assertThat(GroupState.decode(bytes(hex))).isEqualTo(pinned);
+        assertThat(pinned.confirm().withPolicyPaused(true).byFirstLeader(STATE).valueFormat())
+                .isEqualTo(ValueFormat.ORIGINAL);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "ORIGINAL, 2, 4, ORIGINAL",
+        "ORIGINAL, 3, 4, ORIGINAL",
+        "ORIGINAL, 4, 4, ORIGINAL",
+        "ORIGINAL, 3, 3, STABLE",
+        "STABLE, 2, 4, STABLE",
+        "STABLE, 4, 4, STABLE",
+        "STABLE, 3, 3, STABLE",
+        "STABLE, 2, 2, ORIGINAL"
+    })
+    void anActivationKeepsTheFormatUnlessAnEarlierReleaseWouldWriteAnother(
+            ValueFormat before, int level, int commonLevel, ValueFormat after) {
+        GroupState activation = new GroupState(new Levels(level, 2), HISTORY, false, STATE.enrolled());
+
+        assertThat(activation.keeping(before, commonLevel).valueFormat()).isEqualTo(after);
+    }
+
+    @Test
+    void onlyTheFirstLeadersStepToLevelThreeIsMarkedAsInitial() {
+        GroupState three = new GroupState(new Levels(3, 3), HISTORY, false, STATE.enrolled());
+        GroupState two = new GroupState(STATE.levels(), HISTORY, false, STATE.enrolled());
+        String hex = "0202" + "00000003" + STATE_HEX.substring(12);
+
+        assertThat(HexFormat.of().formatHex(three.byFirstLeader(STATE).encode()))
+                .isEqualTo(hex);
+        assertThat(GroupState.decode(bytes(hex))).isEqualTo(three.byFirstLeader(STATE));
+        assertThat(three.byFirstLeader(STATE).confirm()).isEqualTo(three.confirm());
+        assertThat(three.byFirstLeader(three)).isEqualTo(three);
+        assertThat(two.byFirstLeader(GroupState.BASELINE)).isEqualTo(two);
+    }
+
+    @Test
+    void theStampKeepsItsBytesAndToleratesLaterFields() {
+        Stamp stamp = new Stamp(HISTORY, true, new Levels(2, 3), new SupportedLevels(2, 1, 4), 10, 11, Readiness.READY);
+        String body = HISTORY_HEX + "01" + "0000000200000003" + "000000020000000100000004"
+                + "000000000000000a000000000000000b";
+
+        assertThat(stamp.encode()).isEqualTo(bytes("5347" + body));
+        assertThat(Stamp.of(bytes("5348" + body + "ff"))).isEqualTo(stamp);
+        assertThatThrownBy(() -> Stamp.of(bytes("5348" + body))).isInstanceOf(MalformedMessageException.class);
+        assertThatThrownBy(() -> Stamp.of(bytes("5301" + body))).isInstanceOf(MalformedMessageException.class);
+    }
+
+    @Test
+    void theStampOfAReplicaThatIsNotReadyEndsWithTheReason() {
+        Map.of(Readiness.DRAINING, 1, Readiness.BEHIND, 2, Readiness.UNABLE, 3).forEach((readiness, code) -> {
+            Stamp stamp = new Stamp(HISTORY, true, new Levels(2, 3), new SupportedLevels(2, 1, 4), 10, 11, readiness);
+
+            assertThat(HexFormat.of().formatHex(stamp.encode().array()))
+                    .startsWith("5348")
+                    .endsWith("0b0" + code);
+            assertThat(Stamp.of(stamp.encode())).isEqualTo(stamp);
+        });
+    }
+
+    @Test
+    void theStampOfAVoteEndsWithTheVotersLastPosition() {
+        Stamp stamp = voteStamp(HISTORY, new LogPosition(9, 4));
+
+        assertThat(HexFormat.of().formatHex(stamp.encode().array()))
+                .startsWith("5354")
+                .endsWith("0b" + "00" + "0000000000000009" + "00000004");
+        assertThat(Stamp.of(stamp.encode())).isEqualTo(stamp);
+    }
+
+    @Test
+    void theStampOfAVoteHasRoomForTheLongestHistoryAndNeverOverstatesATerm() {
+        History history = HISTORY;
+        for (int fork = 0; fork < 20; fork++) {
+            history = history.forkAt(new LogPosition(9 + fork, 8), 7, new byte[] {1});
+        }
+
+        Stamp read = Stamp.of(voteStamp(history, new LogPosition(99, 1L << 40)).encode());
+
+        assertThat(read).isEqualTo(voteStamp(history, new LogPosition(99, Integer.MAX_VALUE)));
+    }
+
+    @Test
+    void theStampOfAnEmptyNodeEndsWithTheHistoryThatItHasHeardOf() {
+        Stamp stamp = new Stamp(History.NONE, false, Levels.BASELINE, SupportedLevels.DEFAULT, 10, 11, Readiness.READY)
+                .withHeardOf(0x1122334455667788L);
+
+        assertThat(HexFormat.of().formatHex(stamp.encode().array()))
+                .startsWith("5344")
+                .endsWith("0b" + "00" + "0000000000000000" + "00000000" + "1122334455667788");
+        assertThat(Stamp.of(stamp.encode())).isEqualTo(stamp);
+    }
+
+    @Test
+    void anEmptyMembersReplyToASurveyEndsWithTheHashOfItsMembers() {
+        Stamp stamp = new Stamp(History.NONE, false, Levels.BASELINE, SupportedLevels.DEFAULT, 10, 11, Readiness.READY)
+                .withInitialMembers(Membership.of(List.of(Member.of(1, "a")), List.of(Member.of(2, "b"))));
+
+        assertThat(HexFormat.of().formatHex(stamp.encode().array()))
+                .startsWith("534c")
+                .endsWith("0b" + "00" + "0000000000000000" + "00000000" + "0000000000000000" + "8f2f430c41c63a10");
+        assertThat(Stamp.of(stamp.encode())).isEqualTo(stamp);
+    }
+
+    @Test
+    void theFirstEntryNamesTheInitialVotersStores() {
+        GroupState state = new GroupState(Levels.BASELINE, History.of(0x1122334455667788L), false, new TreeMap<>());
+        Set<NodeId> voters = Set.of(NodeId.of(1), NodeId.of(2), NodeId.of(3));
+        String hex = "0200" + "0000000100000001" + "1122334455667788" + "0000" + "00000003"
+                + "0000000000000001000000000000000a" + "0000000000000002000000000000000b"
+                + "00000000000000030000000000000000";
+
+        Bootstrapping.FirstEntry entry =
+                new FirstEntries(Optional.of(state), SELF, voters).naming(Map.of(NodeId.of(2), 11L));
+
+        assertThat(HexFormat.of().formatHex(entry.payload())).isEqualTo(hex);
+        assertThat(GroupState.decode(bytes(hex)).enrolled())
+                .isEqualTo(Map.of(NodeId.of(1), 10L, NodeId.of(2), 11L, NodeId.of(3), 0L));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0000000000000000, false, 0", "000000000000000a, true, 0", "0000000000000077, true, 0x77"})
+    void theInitialMembershipHoldsTheStoresMark(String mark, boolean marked, long evidence) {
+        Membership initial = Membership.ofVoters(List.of(Member.of(1, "a"), Member.of(2, "b")));
+        String hex = "02" + "00000002" + "0000000000000001" + "0100" + mark + "000161" + "0000000000000002" + "0100"
+                + "0000000000000000" + "000162";
+
+        StoredState stored =
+                StoredState.empty(SELF, Membership.decode(bytes(hex).array()));
+
+        assertThat(StoreMark.isMarked(stored)).isEqualTo(marked);
+        assertThat(StoreMark.evidence(stored)).isEqualTo(evidence);
+        assertThat(StoreMark.with(initial, SELF.node(), Long.parseLong(mark, 16))
+                        .encode())
+                .isEqualTo(bytes(hex).array());
+    }
+
+    private static Stamp voteStamp(History history, LogPosition last) {
+        return new Stamp(
+                history, true, new Levels(2, 3), new SupportedLevels(2, 1, 4), 10, 11, Readiness.READY, last, 0, 0);
+    }
+
+    @Test
+    void aForkKeepsItsId() {
+        assertThat(HISTORY.forkAt(new LogPosition(9, 8), 7, new byte[] {1})).hasToString("dc63deb48f81e8c1");
+    }
+
+    @Test
+    void anUnknownEncodingStopsTheNode() {
+        for (EntryKind kind : List.of(EntryKind.NO_OP, EntryKind.SESSION)) {
+            for (String hex : List.of("02", STATE_HEX + "00", "03" + STATE_HEX.substring(2))) {
+                ReplicatedState state = new ReplicatedState(
+                        command -> new byte[0],
+                        new ResultHashes(0, new Quarantine(1), told -> {}),
+                        SupportedLevels.DEFAULT,
+                        SessionLimits.STANDARD);
+                EntryRun run = EntryRun.of(1, 1, kind, List.of(bytes(hex).array()));
+
+                assertThatThrownBy(() -> state.apply(run, 1))
+                        .hasMessageContaining("index 1")
+                        .hasMessageContaining("upgrade this node");
+            }
+        }
+    }
+
+    @Test
+    void aClientCannotSubmitAnActivation() {
+        assertThatThrownBy(() -> SessionRequest.decode(ByteBuffer.wrap(STATE.encode())))
+                .isInstanceOf(IllegalArgumentException.class);
+    }
+
+    private static ByteBuffer bytes(String hex) {
+        return ByteBuffer.wrap(HexFormat.of().parseHex(hex));
+    }
+}
