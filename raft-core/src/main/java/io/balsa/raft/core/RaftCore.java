@@ -38,8 +38,8 @@ public final class RaftCore implements Input.Handler {
     private final Outbox outbox = new Outbox();
     private final Announcements announcements;
     private final Invariants invariants;
-    private final DiskWatch disk;
-    private final SuccessorWatch successors;
+    private final DiskMonitor disk;
+    private final SuccessorMonitor successors;
     private final Snapshots snapshots;
     private final Candidacy candidacy;
     private final LeaderMessageFilter leaderMessages = new LeaderMessageFilter();
@@ -71,8 +71,8 @@ public final class RaftCore implements Input.Handler {
         this.random = random;
         this.nowNanos = nowNanos;
         storeId = stored.identity().storeId();
-        disk = new DiskWatch(settings.options().maxSyncNanos());
-        successors = new SuccessorWatch(this);
+        disk = new DiskMonitor(settings.options().maxSyncNanos());
+        successors = new SuccessorMonitor(this);
         // A snapshot can become durable before the term in which it arrived. No vote was sent in that term.
         hardStateUnwritten = stored.last().term() > stored.hardState().currentTerm();
         hardState = hardStateUnwritten ? new HardState(stored.last().term(), Optional.empty()) : stored.hardState();
@@ -575,7 +575,7 @@ public final class RaftCore implements Input.Handler {
         return snapshots;
     }
 
-    SuccessorWatch successors() {
+    SuccessorMonitor successors() {
         return successors;
     }
 
@@ -583,7 +583,7 @@ public final class RaftCore implements Input.Handler {
         return outbox;
     }
 
-    DiskWatch disk() {
+    DiskMonitor disk() {
         return disk;
     }
 

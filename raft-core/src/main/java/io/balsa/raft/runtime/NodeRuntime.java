@@ -40,7 +40,7 @@ import io.balsa.raft.runtime.agent.NodeParts;
 import io.balsa.raft.runtime.agent.Probe;
 import io.balsa.raft.runtime.agent.Seams;
 import io.balsa.raft.runtime.agent.Startup;
-import io.balsa.raft.runtime.feature.history.FeatureCoordinator;
+import io.balsa.raft.runtime.feature.history.GroupStateCoordinator;
 import io.balsa.raft.runtime.health.AddressReport;
 import io.balsa.raft.runtime.health.HealthCheck;
 import io.balsa.raft.runtime.health.TransportChecks;
@@ -497,7 +497,7 @@ public final class NodeRuntime implements RaftNode, Watchable {
                 members -> checks.checkChange(status().membership(), members, parts::withOverride),
                 parts.options().selfManaged().map(NodeParts.SelfManaged::policy),
                 this::pausePolicy,
-                lostHistory -> ask(node -> node.askFeatures(features -> features.bootstrap(lostHistory))));
+                lostHistory -> ask(node -> node.askGroupState(coordinator -> coordinator.bootstrap(lostHistory))));
     }
 
     private CompletableFuture<Void> pausePolicy(boolean paused) {
@@ -505,10 +505,10 @@ public final class NodeRuntime implements RaftNode, Watchable {
             throw new UnsupportedOperationException(
                     "node " + parts.self().value() + " is not self-managed, so it has no membership policy");
         }
-        return map(ask(node -> node.askFeatures(features -> features.pausePolicy(paused))), active -> null);
+        return map(ask(node -> node.askGroupState(coordinator -> coordinator.pausePolicy(paused))), active -> null);
     }
 
-    /** Checks whether a hosted replica may be deleted: see {@link io.balsa.raft.runtime.feature.removal.RemovalWatch#retire}. */
+    /** Checks whether a hosted replica may be deleted: see {@link io.balsa.raft.runtime.feature.removal.RemovalMonitor#retire}. */
     public CompletableFuture<Boolean> retire() {
         return ask(RunningNode::retire);
     }
@@ -534,13 +534,13 @@ public final class NodeRuntime implements RaftNode, Watchable {
         return new FeatureAdmin() {
             @Override
             public CompletableFuture<FeatureStatus> status() {
-                return ask(node -> node.askFeatures(FeatureCoordinator::status));
+                return ask(node -> node.askGroupState(GroupStateCoordinator::status));
             }
 
             @Override
             public CompletableFuture<Levels> activate(Levels wanted) {
                 Objects.requireNonNull(wanted, "levels");
-                return ask(node -> node.askFeatures(features -> features.activate(wanted)));
+                return ask(node -> node.askGroupState(coordinator -> coordinator.activate(wanted)));
             }
         };
     }

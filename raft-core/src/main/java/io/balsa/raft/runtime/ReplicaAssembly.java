@@ -15,7 +15,7 @@ import io.balsa.raft.runtime.feature.history.BootstrapGuard;
 import io.balsa.raft.runtime.log.LogAgent;
 import io.balsa.raft.runtime.consensus.ProposalHook;
 import io.balsa.raft.storage.StoredState;
-import io.balsa.raft.runtime.feature.removal.RemovalWatch;
+import io.balsa.raft.runtime.feature.removal.RemovalMonitor;
 import io.balsa.raft.runtime.feature.replacement.SnapshotFetcher;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.runtime.consensus.InputObserver;
@@ -36,7 +36,7 @@ import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.runtime.consensus.ConsensusAgent;
 import io.balsa.raft.runtime.snapshot.SnapshotPublisher;
 import java.nio.ByteBuffer;
-import io.balsa.raft.runtime.feature.history.FeatureCoordinator;
+import io.balsa.raft.runtime.feature.history.GroupStateCoordinator;
 import java.util.function.BiConsumer;
 import io.balsa.raft.runtime.feature.time.Timekeeper;
 import io.balsa.raft.runtime.request.CommandCheck;
@@ -69,7 +69,7 @@ import io.balsa.raft.runtime.request.ReadSlots;
 import io.balsa.raft.runtime.log.CorruptEntries;
 import io.balsa.raft.Levels;
 import io.balsa.raft.runtime.agent.AgentGroup;
-import io.balsa.raft.runtime.feature.divergence.DivergenceWatch;
+import io.balsa.raft.runtime.feature.divergence.DivergenceMonitor;
 import io.balsa.raft.runtime.state.Quarantine;
 import io.balsa.raft.runtime.consensus.MessageGate;
 import io.balsa.raft.DurableStateMachine;
@@ -81,13 +81,13 @@ import io.balsa.raft.runtime.feature.quiescence.Quiescence;
 import io.balsa.raft.runtime.feature.quiescence.HostTurns;
 import io.balsa.raft.runtime.consensus.StatusPublisher;
 import io.balsa.raft.runtime.health.HealthCheck;
-import io.balsa.raft.runtime.health.CatchUpWatch;
+import io.balsa.raft.runtime.health.CatchUpMonitor;
 import io.balsa.raft.runtime.agent.NodeParts;
 import io.balsa.raft.runtime.feature.forwarding.Forwarder;
 import java.util.Optional;
 import io.balsa.raft.runtime.state.GroupState;
 import io.balsa.raft.SupportedLevels;
-import io.balsa.raft.runtime.consensus.LeaderWatch;
+import io.balsa.raft.runtime.consensus.LeaderMonitor;
 import io.balsa.raft.runtime.feature.divergence.DivergenceLog;
 import io.balsa.raft.runtime.apply.LocalSnapshots;
 import io.balsa.raft.RaftConfig;
@@ -135,15 +135,15 @@ final class ReplicaAssembly {
     final Peers peers;
     final StatusPublisher status;
     final MemberPublisher members;
-    final LeaderWatch leaders;
+    final LeaderMonitor leaders;
     final Watchdog watchdog;
-    final CatchUpWatch catchUp = new CatchUpWatch();
+    final CatchUpMonitor catchUp = new CatchUpMonitor();
 
     // The features that take requests.
     final HistoryGate history;
-    final FeatureCoordinator groupState;
-    final RemovalWatch removal;
-    final DivergenceWatch divergence;
+    final GroupStateCoordinator groupState;
+    final RemovalMonitor removal;
+    final DivergenceMonitor divergence;
 
     private final NodeParts parts;
     private final Seams seams;
@@ -213,7 +213,7 @@ final class ReplicaAssembly {
         peers = new Peers(parts.self(), parts.transport(), parts.founding(), state, parts::withOverride);
         status = new StatusPublisher(identity, core, peers, apply::appliedIndex);
         members = new MemberPublisher(seams.clock(), config.heartbeatInterval().toNanos(), core);
-        leaders = new LeaderWatch(status::read, apply);
+        leaders = new LeaderMonitor(status::read, apply);
         watchdog = new Watchdog(parts, seams.clock(), apply, load, snapshots, log, restorer::isPending, this::isRebuilding);
         Leadership leadership = new Leadership(seams.clock(), this::retryRead);
         loader = new FollowerLoader(load, leadership, quarantine, publisher, this::step, seams.hosting());
@@ -221,9 +221,9 @@ final class ReplicaAssembly {
         monitor = monitor();
         dispatcher = new ReadyDispatcher(core, seams.probe(), history::onReady, sender, log, loader, snapshots, apply, leadership, requests, monitor);
 
-        groupState = new FeatureCoordinator(core, groupLog, history, peers, apply, config, seams.clock());
-        removal = new RemovalWatch(core, sender, config);
-        divergence = divergenceWatch();
+        groupState = new GroupStateCoordinator(core, groupLog, history, peers, apply, config, seams.clock());
+        removal = new RemovalMonitor(core, sender, config);
+        divergence = divergenceMonitor();
         consensus = plugInFeatures();
         agents = new AgentGroup(seams.clock(), List.of(consensus, log, load, snapshots, apply));
     }
@@ -317,8 +317,8 @@ final class ReplicaAssembly {
         return new ReadinessCheck(core, apply::appliedIndex, watchdog, quarantine, seams.clock(), placement::readiness, pace);
     }
 
-    private DivergenceWatch divergenceWatch() {
-        return new DivergenceWatch(
+    private DivergenceMonitor divergenceMonitor() {
+        return new DivergenceMonitor(
                 core,
                 parts.config(),
                 quarantine,

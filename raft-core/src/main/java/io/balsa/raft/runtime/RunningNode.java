@@ -16,7 +16,7 @@ import io.balsa.raft.runtime.agent.NodeParts;
 import io.balsa.raft.NotLeaderException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
-import io.balsa.raft.runtime.feature.history.FeatureCoordinator;
+import io.balsa.raft.runtime.feature.history.GroupStateCoordinator;
 import io.balsa.raft.SupportedLevels;
 import io.balsa.raft.runtime.request.PendingRead;
 import java.time.Duration;
@@ -209,7 +209,7 @@ public final class RunningNode implements Transport.Receiver {
         return future;
     }
 
-    <T> CompletableFuture<T> askFeatures(Function<FeatureCoordinator, CompletableFuture<T>> request) {
+    <T> CompletableFuture<T> askGroupState(Function<GroupStateCoordinator, CompletableFuture<T>> request) {
         CompletableFuture<T> future = request.apply(replica.groupState);
         replica.consensus.requestUpkeep();
         return future;

@@ -18,7 +18,7 @@ import io.balsa.raft.runtime.agent.ByteBudget;
 import io.balsa.raft.runtime.agent.Clock;
 import io.balsa.raft.runtime.agent.Inbox;
 import io.balsa.raft.runtime.agent.Seams;
-import io.balsa.raft.runtime.health.CatchUpWatch;
+import io.balsa.raft.runtime.health.CatchUpMonitor;
 import io.balsa.raft.runtime.feature.history.HistoryGate;
 import io.balsa.raft.runtime.request.CallbackRequests;
 import io.balsa.raft.runtime.request.DeferredWakeups;

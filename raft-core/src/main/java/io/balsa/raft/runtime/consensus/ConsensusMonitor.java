@@ -15,7 +15,7 @@ public final class ConsensusMonitor {
     private final Peers peers;
     private final StatusPublisher status;
     private final MemberPublisher members;
-    private final LeaderWatch leaders;
+    private final LeaderMonitor leaders;
     private final FollowerLoader loader;
     private final RoleLog roleLog;
     private final StallLog stallLog;
@@ -26,7 +26,7 @@ public final class ConsensusMonitor {
             Peers peers,
             StatusPublisher status,
             MemberPublisher members,
-            LeaderWatch leaders,
+            LeaderMonitor leaders,
             FollowerLoader loader,
             RoleLog roleLog,
             StallLog stallLog,

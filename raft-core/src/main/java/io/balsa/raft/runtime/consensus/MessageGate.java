@@ -5,7 +5,7 @@ import io.balsa.raft.message.MalformedMessageException;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.message.NodeMessage;
 import java.util.List;
-import io.balsa.raft.runtime.health.CatchUpWatch;
+import io.balsa.raft.runtime.health.CatchUpMonitor;
 import java.util.function.Predicate;
 import io.balsa.raft.message.AppendEntries;
 import io.balsa.raft.message.AppendEntriesAccepted;
@@ -39,7 +39,7 @@ public final class MessageGate {
     private final RaftCore core;
     private final MessageFilter[] filters;
     private final Predicate<ByteBuffer> sharesHistory;
-    private final CatchUpWatch catchUp;
+    private final CatchUpMonitor catchUp;
     private final DroppedFrameLog droppedFrames;
 
     /** @param sharesHistory whether a frame has this node's history and levels; it must not allocate */
@@ -47,7 +47,7 @@ public final class MessageGate {
             RaftCore core,
             List<MessageFilter> filters,
             Predicate<ByteBuffer> sharesHistory,
-            CatchUpWatch catchUp,
+            CatchUpMonitor catchUp,
             DroppedFrameLog droppedFrames) {
         this.core = core;
         this.filters = filters.toArray(MessageFilter[]::new);

@@ -66,7 +66,7 @@ public final class SelfManagement implements Duty, MessageFilter {
     private final ListeningTime listening;
     private final BootstrapSurvey survey;
     private final Joiner joiner;
-    private final RivalWatch rivals;
+    private final RivalMonitor rivals;
     private final Admission admission;
     private final LateGreetings late;
     private final PolicyRunner policy;
@@ -101,7 +101,7 @@ public final class SelfManagement implements Duty, MessageFilter {
         listening = new ListeningTime(parts.transport(), self, parts.founding(), timeoutNanos);
         survey = new BootstrapSurvey(core, log, parts.founding(), timeoutNanos, listening);
         late = new LateGreetings(timeoutNanos);
-        rivals = new RivalWatch(log, timeoutNanos);
+        rivals = new RivalMonitor(log, timeoutNanos);
         joiner = new Joiner(core, self.address(), timeoutNanos);
         admission = new Admission(core, log, parts);
         policy = new PolicyRunner(core, log, parts, admission, admin, divergences, nextGreetingNanos);

@@ -144,7 +144,7 @@ class QuarantineTest {
     @Test
     @DisplayName("or not, holds the latest checkpoints only, however long nobody takes them")
     void latestCheckpoints() {
-        var latest = new DivergenceWatch.LatestCheckpoints();
+        var latest = new DivergenceMonitor.LatestCheckpoints();
         assertThat(latest.takeAll()).isEmpty();
 
         LongStream.rangeClosed(1, 100).forEach(i -> latest.put(new Checkpoint(1, 8 * i, i, HashSpan.of(8 * i, i))));

@@ -7,14 +7,14 @@ import java.util.List;
 import java.util.Optional;
 
 /** Holds the transfer requests of a leader that has stepped down, until the next leader is known. */
-final class SuccessorWatch {
+final class SuccessorMonitor {
 
     private record Waiting(long request, long deadlineNanos) {}
 
     private final RaftCore core;
     private final List<Waiting> waiting = new ArrayList<>();
 
-    SuccessorWatch(RaftCore core) {
+    SuccessorMonitor(RaftCore core) {
         this.core = core;
     }
 

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Every reply to a vote or pre-vote says whether the sender's committed membership lacks the receiver. A replica that does not
  * campaign sends a {@link RemovalInquiry} instead.
  */
-public final class RemovalWatch implements Duty, MessageFilter {
+public final class RemovalMonitor implements Duty, MessageFilter {
 
     private static final int CHECK_TIMEOUTS = 3; // outlasts a follower's belief in a dead leader
     private static final int FIRST_PAUSE_TIMEOUTS = 2;
@@ -64,7 +64,7 @@ public final class RemovalWatch implements Duty, MessageFilter {
     private long pauseNanos; // between inquiries; 0 while none is due
     private long inquiryNanos;
 
-    public RemovalWatch(RaftCore core, Sender sender, RaftConfig config) {
+    public RemovalMonitor(RaftCore core, Sender sender, RaftConfig config) {
         this.core = core;
         this.sender = sender;
         timeoutNanos = config.electionTimeout().toNanos();

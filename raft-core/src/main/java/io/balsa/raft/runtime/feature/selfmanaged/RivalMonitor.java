@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * Notices a second cluster of the same name. Its nodes need not be members of this one, so the two may exchange nothing but
  * greetings. Runs on the consensus thread.
  */
-public final class RivalWatch {
+public final class RivalMonitor {
 
     /** A rival is reported for this many election timeouts after it was last heard. */
     private static final int REPORTED_TIMEOUTS = 10;
@@ -26,7 +26,7 @@ public final class RivalWatch {
     private @Nullable Problem problem;
     private long heardNanos;
 
-    public RivalWatch(GroupLog log, long timeoutNanos) {
+    public RivalMonitor(GroupLog log, long timeoutNanos) {
         this.log = log;
         reportedNanos = REPORTED_TIMEOUTS * timeoutNanos;
     }

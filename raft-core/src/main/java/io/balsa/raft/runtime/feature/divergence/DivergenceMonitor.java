@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * Every node's side of divergence detection: reports checkpoints to the leader, enters quarantine when ordered to, and
  * then gives up leadership. Runs on the consensus thread; any thread may call {@link #divergences}.
  */
-public final class DivergenceWatch implements Duty, MessageFilter, DivergenceJudge.Actions {
+public final class DivergenceMonitor implements Duty, MessageFilter, DivergenceJudge.Actions {
 
     private final RaftCore core;
     private final int interval;
@@ -52,7 +52,7 @@ public final class DivergenceWatch implements Duty, MessageFilter, DivergenceJud
     private volatile List<Divergence> found = List.of();
 
     /** {@code transfer} is called, with a successor if one is preferred, until a quarantined leader steps down. */
-    public DivergenceWatch(
+    public DivergenceMonitor(
             RaftCore core,
             RaftConfig config,
             Quarantine quarantine,

@@ -10,14 +10,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /** Futures that wait for a known leader. Thread-safe. */
-public final class LeaderWatch {
+public final class LeaderMonitor {
 
     private final Supplier<RaftStatus> status;
     private final ApplyAgent apply;
     private final Waiters<Member> waiting = new Waiters<>();
     private volatile boolean stopped;
 
-    public LeaderWatch(Supplier<RaftStatus> status, ApplyAgent apply) {
+    public LeaderMonitor(Supplier<RaftStatus> status, ApplyAgent apply) {
         this.status = status;
         this.apply = apply;
     }

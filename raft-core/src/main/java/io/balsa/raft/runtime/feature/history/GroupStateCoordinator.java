@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  * Appends the entries that change the {@link GroupState}: it serves {@code FeatureAdmin} requests, starts an operator's bootstrap, pauses the membership policy and raises the library level of a new cluster. An activation surveys the members, appends the
  * new state, and appends it again once it is committed. Runs on the consensus thread; any thread may submit requests or stop it.
  */
-public final class FeatureCoordinator implements Duty, MessageFilter, ProposalFilter {
+public final class GroupStateCoordinator implements Duty, MessageFilter, ProposalFilter {
 
     private static final int MAX_REQUESTS = 64;
 
@@ -106,7 +106,7 @@ public final class FeatureCoordinator implements Duty, MessageFilter, ProposalFi
     private volatile boolean hasWork;
     private volatile boolean stopped;
 
-    public FeatureCoordinator(
+    public GroupStateCoordinator(
             RaftCore core,
             GroupLog log,
             HistoryGate gate,

@@ -8,7 +8,7 @@ import io.balsa.raft.message.Message;
  * Tells a follower that it is still catching up, which its own indexes do not show. It must reach what the leader had committed at
  * their first contact, and any snapshot that it is sent. Later gaps in the log close too quickly to take a node out of service.
  */
-public final class CatchUpWatch {
+public final class CatchUpMonitor {
 
     private boolean contacted;
     private volatile long goal;

@@ -1,13 +1,13 @@
 package io.balsa.raft.core;
 
 /** Tracks how long writes have been waiting for the disk, and whether the disk is full. */
-final class DiskWatch {
+final class DiskMonitor {
 
     private final PendingValues pending = new PendingValues(); // when each write began, by the number of its Ready
     private final long maxSyncNanos;
     private boolean full;
 
-    DiskWatch(long maxSyncNanos) {
+    DiskMonitor(long maxSyncNanos) {
         this.maxSyncNanos = maxSyncNanos;
     }
 
