@@ -1,6 +1,5 @@
 package io.balsa.raft.core;
 
-import io.balsa.raft.message.RemovalInquiry;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.RaftRole;
@@ -8,6 +7,7 @@ import io.balsa.raft.message.HeartbeatReply;
 import io.balsa.raft.message.Message;
 import io.balsa.raft.message.PreVote;
 import io.balsa.raft.message.PreVoteReply;
+import io.balsa.raft.message.RemovalInquiry;
 import io.balsa.raft.storage.HardState;
 import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.StoredState;

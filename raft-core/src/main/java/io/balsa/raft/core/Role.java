@@ -1,15 +1,12 @@
 package io.balsa.raft.core;
 
-import io.balsa.raft.message.RemovalReply;
-import io.balsa.raft.message.HistoryMessage;
-import io.balsa.raft.message.RemovalInquiry;
-import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.cluster.ChangeRefusal;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.RaftRole;
 import io.balsa.raft.message.AppendEntriesAccepted;
 import io.balsa.raft.message.AppendEntriesRejected;
 import io.balsa.raft.message.HeartbeatReply;
+import io.balsa.raft.message.HistoryMessage;
 import io.balsa.raft.message.InstallSnapshotReply;
 import io.balsa.raft.message.Message;
 import io.balsa.raft.message.NodeMessage;
@@ -17,11 +14,14 @@ import io.balsa.raft.message.PreVote;
 import io.balsa.raft.message.PreVoteReply;
 import io.balsa.raft.message.ReadReply;
 import io.balsa.raft.message.ReadRequest;
+import io.balsa.raft.message.RemovalInquiry;
+import io.balsa.raft.message.RemovalReply;
 import io.balsa.raft.message.RepairReply;
 import io.balsa.raft.message.RepairRequest;
 import io.balsa.raft.message.RequestVote;
 import io.balsa.raft.message.RequestVoteReply;
 import io.balsa.raft.message.TimeoutNow;
+import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.SnapshotInfo;
 import java.util.List;
 import java.util.Optional;
@@ -175,7 +175,12 @@ abstract sealed class Role implements Message.Handler permits Follower, Campaign
     public final void onRemovalInquiry(RemovalInquiry request) {
         boolean wouldVote = wouldVoteFor(LogPosition.ZERO);
         core.send(new RemovalReply(
-                core.currentTerm(), core.self(), request.from(), request.nonce(), wouldVote, removedAt(request.from())));
+                core.currentTerm(),
+                core.self(),
+                request.from(),
+                request.nonce(),
+                wouldVote,
+                removedAt(request.from())));
     }
 
     /**

@@ -1,7 +1,8 @@
 package io.balsa.raft.message;
 
-import java.nio.ByteBuffer;
 import io.balsa.raft.cluster.Member;
+import java.nio.ByteBuffer;
+
 /**
  * Asks whether the receiver has data, and may ask to join its cluster. A follower relays a request to join to its leader.
  *

@@ -1,6 +1,7 @@
 package io.balsa.raft.message;
 
 import io.balsa.raft.storage.LogPosition;
+
 /**
  * The reply to a {@link Greeting}, whose incarnation and time it repeats.
  *

@@ -1,8 +1,9 @@
 package io.balsa.raft.message;
 
-import java.nio.ByteBuffer;
-import io.balsa.raft.cluster.Member;
 import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.balsa.raft.cluster.Member;
+import java.nio.ByteBuffer;
 
 /** Encodes the content of a {@link JoinMessage}. Later releases may append fields, which this codec ignores. */
 final class JoinMessageCodec {
@@ -26,7 +27,8 @@ final class JoinMessageCodec {
     }
 
     static byte[] encode(GreetingReply reply) {
-        byte[] start = encode(reply.incarnation(), reply.sentNanos(), reply.hasData(), reply.historyId(), reply.refusal());
+        byte[] start =
+                encode(reply.incarnation(), reply.sentNanos(), reply.hasData(), reply.historyId(), reply.refusal());
         return ByteBuffer.allocate(start.length + 1 + 2 * Long.BYTES)
                 .put(start)
                 .put((byte) (reply.confirms() ? 1 : 0))

@@ -1,6 +1,7 @@
 package io.balsa.raft.message;
 
 import io.balsa.raft.cluster.NodeId;
+
 /**
  * Asks a peer for its feature levels, the versions of behavior that the peer supports. A probe is sent without a stamp, so that
  * every release can decode it. The probes that are sent to all peers with one nonce form a <em>survey</em>.

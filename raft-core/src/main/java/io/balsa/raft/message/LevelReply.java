@@ -1,6 +1,7 @@
 package io.balsa.raft.message;
 
 import io.balsa.raft.cluster.NodeId;
+
 /**
  * The reply to a {@link LevelProbe}. Its stamp holds the sender's levels; a reply without a stamp comes from a release without
  * feature levels. A server also sends this message unasked, to show its stamp to a peer.

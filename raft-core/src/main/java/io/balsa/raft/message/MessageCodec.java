@@ -125,8 +125,7 @@ public final class MessageCodec {
         NodeId to = NodeId.of(in.getLong());
         Message message = switch (kind) {
             case PRE_VOTE -> ReleasedEncodings.contentOf(new PreVote(term, from, to, position(in)));
-            case PRE_VOTE_REPLY ->
-                ReleasedEncodings.contentOf(preVoteReply(term, from, to, in), stamped);
+            case PRE_VOTE_REPLY -> ReleasedEncodings.contentOf(preVoteReply(term, from, to, in), stamped);
             case REQUEST_VOTE -> new RequestVote(term, from, to, position(in), flag(in));
             case REQUEST_VOTE_REPLY ->
                 new RequestVoteReply(term, from, to, flag(in), in.getLong(), notNegative(in.getLong()));

@@ -1,13 +1,14 @@
 package io.balsa.raft.message;
 
-import java.util.List;
-import java.nio.ByteBuffer;
-import java.nio.BufferUnderflowException;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.storage.LogPosition;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Optional;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**
  * Maps the messages that have no kind of their own on the wire to the frames that carry them, and back. Earlier releases decode
@@ -99,7 +100,8 @@ public final class ReleasedEncodings {
     /** The payload of a frame of {@link #ADDRESS_GROUP}. */
     public static List<ByteBuffer> encode(NodeId from, NodeId to, AddressAnnouncement message) {
         long kind = message.asksBack() ? ADDRESS_AND_QUESTION : ADDRESS;
-        return MessageCodec.encode(new HashReply(0, from, to, kind, message.address().getBytes(UTF_8)));
+        return MessageCodec.encode(
+                new HashReply(0, from, to, kind, message.address().getBytes(UTF_8)));
     }
 
     /** The payload of a frame of {@link #JOIN_GROUP}. */

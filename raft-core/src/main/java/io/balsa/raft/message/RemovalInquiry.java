@@ -1,6 +1,7 @@
 package io.balsa.raft.message;
 
 import io.balsa.raft.cluster.NodeId;
+
 /**
  * Asks a peer whether its committed membership still contains the sender (ADR 102). An inquiry changes no state.
  *

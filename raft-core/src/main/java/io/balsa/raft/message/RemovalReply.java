@@ -1,6 +1,7 @@
 package io.balsa.raft.message;
 
 import io.balsa.raft.cluster.NodeId;
+
 /**
  * The reply to a {@link RemovalInquiry}. The core sends it, and the receiver's runtime takes it.
  *

@@ -1,16 +1,15 @@
 package io.balsa.raft.runtime;
 
-import io.balsa.raft.level.LibraryFeature;
 import io.balsa.raft.SupportedLevels;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.core.Bootstrapping;
+import io.balsa.raft.level.LibraryFeature;
 import io.balsa.raft.runtime.agent.NodeParts;
 import io.balsa.raft.runtime.agent.StoreMark;
-import io.balsa.raft.runtime.health.AddressReport;
 import io.balsa.raft.runtime.feature.history.FirstEntries;
-import io.balsa.raft.runtime.state.GroupState;
+import io.balsa.raft.runtime.health.AddressReport;
 import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.StorageException;
 import io.balsa.raft.storage.StorageFullException;

@@ -1,7 +1,5 @@
 package io.balsa.raft.runtime;
 
-import io.balsa.raft.message.AddressAnnouncement;
-import io.balsa.raft.message.ReleasedEncodings;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.balsa.raft.ClientAddresses;
@@ -9,9 +7,9 @@ import io.balsa.raft.RaftHealth;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
-import io.balsa.raft.message.HashReply;
+import io.balsa.raft.message.AddressAnnouncement;
 import io.balsa.raft.message.MalformedMessageException;
-import io.balsa.raft.message.MessageCodec;
+import io.balsa.raft.message.ReleasedEncodings;
 import io.balsa.raft.transport.Frame;
 import io.balsa.raft.transport.Lane;
 import io.balsa.raft.transport.Transport;

@@ -41,14 +41,14 @@ import io.balsa.raft.runtime.agent.Probe;
 import io.balsa.raft.runtime.agent.Seams;
 import io.balsa.raft.runtime.agent.Startup;
 import io.balsa.raft.runtime.feature.history.GroupStateCoordinator;
+import io.balsa.raft.runtime.feature.watch.Watch;
+import io.balsa.raft.runtime.feature.watch.Watchable;
+import io.balsa.raft.runtime.feature.watch.WatchedQuery;
 import io.balsa.raft.runtime.health.AddressReport;
 import io.balsa.raft.runtime.health.HealthCheck;
 import io.balsa.raft.runtime.health.TransportChecks;
 import io.balsa.raft.runtime.request.CommandCheck;
 import io.balsa.raft.runtime.request.Proposal;
-import io.balsa.raft.runtime.feature.watch.Watch;
-import io.balsa.raft.runtime.feature.watch.Watchable;
-import io.balsa.raft.runtime.feature.watch.WatchedQuery;
 import io.balsa.raft.runtime.telemetry.EventProbe;
 import io.balsa.raft.runtime.telemetry.FlightRecorderProbe;
 import io.balsa.raft.runtime.telemetry.Meter;
@@ -157,11 +157,15 @@ public final class NodeRuntime implements RaftNode, Watchable {
                 parts.transport().bind();
                 long storeId = seams.random().nextLong();
                 RunningNode.Opened opened = RunningNode.open(
-                        parts, seams, placement, new NodeIdentity(parts.cluster(), parts.self(), storeId), levels, lowest);
+                        parts,
+                        seams,
+                        placement,
+                        new NodeIdentity(parts.cluster(), parts.self(), storeId),
+                        levels,
+                        lowest);
                 node = opened.node();
                 StoredState stored = opened.stored();
-                parts.transport()
-                        .start(stored.identity(), placement.receiverFor(node));
+                parts.transport().start(stored.identity(), placement.receiverFor(node));
                 parts.log()
                         .info(
                                 "term={} last={} starting with {}",
@@ -563,8 +567,9 @@ public final class NodeRuntime implements RaftNode, Watchable {
     @Override
     public void pipelining(PipelineConfig config) {
         requireRunning()
-                .replica.consensus.put(new Input.WindowChanged(CoreTuning.window(
-                        config, parts.config(), placement.isShared())));
+                .replica
+                .consensus
+                .put(new Input.WindowChanged(CoreTuning.window(config, parts.config(), placement.isShared())));
     }
 
     /** The node, running or stopped; empty if it was never started. */

@@ -22,7 +22,8 @@ record NodeSnapshots(NodeRuntime runtime, NodeLog log) implements SnapshotAdmin 
 
     @Override
     public CompletableFuture<SnapshotInfo> covering(long index) {
-        return runtime.ask(node -> new SnapshotCall(node.replica.snapshotService).covering(index, runtime::awaitApplied));
+        return runtime.ask(
+                node -> new SnapshotCall(node.replica.snapshotService).covering(index, runtime::awaitApplied));
     }
 
     @Override
@@ -33,19 +34,22 @@ record NodeSnapshots(NodeRuntime runtime, NodeLog log) implements SnapshotAdmin 
     @Override
     public CompletableFuture<SnapshotInfo> export(OutputStream out) {
         Objects.requireNonNull(out, "out");
-        return warnIfShort(runtime.ask(node -> node.replica.snapshotService.export(new SnapshotExport.StreamTarget(out))));
+        return warnIfShort(
+                runtime.ask(node -> node.replica.snapshotService.export(new SnapshotExport.StreamTarget(out))));
     }
 
     @Override
     public CompletableFuture<SnapshotInfo> export(Path file) {
         Objects.requireNonNull(file, "file");
-        return warnIfShort(runtime.ask(node -> node.replica.snapshotService.export(new SnapshotExport.FileTarget(file))));
+        return warnIfShort(
+                runtime.ask(node -> node.replica.snapshotService.export(new SnapshotExport.FileTarget(file))));
     }
 
     @Override
     public CompletableFuture<SnapshotInfo> backup(long index, Path file) {
         Objects.requireNonNull(file, "file");
-        return warnIfShort(runtime.ask(node -> new SnapshotCall(node.replica.snapshotService).backup(covering(index), file)));
+        return warnIfShort(
+                runtime.ask(node -> new SnapshotCall(node.replica.snapshotService).backup(covering(index), file)));
     }
 
     /** Without a leader, the entries beyond an export may be the only copy of acknowledged writes. */

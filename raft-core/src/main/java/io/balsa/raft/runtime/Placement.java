@@ -1,14 +1,15 @@
 package io.balsa.raft.runtime;
 
-import io.balsa.raft.core.Readiness;
-import java.time.Duration;
 import io.balsa.raft.ClientAddresses;
-import io.balsa.raft.cluster.NodeId;
-import io.balsa.raft.runtime.agent.NodeParts;
 import io.balsa.raft.RaftConfig;
-import io.balsa.raft.transport.Transport;
-import java.util.Optional;
+import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.core.Readiness;
 import io.balsa.raft.runtime.agent.Hosting;
+import io.balsa.raft.runtime.agent.NodeParts;
+import io.balsa.raft.transport.Transport;
+import java.time.Duration;
+import java.util.Optional;
+
 /** Everything that differs between a standalone node and one of the many replicas of a host. Thread-safe. */
 sealed interface Placement {
 

@@ -1,104 +1,104 @@
 package io.balsa.raft.runtime;
 
-import io.balsa.raft.level.LibraryFeature;
-import io.balsa.raft.runtime.apply.CommittedEntries;
-import io.balsa.raft.runtime.agent.Sender;
-import io.balsa.raft.runtime.consensus.ReadinessCheck;
-import io.balsa.raft.runtime.apply.Watches;
-import io.balsa.raft.core.RaftCore;
-import io.balsa.raft.runtime.consensus.MessageFilter;
-import io.balsa.raft.runtime.feature.replacement.SnapshotDonor;
-import io.balsa.raft.runtime.request.PendingRead;
-import io.balsa.raft.runtime.request.Leadership;
-import io.balsa.raft.runtime.apply.Database;
-import io.balsa.raft.runtime.feature.history.BootstrapGuard;
-import io.balsa.raft.runtime.log.LogAgent;
-import io.balsa.raft.runtime.consensus.ProposalHook;
-import io.balsa.raft.storage.StoredState;
-import io.balsa.raft.runtime.feature.removal.RemovalMonitor;
-import io.balsa.raft.runtime.feature.replacement.SnapshotFetcher;
-import io.balsa.raft.cluster.Membership;
-import io.balsa.raft.runtime.consensus.InputObserver;
-import io.balsa.raft.runtime.telemetry.RoleLog;
-import io.balsa.raft.runtime.snapshot.SnapshotReceiver;
-import io.balsa.raft.runtime.health.Watchdog;
-import io.balsa.raft.runtime.apply.ApplyAgent;
-import io.balsa.raft.runtime.consensus.Cycle;
-import java.util.List;
-import io.balsa.raft.runtime.feature.history.FirstEntries;
-import io.balsa.raft.runtime.feature.selfmanaged.SelfManagement;
-import io.balsa.raft.runtime.feature.watch.WatchSlots;
-import io.balsa.raft.runtime.agent.Seams;
-import io.balsa.raft.runtime.consensus.Upkeep;
-import java.util.ArrayList;
-import io.balsa.raft.runtime.state.Checkpoint;
-import io.balsa.raft.cluster.NodeIdentity;
-import io.balsa.raft.runtime.consensus.ConsensusAgent;
-import io.balsa.raft.runtime.snapshot.SnapshotPublisher;
-import java.nio.ByteBuffer;
-import io.balsa.raft.runtime.feature.history.GroupStateCoordinator;
-import java.util.function.BiConsumer;
-import io.balsa.raft.runtime.feature.time.Timekeeper;
-import io.balsa.raft.runtime.request.CommandCheck;
-import io.balsa.raft.runtime.consensus.MemberPublisher;
-import io.balsa.raft.runtime.telemetry.StallLog;
-import java.util.concurrent.CompletableFuture;
-import io.balsa.raft.runtime.apply.StateHome;
-import io.balsa.raft.runtime.apply.Restorer;
-import io.balsa.raft.runtime.apply.AppliedPosition;
-import io.balsa.raft.runtime.consensus.ProposalFilter;
-import io.balsa.raft.runtime.consensus.Peers;
-import io.balsa.raft.runtime.consensus.ReadyDispatcher;
-import io.balsa.raft.RaftHealth;
-import io.balsa.raft.core.Input;
-import io.balsa.raft.runtime.feature.forwarding.ForwardedIntake;
-import io.balsa.raft.runtime.feature.history.HistoryGate;
-import io.balsa.raft.runtime.agent.StoreMark;
-import io.balsa.raft.runtime.state.TimeEntry;
-import io.balsa.raft.runtime.telemetry.DroppedFrameLog;
-import io.balsa.raft.runtime.request.Completer;
-import io.balsa.raft.runtime.consensus.Duty;
-import io.balsa.raft.runtime.snapshot.SnapshotAgent;
-import io.balsa.raft.runtime.log.LoadAgent;
-import io.balsa.raft.core.Bootstrapping;
-import io.balsa.raft.storage.SnapshotInfo;
-import io.balsa.raft.runtime.feature.watch.WatchPace;
-import io.balsa.raft.runtime.consensus.Requests;
-import io.balsa.raft.runtime.consensus.ConsensusMonitor;
-import io.balsa.raft.runtime.request.ReadSlots;
-import io.balsa.raft.runtime.log.CorruptEntries;
-import io.balsa.raft.Levels;
-import io.balsa.raft.runtime.agent.AgentGroup;
-import io.balsa.raft.runtime.feature.divergence.DivergenceMonitor;
-import io.balsa.raft.runtime.state.Quarantine;
-import io.balsa.raft.runtime.consensus.MessageGate;
 import io.balsa.raft.DurableStateMachine;
-import io.balsa.raft.runtime.state.ResultHashes;
-import io.balsa.raft.runtime.feature.history.Evidence;
-import io.balsa.raft.cluster.NodeId;
-import io.balsa.raft.runtime.apply.Rebuild;
-import io.balsa.raft.runtime.feature.quiescence.Quiescence;
-import io.balsa.raft.runtime.feature.quiescence.HostTurns;
-import io.balsa.raft.runtime.consensus.StatusPublisher;
-import io.balsa.raft.runtime.health.HealthCheck;
-import io.balsa.raft.runtime.health.CatchUpMonitor;
-import io.balsa.raft.runtime.agent.NodeParts;
-import io.balsa.raft.runtime.feature.forwarding.Forwarder;
-import java.util.Optional;
-import io.balsa.raft.runtime.state.GroupState;
-import io.balsa.raft.SupportedLevels;
-import io.balsa.raft.runtime.consensus.LeaderMonitor;
-import io.balsa.raft.runtime.feature.divergence.DivergenceLog;
-import io.balsa.raft.runtime.apply.LocalSnapshots;
+import io.balsa.raft.Levels;
 import io.balsa.raft.RaftConfig;
-import io.balsa.raft.runtime.consensus.FollowerLoader;
+import io.balsa.raft.RaftHealth;
+import io.balsa.raft.SupportedLevels;
+import io.balsa.raft.cluster.Membership;
+import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.cluster.NodeIdentity;
+import io.balsa.raft.core.Bootstrapping;
+import io.balsa.raft.core.Input;
+import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.level.LibraryFeature;
+import io.balsa.raft.runtime.agent.AgentGroup;
 import io.balsa.raft.runtime.agent.Hosting;
-import java.util.function.Consumer;
+import io.balsa.raft.runtime.agent.NodeParts;
+import io.balsa.raft.runtime.agent.Seams;
+import io.balsa.raft.runtime.agent.Sender;
+import io.balsa.raft.runtime.agent.StoreMark;
+import io.balsa.raft.runtime.apply.AppliedPosition;
+import io.balsa.raft.runtime.apply.ApplyAgent;
+import io.balsa.raft.runtime.apply.CommittedEntries;
+import io.balsa.raft.runtime.apply.Database;
+import io.balsa.raft.runtime.apply.LocalSnapshots;
+import io.balsa.raft.runtime.apply.Rebuild;
+import io.balsa.raft.runtime.apply.Restorer;
 import io.balsa.raft.runtime.apply.SnapshotTrigger;
+import io.balsa.raft.runtime.apply.StateHome;
+import io.balsa.raft.runtime.apply.Watches;
 import io.balsa.raft.runtime.consensus.ApplyPace;
-import io.balsa.raft.runtime.feature.watch.ParkedReads;
+import io.balsa.raft.runtime.consensus.ConsensusAgent;
+import io.balsa.raft.runtime.consensus.ConsensusMonitor;
+import io.balsa.raft.runtime.consensus.Cycle;
+import io.balsa.raft.runtime.consensus.Duty;
+import io.balsa.raft.runtime.consensus.FollowerLoader;
+import io.balsa.raft.runtime.consensus.InputObserver;
+import io.balsa.raft.runtime.consensus.LeaderMonitor;
+import io.balsa.raft.runtime.consensus.MemberPublisher;
+import io.balsa.raft.runtime.consensus.MessageFilter;
+import io.balsa.raft.runtime.consensus.MessageGate;
+import io.balsa.raft.runtime.consensus.Peers;
+import io.balsa.raft.runtime.consensus.ProposalFilter;
+import io.balsa.raft.runtime.consensus.ProposalHook;
+import io.balsa.raft.runtime.consensus.ReadinessCheck;
+import io.balsa.raft.runtime.consensus.ReadyDispatcher;
+import io.balsa.raft.runtime.consensus.Requests;
+import io.balsa.raft.runtime.consensus.StatusPublisher;
+import io.balsa.raft.runtime.consensus.Upkeep;
+import io.balsa.raft.runtime.feature.divergence.DivergenceLog;
+import io.balsa.raft.runtime.feature.divergence.DivergenceMonitor;
+import io.balsa.raft.runtime.feature.forwarding.ForwardedIntake;
+import io.balsa.raft.runtime.feature.forwarding.Forwarder;
+import io.balsa.raft.runtime.feature.history.BootstrapGuard;
+import io.balsa.raft.runtime.feature.history.Evidence;
+import io.balsa.raft.runtime.feature.history.FirstEntries;
 import io.balsa.raft.runtime.feature.history.GroupLog;
+import io.balsa.raft.runtime.feature.history.GroupStateCoordinator;
+import io.balsa.raft.runtime.feature.history.HistoryGate;
+import io.balsa.raft.runtime.feature.quiescence.HostTurns;
+import io.balsa.raft.runtime.feature.quiescence.Quiescence;
+import io.balsa.raft.runtime.feature.removal.RemovalMonitor;
+import io.balsa.raft.runtime.feature.replacement.SnapshotDonor;
+import io.balsa.raft.runtime.feature.replacement.SnapshotFetcher;
+import io.balsa.raft.runtime.feature.selfmanaged.SelfManagement;
+import io.balsa.raft.runtime.feature.time.Timekeeper;
+import io.balsa.raft.runtime.feature.watch.ParkedReads;
+import io.balsa.raft.runtime.feature.watch.WatchPace;
+import io.balsa.raft.runtime.feature.watch.WatchSlots;
+import io.balsa.raft.runtime.health.CatchUpMonitor;
+import io.balsa.raft.runtime.health.HealthCheck;
+import io.balsa.raft.runtime.health.Watchdog;
+import io.balsa.raft.runtime.log.CorruptEntries;
+import io.balsa.raft.runtime.log.LoadAgent;
+import io.balsa.raft.runtime.log.LogAgent;
+import io.balsa.raft.runtime.request.CommandCheck;
+import io.balsa.raft.runtime.request.Completer;
+import io.balsa.raft.runtime.request.Leadership;
+import io.balsa.raft.runtime.request.PendingRead;
+import io.balsa.raft.runtime.request.ReadSlots;
+import io.balsa.raft.runtime.snapshot.SnapshotAgent;
+import io.balsa.raft.runtime.snapshot.SnapshotPublisher;
+import io.balsa.raft.runtime.snapshot.SnapshotReceiver;
+import io.balsa.raft.runtime.state.Checkpoint;
+import io.balsa.raft.runtime.state.GroupState;
+import io.balsa.raft.runtime.state.Quarantine;
 import io.balsa.raft.runtime.state.ReplicatedState;
+import io.balsa.raft.runtime.state.ResultHashes;
+import io.balsa.raft.runtime.telemetry.DroppedFrameLog;
+import io.balsa.raft.runtime.telemetry.RoleLog;
+import io.balsa.raft.runtime.telemetry.StallLog;
+import io.balsa.raft.storage.SnapshotInfo;
+import io.balsa.raft.storage.StoredState;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+
 /**
  * Builds the parts of one replica, and gives each part the others that it uses. This is the only class that knows every feature:
  * {@link #plugInFeatures} lists them. {@link RunningNode} and {@link NodeRuntime} pass requests to the finished parts.
@@ -208,18 +208,31 @@ final class ReplicaAssembly {
         apply = applyAgent(applied);
         readSlots = new ReadSlots(config.maxPendingReads(), apply::onReadCancelled);
         watchSlots = new WatchSlots(readSlots, apply::onWatchCancelled);
-        snapshotService = new SnapshotService(parts.storage(), publisher, quarantine, snapshots, localSnapshots, apply, completer);
+        snapshotService = new SnapshotService(
+                parts.storage(), publisher, quarantine, snapshots, localSnapshots, apply, completer);
 
         peers = new Peers(parts.self(), parts.transport(), parts.founding(), state, parts::withOverride);
         status = new StatusPublisher(identity, core, peers, apply::appliedIndex);
         members = new MemberPublisher(seams.clock(), config.heartbeatInterval().toNanos(), core);
         leaders = new LeaderMonitor(status::read, apply);
-        watchdog = new Watchdog(parts, seams.clock(), apply, load, snapshots, log, restorer::isPending, this::isRebuilding);
+        watchdog = new Watchdog(
+                parts, seams.clock(), apply, load, snapshots, log, restorer::isPending, this::isRebuilding);
         Leadership leadership = new Leadership(seams.clock(), this::retryRead);
         loader = new FollowerLoader(load, leadership, quarantine, publisher, this::step, seams.hosting());
         requests = new Requests(peers, apply, completer, budgets.pending(), leadership);
         monitor = monitor();
-        dispatcher = new ReadyDispatcher(core, seams.probe(), history::onReady, sender, log, loader, snapshots, apply, leadership, requests, monitor);
+        dispatcher = new ReadyDispatcher(
+                core,
+                seams.probe(),
+                history::onReady,
+                sender,
+                log,
+                loader,
+                snapshots,
+                apply,
+                leadership,
+                requests,
+                monitor);
 
         groupState = new GroupStateCoordinator(core, groupLog, history, peers, apply, config, seams.clock());
         removal = new RemovalMonitor(core, sender, config);
@@ -235,7 +248,8 @@ final class ReplicaAssembly {
      * here. {@link MessageGate} explains the order of the message filters. A feature that is switched off is in no list.
      */
     private ConsensusAgent plugInFeatures() {
-        List<MessageFilter> messageFilters = new ArrayList<>(List.of(groupState, history, removal, MessageGate.knownSenders(core)));
+        List<MessageFilter> messageFilters =
+                new ArrayList<>(List.of(groupState, history, removal, MessageGate.knownSenders(core)));
         List<ProposalFilter> proposalFilters = new ArrayList<>(List.of(groupState));
         List<ProposalHook> proposalHooks = new ArrayList<>();
         List<InputObserver> observers = new ArrayList<>(List.of(history));
@@ -243,30 +257,35 @@ final class ReplicaAssembly {
         history.announce(readinessCheck()::sample);
 
         if (replicated.time().isUsed()) {
-            Timekeeper timekeeper = new Timekeeper(core, groupLog, replicated.time(), seams.clock(), this::wakeConsensus);
+            Timekeeper timekeeper =
+                    new Timekeeper(core, groupLog, replicated.time(), seams.clock(), this::wakeConsensus);
             duties.add(timekeeper);
             proposalFilters.add(timekeeper);
             proposalHooks.add(timekeeper);
         }
 
-        ForwardedIntake intake = new ForwardedIntake(core, quarantine, new CommandCheck(parts), budgets.pending(), sender, this::wakeConsensus);
+        ForwardedIntake intake = new ForwardedIntake(
+                core, quarantine, new CommandCheck(parts), budgets.pending(), sender, this::wakeConsensus);
         duties.add(intake);
         if (parts.config().forwardProposals()) {
-            Forwarder forwarder = new Forwarder(core, seams.random().nextLong(), parts.config(), sender, apply, requests, peers, budgets.pending());
+            Forwarder forwarder = new Forwarder(
+                    core, seams.random().nextLong(), parts.config(), sender, apply, requests, peers, budgets.pending());
             duties.add(forwarder);
             messageFilters.add(forwarder);
             proposalFilters.add(forwarder);
         }
         proposalFilters.add(intake);
 
-        SnapshotFetcher fetcher = new SnapshotFetcher(core, parts.config(), publisher, snapshots, sender, restorer::isPending, this::wakeConsensus);
+        SnapshotFetcher fetcher = new SnapshotFetcher(
+                core, parts.config(), publisher, snapshots, sender, restorer::isPending, this::wakeConsensus);
         SnapshotDonor donor = snapshotDonor();
         duties.addAll(List.of(divergence, fetcher, donor, removal));
         messageFilters.addAll(List.of(intake, divergence, fetcher, donor));
 
         if (placement instanceof Placement.Hosted hosted) {
             Hosting host = hosted.host();
-            Quiescence quiescence = new Quiescence(core, host, parts.config(), removal::isObsolete, List.of(divergence, fetcher), dispatcher::step);
+            Quiescence quiescence = new Quiescence(
+                    core, host, parts.config(), removal::isObsolete, List.of(divergence, fetcher), dispatcher::step);
             duties.add(removal.inquiries());
             duties.add(new HostTurns(core, host, loader, removal::isObsolete, dispatcher::step));
             duties.add(quiescence);
@@ -275,7 +294,16 @@ final class ReplicaAssembly {
         }
 
         if (isSelfManaged()) {
-            SelfManagement management = new SelfManagement(core, parts, seams, groupLog, history, peers, requests.admin(), removal::isObsolete, divergence::divergences);
+            SelfManagement management = new SelfManagement(
+                    core,
+                    parts,
+                    seams,
+                    groupLog,
+                    history,
+                    peers,
+                    requests.admin(),
+                    removal::isObsolete,
+                    divergence::divergences);
             duties.add(management);
             duties.add(removal.inquiries());
             messageFilters.add(management);
@@ -288,8 +316,10 @@ final class ReplicaAssembly {
 
         MessageGate gate = new MessageGate(core, messageFilters, history::sharesHistory, catchUp, droppedFrames);
         Cycle cycle = new Cycle(core, dispatcher, requests, observers);
-        Upkeep upkeep = new Upkeep(core, cycle, requests, gate, duties, proposalFilters, proposalHooks, monitor, watchSlots::isInUse);
-        ConsensusAgent agent = new ConsensusAgent(core, seams.clock(), budgets.inbox(), parts.config().batching(), dispatcher, requests, gate, upkeep);
+        Upkeep upkeep = new Upkeep(
+                core, cycle, requests, gate, duties, proposalFilters, proposalHooks, monitor, watchSlots::isInUse);
+        ConsensusAgent agent = new ConsensusAgent(
+                core, seams.clock(), budgets.inbox(), parts.config().batching(), dispatcher, requests, gate, upkeep);
         seams.hosting().ifPresent(host -> host.whenChanged(agent::requestUpkeep));
         return agent;
     }
@@ -314,7 +344,8 @@ final class ReplicaAssembly {
 
     private ReadinessCheck readinessCheck() {
         ApplyPace pace = new ApplyPace(parts.config().electionTimeout().toNanos());
-        return new ReadinessCheck(core, apply::appliedIndex, watchdog, quarantine, seams.clock(), placement::readiness, pace);
+        return new ReadinessCheck(
+                core, apply::appliedIndex, watchdog, quarantine, seams.clock(), placement::readiness, pace);
     }
 
     private DivergenceMonitor divergenceMonitor() {
@@ -337,7 +368,14 @@ final class ReplicaAssembly {
 
     private SnapshotDonor snapshotDonor() {
         int chunkBytes = parts.config().snapshots().chunkBytes();
-        return new SnapshotDonor(core, publisher, loader, sender, () -> snapshotService.take(Optional.empty()), chunkBytes, this::wakeConsensus);
+        return new SnapshotDonor(
+                core,
+                publisher,
+                loader,
+                sender,
+                () -> snapshotService.take(Optional.empty()),
+                chunkBytes,
+                this::wakeConsensus);
     }
 
     /** Passes a frame of {@link ReleasedEncodings#JOIN_GROUP} to the feature that reads it. Called by any thread. */
@@ -353,8 +391,10 @@ final class ReplicaAssembly {
         problems.addAll(members.problems(status.isUnderRepair(), identity.storeId()));
         problems.addAll(publisher.problems(status.read().commitIndex()));
         rebuild.flatMap(Rebuild::problem).ifPresent(problems::add);
-        if (!isSelfManaged()) { // self-management reports these itself, because a removed node may be asking to join again
-            (removal.isObsolete() ? Optional.of(HealthCheck.OBSOLETE) : history.bootstrapProblem()).ifPresent(problems::add);
+        if (!isSelfManaged()) { // self-management reports these itself, because a removed node may be asking to join
+            // again
+            (removal.isObsolete() ? Optional.of(HealthCheck.OBSOLETE) : history.bootstrapProblem())
+                    .ifPresent(problems::add);
         }
         return problems;
     }
@@ -401,7 +441,8 @@ final class ReplicaAssembly {
             var unused = compact(); // a failure is logged, and the log agent asks again
         });
         Consumer<Input> report = input -> consensus.report(input); // may run the consensus agent on the log thread
-        return new LogAgent(parts.storage(), sender, report, seams.clock(), seams.probe(), budgets.unsynced(), freeSpace);
+        return new LogAgent(
+                parts.storage(), sender, report, seams.clock(), seams.probe(), budgets.unsynced(), freeSpace);
     }
 
     private LoadAgent loadAgent() {
@@ -467,11 +508,12 @@ final class ReplicaAssembly {
 
     private ApplyAgent applyAgent(ApplyAgent.State applied) {
         CommittedEntries committed = new CommittedEntries(budgets.committed());
-        StateHome home = database.map(durable ->
-                        durable.homeOf(applied, committed, () -> status.read().term(), rebuild.orElseThrow(), seams.probe()))
+        StateHome home = database.map(durable -> durable.homeOf(
+                        applied, committed, () -> status.read().term(), rebuild.orElseThrow(), seams.probe()))
                 .orElse(StateHome.MEMORY);
         Watches.Factory watches = ParkedReads.at(new WatchPace(seams.clock(), budgets.watches()));
-        ApplyAgent agent = new ApplyAgent(applied, committed, this::loadForApply, completer, budgets.pending(), seams.probe(), home, watches);
+        ApplyAgent agent = new ApplyAgent(
+                applied, committed, this::loadForApply, completer, budgets.pending(), seams.probe(), home, watches);
         if (placement.isShared()) {
             agent.takeTurns(seams.clock());
         }

@@ -1,51 +1,52 @@
 package io.balsa.raft.runtime;
 
-import io.balsa.raft.DurableStateMachine;
-import io.balsa.raft.cluster.NodeId;
-import io.balsa.raft.runtime.agent.AgentScheduler;
-import java.util.List;
-import java.util.function.LongFunction;
-import io.balsa.raft.runtime.agent.Sender;
-import java.util.concurrent.CopyOnWriteArraySet;
-import io.balsa.raft.runtime.agent.Seams;
-import io.balsa.raft.runtime.health.HealthCheck;
-import io.balsa.raft.runtime.agent.NodeLog;
-import io.balsa.raft.RaftException;
-import io.balsa.raft.cluster.NodeIdentity;
-import io.balsa.raft.runtime.agent.NodeParts;
-import io.balsa.raft.NotLeaderException;
-import java.nio.ByteBuffer;
-import java.util.Optional;
-import io.balsa.raft.runtime.feature.history.GroupStateCoordinator;
-import io.balsa.raft.SupportedLevels;
-import io.balsa.raft.runtime.request.PendingRead;
-import java.time.Duration;
-import io.balsa.raft.ReadPolicy;
-import java.util.Set;
-import io.balsa.raft.runtime.apply.Database;
-import java.util.concurrent.CompletableFuture;
-import io.balsa.raft.message.MessageCodec;
-import io.balsa.raft.runtime.agent.AbstractAgent;
 import io.balsa.raft.Divergence;
-import io.balsa.raft.message.AppendEntries;
-import io.balsa.raft.message.Message;
-import io.balsa.raft.RaftStatus;
-import io.balsa.raft.runtime.consensus.AdminRequest;
-import io.balsa.raft.runtime.feature.watch.Watch;
-import java.util.function.Consumer;
-import io.balsa.raft.storage.StoredState;
-import io.balsa.raft.runtime.request.ReadSlots;
-import io.balsa.raft.message.MalformedMessageException;
-import java.util.function.Function;
-import io.balsa.raft.runtime.agent.Agent;
-import io.balsa.raft.cluster.Membership;
-import io.balsa.raft.transport.Transport;
-import io.balsa.raft.MemberStatus;
-import io.balsa.raft.runtime.request.Proposal;
+import io.balsa.raft.DurableStateMachine;
 import io.balsa.raft.Levels;
+import io.balsa.raft.MemberStatus;
+import io.balsa.raft.NotLeaderException;
+import io.balsa.raft.RaftException;
+import io.balsa.raft.RaftStatus;
+import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.StateDivergedException;
+import io.balsa.raft.SupportedLevels;
+import io.balsa.raft.cluster.Membership;
+import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.core.Input;
+import io.balsa.raft.message.AppendEntries;
+import io.balsa.raft.message.MalformedMessageException;
+import io.balsa.raft.message.Message;
+import io.balsa.raft.message.MessageCodec;
 import io.balsa.raft.message.ReleasedEncodings;
+import io.balsa.raft.runtime.agent.AbstractAgent;
+import io.balsa.raft.runtime.agent.Agent;
+import io.balsa.raft.runtime.agent.AgentScheduler;
+import io.balsa.raft.runtime.agent.NodeLog;
+import io.balsa.raft.runtime.agent.NodeParts;
+import io.balsa.raft.runtime.agent.Seams;
+import io.balsa.raft.runtime.agent.Sender;
+import io.balsa.raft.runtime.apply.Database;
+import io.balsa.raft.runtime.consensus.AdminRequest;
+import io.balsa.raft.runtime.feature.history.GroupStateCoordinator;
+import io.balsa.raft.runtime.feature.watch.Watch;
+import io.balsa.raft.runtime.health.HealthCheck;
+import io.balsa.raft.runtime.request.PendingRead;
+import io.balsa.raft.runtime.request.Proposal;
+import io.balsa.raft.runtime.request.ReadSlots;
+import io.balsa.raft.storage.StoredState;
+import io.balsa.raft.transport.Transport;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArraySet;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongFunction;
+
 /** A started replica: admits requests and frames, passes them to the parts that {@link ReplicaAssembly} has built, and shuts those down. */
 public final class RunningNode implements Transport.Receiver {
 
@@ -57,7 +58,13 @@ public final class RunningNode implements Transport.Receiver {
     private volatile boolean agentsStarted;
 
     /** Opens the storage and any database, and wires the agents. {@code identity} has the store id for a new store. */
-    static Opened open(NodeParts parts, Seams seams, Placement placement, NodeIdentity identity, SupportedLevels levels, Levels lowest) {
+    static Opened open(
+            NodeParts parts,
+            Seams seams,
+            Placement placement,
+            NodeIdentity identity,
+            SupportedLevels levels,
+            Levels lowest) {
         Optional<Database> database = parts.stateMachine() instanceof DurableStateMachine machine
                 ? Optional.of(new Database(machine, parts, identity))
                 : Optional.empty();
@@ -142,7 +149,8 @@ public final class RunningNode implements Transport.Receiver {
 
     /** Queues the proposal; returns false if the byte budget is exhausted. */
     boolean propose(Proposal proposal) {
-        if (replica.budgets.unsynced().isCrowdedOut() || !replica.budgets.pending().tryReserve(proposal.sizeBytes())) {
+        if (replica.budgets.unsynced().isCrowdedOut()
+                || !replica.budgets.pending().tryReserve(proposal.sizeBytes())) {
             return false;
         }
         replica.consensus.propose(proposal);
@@ -193,8 +201,8 @@ public final class RunningNode implements Transport.Receiver {
     /** Queues a local read before which no later entry is applied. The query receives the applied index, which may be higher. */
     <T> Optional<CompletableFuture<T>> readExactly(long index, LongFunction<T> query) {
         Optional<ReadSlots.Slot<T>> slot = replica.readSlots.tryAcquire();
-        slot.ifPresent(future -> replica.apply.readExactly(
-                new PendingRead<>(due -> query.apply(replica.apply.appliedIndex()), future, future::release, index, false)));
+        slot.ifPresent(future -> replica.apply.readExactly(new PendingRead<>(
+                due -> query.apply(replica.apply.appliedIndex()), future, future::release, index, false)));
         return slot.map(future -> future);
     }
 
@@ -241,7 +249,8 @@ public final class RunningNode implements Transport.Receiver {
             if (group == Sender.GROUP && message.from().equals(from)) {
                 replica.consensus.receive(message, payload);
             } else {
-                NodeLog.LOG.debug("node={} dropped a message of group {} from {}", replica.identity.node(), group, from);
+                NodeLog.LOG.debug(
+                        "node={} dropped a message of group {} from {}", replica.identity.node(), group, from);
             }
         } catch (MalformedMessageException e) {
             replica.droppedFrames.onDropped(from, size, e);
@@ -289,7 +298,8 @@ public final class RunningNode implements Transport.Receiver {
             replica.database.ifPresent(Database::close);
         }
         List<AbstractAgent> storageUsers = late.stream()
-                .filter(agent -> agent.equals(replica.apply) ? replica.restorer.usesStorage() : !agent.equals(replica.consensus))
+                .filter(agent ->
+                        agent.equals(replica.apply) ? replica.restorer.usesStorage() : !agent.equals(replica.consensus))
                 .toList();
         if (!late.isEmpty()) {
             String consequence = storageUsers.isEmpty() ? "" : "; its storage stays open until they return";

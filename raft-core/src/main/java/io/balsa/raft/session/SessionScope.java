@@ -1,6 +1,7 @@
 package io.balsa.raft.session;
 
 import io.balsa.raft.level.LibraryFeature;
+
 /**
  * The replicated state outside a {@link SessionTable} that decides what an entry does to it.
  *

@@ -1,6 +1,5 @@
 package io.balsa.raft.architecture;
 
-import io.balsa.raft.core.RaftCore;
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
@@ -24,6 +23,7 @@ import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.library.Architectures.LayeredArchitecture;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
+import io.balsa.raft.core.RaftCore;
 import java.io.ObjectInputStream;
 import java.io.ObjectOutputStream;
 import java.util.Calendar;
@@ -102,7 +102,9 @@ final class ArchitectureTest {
             Map.entry("log", Set.of("agent", "snapshot")),
             Map.entry("state", Set.of("snapshot")),
             Map.entry("apply", Set.of("agent", "request", "snapshot", "state")),
-            Map.entry("consensus", Set.of("agent", "request", "telemetry", "health", "snapshot", "log", "state", "apply")),
+            Map.entry(
+                    "consensus",
+                    Set.of("agent", "request", "telemetry", "health", "snapshot", "log", "state", "apply")),
             Map.entry("feature.history", Set.of("agent", "request", "snapshot", "state", "apply", "consensus")),
             Map.entry("feature.forwarding", Set.of("agent", "request", "state", "apply", "consensus")),
             Map.entry("feature.divergence", Set.of("snapshot", "state", "consensus")),
@@ -116,7 +118,8 @@ final class ArchitectureTest {
     @ArchTest
     static final ArchRule REPLICATION_KNOWS_NO_FEATURE = noClasses()
             .that()
-            .resideInAnyPackage(packageOf("core"), RUNTIME_ROOT + ".consensus", RUNTIME_ROOT + ".log", RUNTIME_ROOT + ".apply")
+            .resideInAnyPackage(
+                    packageOf("core"), RUNTIME_ROOT + ".consensus", RUNTIME_ROOT + ".log", RUNTIME_ROOT + ".apply")
             .should()
             .dependOnClassesThat()
             .resideInAPackage(RUNTIME_ROOT + ".feature..")
@@ -377,7 +380,8 @@ final class ArchitectureTest {
             .that()
             .resideInAPackage(packageOf("session"))
             .or()
-            .haveNameMatching(".*[.](RollingHash|HashWindow|HashSpan|IndexRange|DivergenceCheck|FirstDifference|Verdict)([$].*)?")
+            .haveNameMatching(
+                    ".*[.](RollingHash|HashWindow|HashSpan|IndexRange|DivergenceCheck|FirstDifference|Verdict)([$].*)?")
             .should()
             .dependOnClassesThat(resideInAnyPackage("java.time..", "java.util.concurrent..", "java.util.random..")
                     .or(belongToAnyOf(

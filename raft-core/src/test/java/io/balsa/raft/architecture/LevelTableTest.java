@@ -1,11 +1,11 @@
 package io.balsa.raft.architecture;
 
-import java.util.List;
-import java.util.Arrays;
-import io.balsa.raft.Levels;
-import io.balsa.raft.level.LibraryFeature;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.Levels;
+import io.balsa.raft.level.LibraryFeature;
+import java.util.Arrays;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -22,7 +22,9 @@ final class LevelTableTest {
     @Test
     void theTableEndsAtTheLatestLevel() {
         assertThat(rows).hasSize(Levels.LATEST_LIBRARY);
-        assertThat(Arrays.stream(LibraryFeature.values()).mapToInt(LibraryFeature::level).max())
+        assertThat(Arrays.stream(LibraryFeature.values())
+                        .mapToInt(LibraryFeature::level)
+                        .max())
                 .hasValue(Levels.LATEST_LIBRARY);
     }
 

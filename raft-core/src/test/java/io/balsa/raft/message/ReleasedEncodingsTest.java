@@ -1,15 +1,15 @@
 package io.balsa.raft.message;
 
-import java.util.HexFormat;
-import java.util.List;
-import java.nio.ByteBuffer;
-import java.util.Arrays;
-import io.balsa.raft.cluster.Member;
-import io.balsa.raft.cluster.NodeId;
-import io.balsa.raft.storage.LogPosition;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.raft.cluster.Member;
+import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.storage.LogPosition;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** The frames in this test were written by the jars of the release 145d76c5. */
@@ -81,7 +81,8 @@ final class ReleasedEncodingsTest {
     @Test
     void laterFieldsAndKindsAreIgnoredButEveryTruncationIsRefused() {
         for (JoinMessage message : List.of(GREETING, REPLY)) {
-            HashReply carrier = (HashReply) MessageCodec.decode(bytes(hex(ReleasedEncodings.encode(ONE, TWO, message))));
+            HashReply carrier =
+                    (HashReply) MessageCodec.decode(bytes(hex(ReleasedEncodings.encode(ONE, TWO, message))));
             long kind = carrier.incarnation();
             byte[] content = carrier.span();
 
@@ -98,7 +99,8 @@ final class ReleasedEncodingsTest {
     }
 
     private static void assertFrame(Message message, String stamp, String body) {
-        assertThat(hex(MessageCodec.encode(HexFormat.of().parseHex(stamp), message))).isEqualTo(stamp + body);
+        assertThat(hex(MessageCodec.encode(HexFormat.of().parseHex(stamp), message)))
+                .isEqualTo(stamp + body);
         assertThat(MessageCodec.decode(bytes(stamp + body))).isEqualTo(message);
     }
 

@@ -1,6 +1,5 @@
 package io.balsa.raft.runtime;
 
-import io.balsa.raft.message.HistoryMessage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.Applied;
@@ -14,7 +13,7 @@ import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.event.EventEmitter;
-import io.balsa.raft.message.LevelProbe;
+import io.balsa.raft.message.HistoryMessage;
 import io.balsa.raft.message.Message;
 import io.balsa.raft.message.MessageCodec;
 import io.balsa.raft.runtime.agent.NodeParts;

@@ -1,7 +1,7 @@
 package io.balsa.raft.jackson;
 
-import io.balsa.raft.level.LibraryFeature;
 import io.balsa.raft.jackson.KeyReaders.OriginalKeys;
+import io.balsa.raft.level.LibraryFeature;
 import io.balsa.raft.runtime.state.ApplyScope;
 import io.balsa.raft.runtime.state.ValueFormat;
 import java.time.YearMonth;

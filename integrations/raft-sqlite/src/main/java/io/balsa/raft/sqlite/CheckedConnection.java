@@ -1,7 +1,7 @@
 package io.balsa.raft.sqlite;
 
-import io.balsa.raft.level.LibraryFeature;
 import io.balsa.raft.Command;
+import io.balsa.raft.level.LibraryFeature;
 import io.balsa.raft.runtime.state.ApplyScope;
 import io.balsa.raft.sqlite.GuardedConnection.Extent;
 import io.balsa.raft.sqlite.GuardedConnection.Guard;
@@ -190,7 +190,8 @@ final class CheckedConnection implements AutoCloseable {
         random.restart(strictness.seed(), work.origin());
         time.set(work.time());
         failingWrites = 0;
-        WorkGuard guard = new WorkGuard(work.scope(), LibraryFeature.SQL_PROGRAM_CHECKS.isActiveAt(ApplyScope.libraryLevel()));
+        WorkGuard guard =
+                new WorkGuard(work.scope(), LibraryFeature.SQL_PROGRAM_CHECKS.isActiveAt(ApplyScope.libraryLevel()));
         if (guard.enforcesPrograms) {
             pageLimit.lift();
         }

@@ -1,8 +1,8 @@
 package io.balsa.raft.sqlite;
 
-import io.balsa.raft.level.LibraryFeature;
 import io.balsa.raft.RecordChanges;
 import io.balsa.raft.RecordSink;
+import io.balsa.raft.level.LibraryFeature;
 import io.balsa.raft.runtime.state.ApplyScope;
 import io.balsa.raft.sqlite.CheckedConnection.Work;
 import java.nio.file.Path;

@@ -1,6 +1,5 @@
 package io.balsa.raft.sqlite;
 
-import io.balsa.raft.level.LibraryFeature;
 import static io.balsa.raft.sqlite.Script.query;
 import static io.balsa.raft.sqlite.Script.run;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -8,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.Command;
+import io.balsa.raft.level.LibraryFeature;
 import io.balsa.raft.runtime.state.ApplyScope;
 import java.nio.file.Path;
 import java.sql.Connection;

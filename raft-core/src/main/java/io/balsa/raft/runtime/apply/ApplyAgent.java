@@ -11,14 +11,13 @@ import io.balsa.raft.runtime.agent.ByteBudget;
 import io.balsa.raft.runtime.agent.Clock;
 import io.balsa.raft.runtime.agent.Inbox;
 import io.balsa.raft.runtime.agent.Probe;
-import io.balsa.raft.runtime.state.Quarantine;
 import io.balsa.raft.runtime.request.CallbackRequests;
 import io.balsa.raft.runtime.request.Completer;
 import io.balsa.raft.runtime.request.Leadership;
 import io.balsa.raft.runtime.request.PendingBatch;
 import io.balsa.raft.runtime.request.PendingRead;
 import io.balsa.raft.runtime.request.Proposal;
-import io.balsa.raft.runtime.feature.watch.Watch;
+import io.balsa.raft.runtime.state.Quarantine;
 import io.balsa.raft.runtime.state.ReplicatedState;
 import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.SnapshotInfo;
@@ -113,7 +112,8 @@ public final class ApplyAgent extends AbstractAgent {
         this.loads = new EntryLoads(loader);
         this.reads = new PendingReads(completer, probe, this::park);
         this.callbackRequests = reads.callbacks();
-        this.watches = watchFactory.create(this::readableIndex, completer, callbackRequests, this::onProgress, home::onReadFailed);
+        this.watches = watchFactory.create(
+                this::readableIndex, completer, callbackRequests, this::onProgress, home::onReadFailed);
         this.completer = completer;
         this.pendingBytes = pendingBytes;
         this.probe = probe;

@@ -1,6 +1,5 @@
 package io.balsa.raft.runtime.apply;
 
-import java.util.function.Predicate;
 import io.balsa.raft.Divergence;
 import io.balsa.raft.NodeStoppedException;
 import io.balsa.raft.StateDivergedException;
@@ -10,7 +9,6 @@ import io.balsa.raft.runtime.request.CallbackRequests;
 import io.balsa.raft.runtime.request.Completer;
 import io.balsa.raft.runtime.request.Leadership;
 import io.balsa.raft.runtime.request.PendingRead;
-import io.balsa.raft.runtime.feature.watch.Watch;
 import io.balsa.raft.runtime.state.ApplyScope;
 import io.balsa.raft.runtime.state.ValueFormat;
 import java.util.ArrayList;
@@ -19,8 +17,8 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.PriorityBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Consumer;
 import java.util.function.LongFunction;
+import java.util.function.Predicate;
 
 /** The reads that wait for an index to be applied. Any thread may queue them; the rest is for the apply thread, unless it hangs. */
 final class PendingReads {

@@ -1,14 +1,15 @@
 package io.balsa.raft.runtime.apply;
 
-import java.util.function.LongSupplier;
 import io.balsa.raft.RaftException;
-import io.balsa.raft.runtime.state.ValueFormat;
-import java.util.function.Supplier;
 import io.balsa.raft.runtime.request.CallbackRequests;
-import java.util.concurrent.CompletableFuture;
 import io.balsa.raft.runtime.request.Completer;
-import java.util.function.Predicate;
 import io.balsa.raft.runtime.request.PendingRead;
+import io.balsa.raft.runtime.state.ValueFormat;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
 /**
  * The apply agent's view of watches: reads that wait until the result of their query changes (ADR 109). Called on the apply thread,
  * between transactions, unless a method says otherwise.

@@ -1,15 +1,11 @@
 package io.balsa.raft.runtime.consensus;
 
-import io.balsa.raft.cluster.NodeId;
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import io.balsa.raft.BatchConfig;
-import io.balsa.raft.RaftConfig;
+import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.RaftRole;
 import io.balsa.raft.core.Input;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.core.Ready;
-import io.balsa.raft.message.AppendEntries;
 import io.balsa.raft.message.AppendEntriesAccepted;
 import io.balsa.raft.message.Message;
 import io.balsa.raft.message.NodeMessage;
@@ -17,9 +13,6 @@ import io.balsa.raft.runtime.agent.AbstractAgent;
 import io.balsa.raft.runtime.agent.ByteBudget;
 import io.balsa.raft.runtime.agent.Clock;
 import io.balsa.raft.runtime.agent.Inbox;
-import io.balsa.raft.runtime.agent.Seams;
-import io.balsa.raft.runtime.health.CatchUpMonitor;
-import io.balsa.raft.runtime.feature.history.HistoryGate;
 import io.balsa.raft.runtime.request.CallbackRequests;
 import io.balsa.raft.runtime.request.DeferredWakeups;
 import io.balsa.raft.runtime.request.PendingRead;
@@ -28,6 +21,8 @@ import io.balsa.raft.storage.EntryKind;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,13 +1,14 @@
 package io.balsa.raft.runtime.consensus;
 
-import io.balsa.raft.core.RaftCore;
-import io.balsa.raft.runtime.telemetry.StallLog;
-import io.balsa.raft.runtime.telemetry.RoleLog;
-import java.util.Optional;
-import io.balsa.raft.core.Notice;
 import io.balsa.raft.core.Input;
-import io.balsa.raft.runtime.health.Watchdog;
+import io.balsa.raft.core.Notice;
+import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.core.Ready;
+import io.balsa.raft.runtime.health.Watchdog;
+import io.balsa.raft.runtime.telemetry.RoleLog;
+import io.balsa.raft.runtime.telemetry.StallLog;
+import java.util.Optional;
+
 /** Reflects the core's state in the node's status, peer list and log lines, and detects stalls. Consensus thread only. */
 public final class ConsensusMonitor {
 

@@ -1,10 +1,11 @@
 package io.balsa.raft.runtime.consensus;
 
-import io.balsa.raft.core.RaftCore;
-import java.util.List;
-import io.balsa.raft.runtime.request.Proposal;
 import io.balsa.raft.core.Input;
+import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.core.Ready;
+import io.balsa.raft.runtime.request.Proposal;
+import java.util.List;
+
 /**
  * What a feature may do during a cycle of the consensus agent. Features read the core directly, but change it only through this
  * class. One object serves all cycles of a replica. Consensus thread only.

@@ -2,6 +2,7 @@ package io.balsa.raft.runtime.consensus;
 
 import io.balsa.raft.RaftHealth;
 import java.util.List;
+
 /**
  * One feature's work on the consensus thread. Only full cycles call a duty, so routine replication does not pay for any feature.
  * Another thread that queues work for a duty must then call {@link ConsensusAgent#requestUpkeep}.

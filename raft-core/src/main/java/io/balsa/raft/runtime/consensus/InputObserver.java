@@ -1,6 +1,7 @@
 package io.balsa.raft.runtime.consensus;
 
 import io.balsa.raft.core.Input;
+
 /** Lets a feature see the inputs of a full cycle before the core does. */
 public interface InputObserver {
 

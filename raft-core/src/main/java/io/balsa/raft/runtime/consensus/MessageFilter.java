@@ -1,6 +1,7 @@
 package io.balsa.raft.runtime.consensus;
 
 import io.balsa.raft.message.Message;
+
 /** Lets a feature take a peer's message, or keep the message from the core. {@link MessageGate} explains the order of the filters. */
 @FunctionalInterface
 public interface MessageFilter {

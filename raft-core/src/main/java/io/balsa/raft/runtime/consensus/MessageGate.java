@@ -1,18 +1,19 @@
 package io.balsa.raft.runtime.consensus;
 
-import io.balsa.raft.runtime.telemetry.DroppedFrameLog;
-import io.balsa.raft.message.MalformedMessageException;
+import io.balsa.raft.cluster.RaftRole;
+import io.balsa.raft.core.Input;
 import io.balsa.raft.core.RaftCore;
-import io.balsa.raft.message.NodeMessage;
-import java.util.List;
-import io.balsa.raft.runtime.health.CatchUpMonitor;
-import java.util.function.Predicate;
 import io.balsa.raft.message.AppendEntries;
 import io.balsa.raft.message.AppendEntriesAccepted;
-import io.balsa.raft.cluster.RaftRole;
-import java.nio.ByteBuffer;
+import io.balsa.raft.message.MalformedMessageException;
 import io.balsa.raft.message.Message;
-import io.balsa.raft.core.Input;
+import io.balsa.raft.message.NodeMessage;
+import io.balsa.raft.runtime.health.CatchUpMonitor;
+import io.balsa.raft.runtime.telemetry.DroppedFrameLog;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.function.Predicate;
+
 /**
  * Decides which of the peers' messages the core may see. The core assumes that all peers belong to one cluster and never lose a
  * disk, and the filters protect that assumption. {@code ReplicaAssembly} lists them, in this order:

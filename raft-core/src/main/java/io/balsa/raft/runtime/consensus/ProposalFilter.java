@@ -1,7 +1,8 @@
 package io.balsa.raft.runtime.consensus;
 
-import java.util.List;
 import io.balsa.raft.runtime.request.Proposal;
+import java.util.List;
+
 /** Lets a feature redirect or delay requests in a full cycle. A feature that does so must not be {@linkplain Duty#isSteady steady}. */
 public interface ProposalFilter {
 

@@ -1,16 +1,13 @@
 package io.balsa.raft.runtime.consensus;
 
-import io.balsa.raft.runtime.agent.Clock;
-import java.util.function.Supplier;
 import io.balsa.raft.cluster.RaftRole;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.core.Readiness;
-import io.balsa.raft.runtime.agent.Hosting;
-import io.balsa.raft.runtime.agent.Seams;
-import io.balsa.raft.runtime.state.Quarantine;
+import io.balsa.raft.runtime.agent.Clock;
 import io.balsa.raft.runtime.health.Watchdog;
-import java.util.Optional;
+import io.balsa.raft.runtime.state.Quarantine;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /** Judges whether this replica could serve if it were given the leadership now (ADR 103). Consensus thread only. */
 public record ReadinessCheck(
@@ -24,8 +21,7 @@ public record ReadinessCheck(
 
     /** Called for each Ready of a full cycle, such as one that answers a heartbeat. */
     public Readiness sample() {
-        boolean behind = pace.isBehind(
-                appliedIndex.getAsLong(), core.commitIndex(), clock.nanoTime());
+        boolean behind = pace.isBehind(appliedIndex.getAsLong(), core.commitIndex(), clock.nanoTime());
         if (core.role() == RaftRole.LEADER) {
             return Readiness.READY; // only a follower's report is read
         }

@@ -1,6 +1,5 @@
 package io.balsa.raft.runtime.consensus;
 
-import java.util.function.Consumer;
 import io.balsa.raft.cluster.RaftRole;
 import io.balsa.raft.core.Input;
 import io.balsa.raft.core.Notice;
@@ -11,11 +10,11 @@ import io.balsa.raft.runtime.agent.Probe;
 import io.balsa.raft.runtime.agent.Sender;
 import io.balsa.raft.runtime.apply.ApplyAgent;
 import io.balsa.raft.runtime.apply.CommittedEntries;
-import io.balsa.raft.runtime.feature.history.HistoryGate;
 import io.balsa.raft.runtime.log.LogAgent;
 import io.balsa.raft.runtime.request.Leadership;
 import io.balsa.raft.runtime.snapshot.SnapshotAgent;
 import io.balsa.raft.runtime.state.GroupState;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Steps the core, and distributes each {@link Ready} to the transport and the other agents in a safe order. Consensus thread only. */

@@ -1,11 +1,11 @@
 package io.balsa.raft.runtime.consensus;
 
-import io.balsa.raft.level.LibraryFeature;
 import io.balsa.raft.Levels;
 import io.balsa.raft.SupportedLevels;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.core.Readiness;
+import io.balsa.raft.level.LibraryFeature;
 import io.balsa.raft.message.MalformedMessageException;
 import io.balsa.raft.message.MessageCodec;
 import io.balsa.raft.runtime.state.GroupState;

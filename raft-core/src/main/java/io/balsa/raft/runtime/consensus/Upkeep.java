@@ -1,15 +1,16 @@
 package io.balsa.raft.runtime.consensus;
 
-import java.util.List;
-import io.balsa.raft.core.RaftCore;
-import java.util.Optional;
-import io.balsa.raft.runtime.agent.Inbox;
-import io.balsa.raft.runtime.request.PendingRead;
-import java.util.Arrays;
-import io.balsa.raft.runtime.request.Proposal;
-import java.util.function.BooleanSupplier;
 import io.balsa.raft.cluster.ChangeRefusal;
 import io.balsa.raft.core.Input;
+import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.runtime.agent.Inbox;
+import io.balsa.raft.runtime.request.PendingRead;
+import io.balsa.raft.runtime.request.Proposal;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+
 /**
  * Everything that the consensus agent does besides replicating commands. The upkeep itself steps time, reads and admin requests.
  * All other work belongs to the features, which it calls through their interfaces in a fixed order. Runs in full cycles, on the

@@ -1,8 +1,8 @@
 package io.balsa.raft.runtime.host;
 
-import io.balsa.raft.message.ReleasedEncodings;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.message.MalformedMessageException;
+import io.balsa.raft.message.ReleasedEncodings;
 import io.balsa.raft.transport.Frame;
 import io.balsa.raft.transport.Lane;
 import io.balsa.raft.transport.Transport;

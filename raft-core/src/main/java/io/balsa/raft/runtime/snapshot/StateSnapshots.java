@@ -1,12 +1,12 @@
 package io.balsa.raft.runtime.snapshot;
 
-import io.balsa.raft.level.LibraryFeature;
 import io.balsa.raft.FileCapture;
 import io.balsa.raft.FileSnapshots;
 import io.balsa.raft.Levels;
 import io.balsa.raft.SnapshotFiles;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
+import io.balsa.raft.level.LibraryFeature;
 import io.balsa.raft.storage.FileManifest;
 import io.balsa.raft.storage.SnapshotSource;
 import java.io.IOException;
@@ -36,7 +36,9 @@ public final class StateSnapshots {
 
     /** Captures the state in the form that the levels at the applied index allow. */
     public static Optional<SnapshotWriter> capture(StateMachine machine, Levels levels) {
-        if (machine instanceof FileSnapshots files && LibraryFeature.FILE_SETS.isActiveAt(levels.library()) && files.capturesFiles()) {
+        if (machine instanceof FileSnapshots files
+                && LibraryFeature.FILE_SETS.isActiveAt(levels.library())
+                && files.capturesFiles()) {
             try {
                 return Optional.of(new FileSet(files.capture()));
             } catch (IOException e) {

@@ -1,6 +1,5 @@
 package io.balsa.raft.runtime.state;
 
-
 /**
  * This node's result hash at a checkpoint index.
  *

@@ -1,9 +1,9 @@
 package io.balsa.raft.runtime.state;
 
-import io.balsa.raft.level.LibraryFeature;
 import io.balsa.raft.Levels;
 import io.balsa.raft.SupportedLevels;
 import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.level.LibraryFeature;
 import io.balsa.raft.session.SessionScope;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
@@ -136,13 +136,15 @@ public record GroupState(
      * @param commonLibrary the highest library level that all members support, as far as is known
      */
     public GroupState keeping(ValueFormat format, int commonLibrary) {
-        boolean pinned = LibraryFeature.PINNED_VALUE_FORMAT.isActiveAt(commonLibrary) && format != ValueFormat.at(levels.library());
+        boolean pinned = LibraryFeature.PINNED_VALUE_FORMAT.isActiveAt(commonLibrary)
+                && format != ValueFormat.at(levels.library());
         return new GroupState(levels, history, confirmed, enrolled, initial, policyPaused, pinned);
     }
 
     /** This activation as the cluster's first leader appends it, on top of {@code current}. */
     public GroupState byFirstLeader(GroupState current) {
-        boolean crosses = !LibraryFeature.NEW_CLUSTER_MARK.isActiveAt(current.levels.library()) && LibraryFeature.NEW_CLUSTER_MARK.isActiveAt(levels.library());
+        boolean crosses = !LibraryFeature.NEW_CLUSTER_MARK.isActiveAt(current.levels.library())
+                && LibraryFeature.NEW_CLUSTER_MARK.isActiveAt(levels.library());
         return new GroupState(levels, history, confirmed, enrolled, crosses, policyPaused, pinnedFormat);
     }
 

@@ -1,9 +1,9 @@
 package io.balsa.raft.runtime.state;
 
-import io.balsa.raft.level.LibraryFeature;
 import io.balsa.raft.RaftHealth;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.TimedStateMachine;
+import io.balsa.raft.level.LibraryFeature;
 import io.balsa.raft.storage.LogPosition;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -140,7 +140,8 @@ public final class LogTime {
         }
         return Optional.of(new RaftHealth.Problem(
                 RaftHealth.Kind.TIME_INACTIVE,
-                "the state machine has a deadline, but log time stands still below library level " + LibraryFeature.LOG_TIME.level()
+                "the state machine has a deadline, but log time stands still below library level "
+                        + LibraryFeature.LOG_TIME.level()
                         + ". Upgrade all members and activate that level ('features activate')"));
     }
 }

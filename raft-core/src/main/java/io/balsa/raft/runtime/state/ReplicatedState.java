@@ -1,6 +1,5 @@
 package io.balsa.raft.runtime.state;
 
-import io.balsa.raft.level.LibraryFeature;
 import io.balsa.raft.ApplyFailedException;
 import io.balsa.raft.BatchStateMachine;
 import io.balsa.raft.Command;
@@ -9,10 +8,10 @@ import io.balsa.raft.Levels;
 import io.balsa.raft.RaftHealth;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.SupportedLevels;
+import io.balsa.raft.level.LibraryFeature;
 import io.balsa.raft.runtime.snapshot.SnapshotContent;
 import io.balsa.raft.session.SessionAnswer;
 import io.balsa.raft.session.SessionLimits;
-import io.balsa.raft.session.SessionScope;
 import io.balsa.raft.session.SessionSection;
 import io.balsa.raft.session.SessionTable;
 import io.balsa.raft.storage.EntryKind;
@@ -136,7 +135,8 @@ public final class ReplicatedState {
         if (run.kind() == EntryKind.COMMAND) {
             return apply(new Command(run, index, time.now()));
         }
-        if (TimeEntry.isAt(run, index) && LibraryFeature.LOG_TIME.isActiveAt(group.levels().library())) {
+        if (TimeEntry.isAt(run, index)
+                && LibraryFeature.LOG_TIME.isActiveAt(group.levels().library())) {
             return advance(index, TimeEntry.elapsedMillis(run, index));
         }
         SessionAnswer answer = sessions.apply(
@@ -192,7 +192,8 @@ public final class ReplicatedState {
                 RaftHealth.Kind.SESSIONS_FULL,
                 "sessions have nearly used up their shared limit of " + sessionLimits.maxUnacknowledgedInAll()
                         + " unacknowledged results, beyond which all their commands are refused. Killed clients never"
-                        + " release theirs. Upgrade all members and activate library level " + LibraryFeature.RECLAIMED_RESULTS.level()
+                        + " release theirs. Upgrade all members and activate library level "
+                        + LibraryFeature.RECLAIMED_RESULTS.level()
                         + " ('features activate'), which reclaims them"));
     }
 

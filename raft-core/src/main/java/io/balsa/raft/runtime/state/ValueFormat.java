@@ -1,6 +1,7 @@
 package io.balsa.raft.runtime.state;
 
 import io.balsa.raft.level.LibraryFeature;
+
 /** The bytes that the JSON codec gives the keys and values that a group's application stores (ADR 96). */
 public enum ValueFormat {
     /** Those of the first codec, which earlier releases write below library level 3. */

@@ -4,9 +4,7 @@ import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.cluster.RaftRole;
 import io.balsa.raft.core.Notice;
-import io.balsa.raft.runtime.agent.Hosting;
 import io.balsa.raft.runtime.agent.NodeLog;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /** Logs changes of role, leader and membership, silent peers and lost stores. */

@@ -1,7 +1,5 @@
 package io.balsa.raft.runtime.apply;
 
-import io.balsa.raft.runtime.feature.watch.WatchPace;
-import io.balsa.raft.runtime.feature.watch.ParkedReads;
 import static io.balsa.raft.runtime.SteppedNode.bytes;
 import static io.balsa.raft.runtime.SteppedNode.failureOf;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -14,6 +12,8 @@ import io.balsa.raft.runtime.SteppedNode;
 import io.balsa.raft.runtime.agent.ByteBudget;
 import io.balsa.raft.runtime.agent.Probe;
 import io.balsa.raft.runtime.agent.TimeBudget;
+import io.balsa.raft.runtime.feature.watch.ParkedReads;
+import io.balsa.raft.runtime.feature.watch.WatchPace;
 import io.balsa.raft.runtime.request.Completer;
 import io.balsa.raft.runtime.request.PendingBatch;
 import io.balsa.raft.runtime.request.PendingRead;

@@ -1,7 +1,5 @@
 package io.balsa.raft.runtime.apply;
 
-import io.balsa.raft.runtime.feature.watch.WatchPace;
-import io.balsa.raft.runtime.feature.watch.ParkedReads;
 import static io.balsa.raft.runtime.SteppedNode.bytes;
 import static io.balsa.raft.runtime.SteppedNode.failureOf;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -14,11 +12,13 @@ import io.balsa.raft.runtime.SteppedNode;
 import io.balsa.raft.runtime.agent.ByteBudget;
 import io.balsa.raft.runtime.agent.Probe;
 import io.balsa.raft.runtime.agent.TimeBudget;
-import io.balsa.raft.runtime.request.Completer;
-import io.balsa.raft.runtime.request.ReadSlots;
+import io.balsa.raft.runtime.feature.watch.ParkedReads;
 import io.balsa.raft.runtime.feature.watch.Watch;
+import io.balsa.raft.runtime.feature.watch.WatchPace;
 import io.balsa.raft.runtime.feature.watch.WatchSlots;
 import io.balsa.raft.runtime.feature.watch.WatchedQuery;
+import io.balsa.raft.runtime.request.Completer;
+import io.balsa.raft.runtime.request.ReadSlots;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
 import java.util.ArrayList;

@@ -1,7 +1,5 @@
 package io.balsa.raft.runtime.apply;
 
-import io.balsa.raft.runtime.feature.watch.WatchPace;
-import io.balsa.raft.runtime.feature.watch.ParkedReads;
 import static io.balsa.raft.runtime.SteppedNode.ONE;
 import static io.balsa.raft.runtime.SteppedNode.at;
 import static io.balsa.raft.runtime.SteppedNode.bytes;
@@ -16,15 +14,17 @@ import io.balsa.raft.runtime.SteppedNode;
 import io.balsa.raft.runtime.agent.ByteBudget;
 import io.balsa.raft.runtime.agent.Probe;
 import io.balsa.raft.runtime.agent.TimeBudget;
-import io.balsa.raft.runtime.state.Quarantine;
-import io.balsa.raft.runtime.state.ResultHashes;
+import io.balsa.raft.runtime.feature.watch.ParkedReads;
+import io.balsa.raft.runtime.feature.watch.WatchPace;
 import io.balsa.raft.runtime.request.Completer;
 import io.balsa.raft.runtime.request.PendingRead;
 import io.balsa.raft.runtime.snapshot.SnapshotAgent;
 import io.balsa.raft.runtime.snapshot.SnapshotContent;
 import io.balsa.raft.runtime.snapshot.SnapshotPublisher;
 import io.balsa.raft.runtime.snapshot.SnapshotReceiver;
+import io.balsa.raft.runtime.state.Quarantine;
 import io.balsa.raft.runtime.state.ReplicatedState;
+import io.balsa.raft.runtime.state.ResultHashes;
 import io.balsa.raft.session.SessionLimits;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;

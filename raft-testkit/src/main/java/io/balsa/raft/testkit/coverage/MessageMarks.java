@@ -1,8 +1,5 @@
 package io.balsa.raft.testkit.coverage;
 
-import io.balsa.raft.message.RemovalReply;
-import io.balsa.raft.message.HistoryMessage;
-import io.balsa.raft.message.RemovalInquiry;
 import io.balsa.raft.message.AppendEntries;
 import io.balsa.raft.message.AppendEntriesAccepted;
 import io.balsa.raft.message.AppendEntriesRejected;
@@ -15,6 +12,7 @@ import io.balsa.raft.message.HashReport;
 import io.balsa.raft.message.HashRequest;
 import io.balsa.raft.message.Heartbeat;
 import io.balsa.raft.message.HeartbeatReply;
+import io.balsa.raft.message.HistoryMessage;
 import io.balsa.raft.message.InstallSnapshot;
 import io.balsa.raft.message.InstallSnapshotReply;
 import io.balsa.raft.message.Message;
@@ -23,6 +21,8 @@ import io.balsa.raft.message.PreVote;
 import io.balsa.raft.message.PreVoteReply;
 import io.balsa.raft.message.ReadReply;
 import io.balsa.raft.message.ReadRequest;
+import io.balsa.raft.message.RemovalInquiry;
+import io.balsa.raft.message.RemovalReply;
 import io.balsa.raft.message.RepairReply;
 import io.balsa.raft.message.RepairRequest;
 import io.balsa.raft.message.ReplacementRequest;

@@ -14,8 +14,6 @@ import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.core.Ready;
 import io.balsa.raft.event.EventEmitter;
 import io.balsa.raft.message.Message;
-import io.balsa.raft.message.PreVote;
-import io.balsa.raft.message.RemovalInquiry;
 import io.balsa.raft.runtime.NodeRuntime;
 import io.balsa.raft.runtime.agent.Agent;
 import io.balsa.raft.runtime.agent.AgentScheduler;

@@ -2,8 +2,8 @@ package io.balsa.raft.testkit.oracle;
 
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.cluster.NodeId;
-import io.balsa.raft.runtime.state.RollingHash;
 import io.balsa.raft.runtime.state.RecordJournal;
+import io.balsa.raft.runtime.state.RollingHash;
 import io.balsa.raft.session.SessionAnswer;
 import io.balsa.raft.session.SessionLimits;
 import io.balsa.raft.session.SessionScope;

@@ -1,10 +1,9 @@
 package io.balsa.raft.testkit.world;
 
-import io.balsa.raft.message.HistoryMessage;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.NodeIdentity;
-import io.balsa.raft.message.LevelProbe;
+import io.balsa.raft.message.HistoryMessage;
 import io.balsa.raft.message.Message;
 import io.balsa.raft.message.MessageCodec;
 import io.balsa.raft.message.PreVote;

@@ -1,8 +1,5 @@
 package io.balsa.raft.testkit.coverage;
 
-import io.balsa.raft.message.RemovalReply;
-import io.balsa.raft.message.HistoryMessage;
-import io.balsa.raft.message.RemovalInquiry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -11,8 +8,11 @@ import io.balsa.raft.cluster.RaftRole;
 import io.balsa.raft.core.Input;
 import io.balsa.raft.core.Notice;
 import io.balsa.raft.message.AfterSync;
+import io.balsa.raft.message.HistoryMessage;
 import io.balsa.raft.message.Message;
 import io.balsa.raft.message.NodeMessage;
+import io.balsa.raft.message.RemovalInquiry;
+import io.balsa.raft.message.RemovalReply;
 import io.balsa.raft.session.SessionAnswer;
 import io.balsa.raft.session.SessionRefusal;
 import java.util.ArrayList;

@@ -9,7 +9,6 @@ import io.balsa.raft.core.Input;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.core.Ready;
 import io.balsa.raft.message.Message;
-import io.balsa.raft.message.RemovalInquiry;
 import io.balsa.raft.runtime.NodeRuntime;
 import io.balsa.raft.runtime.agent.NodeParts;
 import io.balsa.raft.runtime.agent.Probe;

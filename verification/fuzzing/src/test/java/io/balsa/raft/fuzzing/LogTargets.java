@@ -4,8 +4,8 @@ import static io.balsa.raft.fuzzing.Samples.IDENTITY;
 import static io.balsa.raft.fuzzing.Samples.MEMBERSHIP;
 
 import io.balsa.raft.Divergence;
-import io.balsa.raft.runtime.state.ResultHashes;
 import io.balsa.raft.runtime.state.RecordJournal;
+import io.balsa.raft.runtime.state.ResultHashes;
 import io.balsa.raft.runtime.state.SavedState;
 import io.balsa.raft.session.SessionLimits;
 import io.balsa.raft.session.SessionRequest;

@@ -1,8 +1,8 @@
 package io.balsa.raft.runtime.feature.divergence;
 
-import io.balsa.raft.runtime.state.HashSpan;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.runtime.state.HashSpan;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

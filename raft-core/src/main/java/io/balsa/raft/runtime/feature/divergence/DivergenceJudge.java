@@ -1,10 +1,10 @@
 package io.balsa.raft.runtime.feature.divergence;
 
-import io.balsa.raft.runtime.state.IndexRange;
 import io.balsa.raft.Divergence;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.runtime.state.HashSpan;
+import io.balsa.raft.runtime.state.IndexRange;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package io.balsa.raft.runtime.feature.divergence;
 
-import io.balsa.raft.runtime.state.IndexRange;
 import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.runtime.state.IndexRange;
 
 /**
  * Where a server's results began to differ from the majority's.

@@ -1,7 +1,7 @@
 package io.balsa.raft.runtime.feature.divergence;
 
-import io.balsa.raft.runtime.state.HashSpan;
 import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.runtime.state.HashSpan;
 import java.util.Collections;
 import java.util.SortedMap;
 import java.util.SortedSet;

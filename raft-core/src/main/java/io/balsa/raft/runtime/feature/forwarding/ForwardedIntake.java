@@ -1,13 +1,5 @@
 package io.balsa.raft.runtime.feature.forwarding;
 
-import io.balsa.raft.runtime.consensus.ProposalFilter;
-import io.balsa.raft.runtime.consensus.MessageFilter;
-import io.balsa.raft.runtime.consensus.Duty;
-import io.balsa.raft.runtime.consensus.Cycle;
-import io.balsa.raft.runtime.consensus.Stamp;
-import io.balsa.raft.message.Message;
-import io.balsa.raft.runtime.request.Proposal;
-import io.balsa.raft.runtime.state.Quarantine;
 import io.balsa.raft.Applied;
 import io.balsa.raft.NotLeaderException;
 import io.balsa.raft.ProposalRefusedException;
@@ -21,11 +13,19 @@ import io.balsa.raft.message.ForwardedFailure;
 import io.balsa.raft.message.ForwardedFailure.Reason;
 import io.balsa.raft.message.ForwardedProposal;
 import io.balsa.raft.message.ForwardedResult;
+import io.balsa.raft.message.Message;
 import io.balsa.raft.message.NodeMessage;
 import io.balsa.raft.runtime.agent.ByteBudget;
 import io.balsa.raft.runtime.agent.Inbox;
 import io.balsa.raft.runtime.agent.Sender;
+import io.balsa.raft.runtime.consensus.Cycle;
+import io.balsa.raft.runtime.consensus.Duty;
+import io.balsa.raft.runtime.consensus.MessageFilter;
+import io.balsa.raft.runtime.consensus.ProposalFilter;
+import io.balsa.raft.runtime.consensus.Stamp;
 import io.balsa.raft.runtime.request.CommandCheck;
+import io.balsa.raft.runtime.request.Proposal;
+import io.balsa.raft.runtime.state.Quarantine;
 import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.transport.Frame;
 import java.util.ArrayList;
@@ -58,7 +58,13 @@ public final class ForwardedIntake implements Duty, MessageFilter, ProposalFilte
     private volatile long term;
 
     /** @param wake wakes the consensus agent */
-    public ForwardedIntake(RaftCore core, Quarantine quarantine, CommandCheck check, ByteBudget pendingBytes, Sender sender, Runnable wake) {
+    public ForwardedIntake(
+            RaftCore core,
+            Quarantine quarantine,
+            CommandCheck check,
+            ByteBudget pendingBytes,
+            Sender sender,
+            Runnable wake) {
         this.core = core;
         self = core.self();
         this.quarantine = quarantine;
@@ -99,7 +105,9 @@ public final class ForwardedIntake implements Duty, MessageFilter, ProposalFilte
             case SEEN -> {} // the first copy gets the reply
             case NO_ROOM -> fail(request, Reason.OVERLOADED, Optional.empty());
             case NEW -> {
-                if (leads && request.term() == term && quarantine.isImposed()) { // this node is giving up its leadership
+                if (leads
+                        && request.term() == term
+                        && quarantine.isImposed()) { // this node is giving up its leadership
                     fail(request, Reason.TRANSFER_IN_PROGRESS, Optional.empty());
                 } else if (leads && request.term() == term) {
                     take(request);

@@ -1,24 +1,21 @@
 package io.balsa.raft.runtime.feature.history;
 
-import io.balsa.raft.runtime.consensus.Stamp;
-import io.balsa.raft.runtime.consensus.Cycle;
-import io.balsa.raft.runtime.consensus.MessageFilter;
-import io.balsa.raft.message.HeartbeatReply;
-import io.balsa.raft.message.LevelReply;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.RaftRole;
 import io.balsa.raft.core.Input;
 import io.balsa.raft.core.RaftCore;
-import io.balsa.raft.message.LevelProbe;
+import io.balsa.raft.message.HeartbeatReply;
+import io.balsa.raft.message.LevelReply;
 import io.balsa.raft.message.Message;
 import io.balsa.raft.message.PreVote;
 import io.balsa.raft.message.PreVoteReply;
-import io.balsa.raft.message.RemovalInquiry;
 import io.balsa.raft.message.RequestVote;
 import io.balsa.raft.message.RequestVoteReply;
 import io.balsa.raft.runtime.agent.Clock;
+import io.balsa.raft.runtime.consensus.Cycle;
+import io.balsa.raft.runtime.consensus.MessageFilter;
+import io.balsa.raft.runtime.consensus.Stamp;
 import io.balsa.raft.runtime.state.History;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -162,7 +159,8 @@ public final class BootstrapGuard implements MessageFilter {
     @Override
     public boolean admits(Message message, Stamp peer, Cycle cycle) {
         if (message instanceof HeartbeatReply reply && rules.hasRivalFirstEntry(peer)) {
-            // The peer may be replying to a rival first leader. Its reply shows that it is alive, but confirms no round.
+            // The peer may be replying to a rival first leader. Its reply shows that it is alive, but confirms no
+            // round.
             Message alive = new HeartbeatReply(reply.term(), reply.from(), reply.to(), 0, reply.storeId(), 0);
             cycle.step(new Input.Received(alive, peer.readiness()));
             return false;

@@ -1,7 +1,7 @@
 package io.balsa.raft.runtime.feature.history;
 
-import io.balsa.raft.runtime.consensus.Stamp;
 import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.runtime.consensus.Stamp;
 import io.balsa.raft.runtime.state.History;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;

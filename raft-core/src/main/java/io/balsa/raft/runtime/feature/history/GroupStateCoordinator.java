@@ -1,14 +1,5 @@
 package io.balsa.raft.runtime.feature.history;
 
-import io.balsa.raft.runtime.consensus.ProposalFilter;
-import io.balsa.raft.runtime.consensus.Peers;
-import io.balsa.raft.runtime.consensus.MessageFilter;
-import io.balsa.raft.runtime.consensus.Duty;
-import io.balsa.raft.runtime.consensus.Cycle;
-import io.balsa.raft.level.LibraryFeature;
-import io.balsa.raft.RaftHealth;
-import io.balsa.raft.message.HistoryMessage;
-import io.balsa.raft.message.LevelReply;
 import io.balsa.raft.Applied;
 import io.balsa.raft.ChangeRefusedException;
 import io.balsa.raft.FeatureStatus;
@@ -18,16 +9,23 @@ import io.balsa.raft.OutcomeUnknownException;
 import io.balsa.raft.ProposalRefusedException;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftException;
+import io.balsa.raft.RaftHealth;
 import io.balsa.raft.SupportedLevels;
 import io.balsa.raft.cluster.ChangeRefusal;
 import io.balsa.raft.cluster.RaftRole;
 import io.balsa.raft.core.Input;
 import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.level.LibraryFeature;
 import io.balsa.raft.message.LevelProbe;
+import io.balsa.raft.message.LevelReply;
 import io.balsa.raft.message.Message;
-import io.balsa.raft.message.PreVoteReply;
 import io.balsa.raft.runtime.agent.Clock;
 import io.balsa.raft.runtime.apply.ApplyAgent;
+import io.balsa.raft.runtime.consensus.Cycle;
+import io.balsa.raft.runtime.consensus.Duty;
+import io.balsa.raft.runtime.consensus.MessageFilter;
+import io.balsa.raft.runtime.consensus.Peers;
+import io.balsa.raft.runtime.consensus.ProposalFilter;
 import io.balsa.raft.runtime.consensus.Stamp;
 import io.balsa.raft.runtime.request.Completer;
 import io.balsa.raft.runtime.request.Proposal;
@@ -312,7 +310,8 @@ public final class GroupStateCoordinator implements Duty, MessageFilter, Proposa
     /** The survey only limits the wait, during which a new cluster may still raise its level. */
     private Optional<Proposal> advance(Pause request, LevelSurvey survey) {
         GroupState current = log.committed();
-        boolean supported = LibraryFeature.POLICY_PAUSE.isActiveAt(current.levels().library());
+        boolean supported =
+                LibraryFeature.POLICY_PAUSE.isActiveAt(current.levels().library());
         if (core.role() != RaftRole.LEADER) {
             fail(request, peers.notLeader());
         } else if (supported && current.confirmed() && isSettled()) {
@@ -326,8 +325,8 @@ public final class GroupStateCoordinator implements Duty, MessageFilter, Proposa
                             ? new ChangeRefusedException(ChangeRefusal.CHANGE_IN_PROGRESS)
                             : new ChangeRefusedException(
                                     ChangeRefusal.LEVEL_NOT_SUPPORTED,
-                                    "pausing the membership policy needs library level " + LibraryFeature.POLICY_PAUSE.level()
-                                            + " ('features activate')"));
+                                    "pausing the membership policy needs library level "
+                                            + LibraryFeature.POLICY_PAUSE.level() + " ('features activate')"));
         }
         return Optional.empty();
     }

@@ -1,6 +1,5 @@
 package io.balsa.raft.runtime.feature.history;
 
-import io.balsa.raft.runtime.consensus.Stamp;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.RaftRole;
 import io.balsa.raft.core.RaftCore;
@@ -14,6 +13,7 @@ import io.balsa.raft.message.RepairReply;
 import io.balsa.raft.message.RequestVote;
 import io.balsa.raft.message.StateDiverged;
 import io.balsa.raft.message.TimeoutNow;
+import io.balsa.raft.runtime.consensus.Stamp;
 import io.balsa.raft.runtime.state.History;
 import io.balsa.raft.storage.LogPosition;
 import java.util.Set;

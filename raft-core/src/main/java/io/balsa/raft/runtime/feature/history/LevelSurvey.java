@@ -1,14 +1,13 @@
 package io.balsa.raft.runtime.feature.history;
 
-import io.balsa.raft.runtime.consensus.Stamp;
-import io.balsa.raft.level.LibraryFeature;
-import io.balsa.raft.message.LevelReply;
 import io.balsa.raft.FeatureStatus;
 import io.balsa.raft.Levels;
 import io.balsa.raft.SupportedLevels;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.core.RaftCore;
-import io.balsa.raft.message.PreVoteReply;
+import io.balsa.raft.level.LibraryFeature;
+import io.balsa.raft.message.LevelReply;
+import io.balsa.raft.runtime.consensus.Stamp;
 import io.balsa.raft.runtime.state.GroupState;
 import io.balsa.raft.runtime.state.History;
 import io.balsa.raft.runtime.state.ValueFormat;
@@ -109,7 +108,9 @@ public final class LevelSurvey {
      */
     public Optional<GroupState> withoutPin(GroupState current) {
         int common = commonLibrary();
-        return current.pinnedFormat() && LibraryFeature.HISTORY_IDS.isActiveAt(common) && !LibraryFeature.PINNED_VALUE_FORMAT.isActiveAt(common)
+        return current.pinnedFormat()
+                        && LibraryFeature.HISTORY_IDS.isActiveAt(common)
+                        && !LibraryFeature.PINNED_VALUE_FORMAT.isActiveAt(common)
                 ? Optional.of(current.keeping(current.valueFormat(), common))
                 : Optional.empty();
     }

@@ -1,6 +1,5 @@
 package io.balsa.raft.runtime.feature.history;
 
-import io.balsa.raft.runtime.consensus.Stamp;
 import io.balsa.raft.ChangeRefusedException;
 import io.balsa.raft.OutcomeUnknownException;
 import io.balsa.raft.RaftException;
@@ -9,6 +8,7 @@ import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.core.Input;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.runtime.agent.NodeLog;
+import io.balsa.raft.runtime.consensus.Stamp;
 import io.balsa.raft.runtime.state.History;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,13 +1,14 @@
 package io.balsa.raft.runtime.feature.quiescence;
 
-import io.balsa.raft.runtime.consensus.FollowerLoader;
-import io.balsa.raft.runtime.consensus.Duty;
-import io.balsa.raft.runtime.consensus.Cycle;
-import io.balsa.raft.core.RaftCore;
-import java.util.function.BooleanSupplier;
 import io.balsa.raft.core.Input;
+import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.runtime.agent.Hosting;
+import io.balsa.raft.runtime.consensus.Cycle;
+import io.balsa.raft.runtime.consensus.Duty;
+import io.balsa.raft.runtime.consensus.FollowerLoader;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+
 /** Takes and returns what a host grants to its replicas in turn: the right to campaign, and the slots for snapshot transfers. */
 public final class HostTurns implements Duty {
 
@@ -23,7 +24,8 @@ public final class HostTurns implements Duty {
      * @param obsolete whether the replica has been removed from its group
      * @param step steps the core without waking a quiescent replica
      */
-    public HostTurns(RaftCore core, Hosting host, FollowerLoader loader, BooleanSupplier obsolete, Consumer<Input> step) {
+    public HostTurns(
+            RaftCore core, Hosting host, FollowerLoader loader, BooleanSupplier obsolete, Consumer<Input> step) {
         this.core = core;
         this.host = host;
         this.loader = loader;

@@ -1,11 +1,5 @@
 package io.balsa.raft.runtime.feature.quiescence;
 
-import io.balsa.raft.runtime.consensus.ProposalHook;
-import io.balsa.raft.runtime.consensus.InputObserver;
-import io.balsa.raft.runtime.consensus.Duty;
-import io.balsa.raft.runtime.consensus.Cycle;
-import java.util.List;
-import java.util.function.BooleanSupplier;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.RaftRole;
@@ -20,6 +14,11 @@ import io.balsa.raft.message.PreVote;
 import io.balsa.raft.message.RemovalInquiry;
 import io.balsa.raft.runtime.agent.Hosting;
 import io.balsa.raft.runtime.agent.Hosting.Signal;
+import io.balsa.raft.runtime.consensus.Cycle;
+import io.balsa.raft.runtime.consensus.Duty;
+import io.balsa.raft.runtime.consensus.InputObserver;
+import io.balsa.raft.runtime.consensus.ProposalHook;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -27,6 +26,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -59,7 +59,13 @@ public final class Quiescence implements Duty, InputObserver, ProposalHook {
      * @param periodic the duties that rely on the cycles of heartbeats while they are not steady
      * @param step steps the core without calling {@link #beforeStep}
      */
-    public Quiescence(RaftCore core, Hosting host, RaftConfig config, BooleanSupplier obsolete, List<Duty> periodic, Consumer<Input> step) {
+    public Quiescence(
+            RaftCore core,
+            Hosting host,
+            RaftConfig config,
+            BooleanSupplier obsolete,
+            List<Duty> periodic,
+            Consumer<Input> step) {
         this.core = core;
         this.host = host;
         this.obsolete = obsolete;

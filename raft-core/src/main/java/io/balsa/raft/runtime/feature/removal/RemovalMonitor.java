@@ -1,10 +1,5 @@
 package io.balsa.raft.runtime.feature.removal;
 
-import io.balsa.raft.runtime.consensus.MessageFilter;
-import io.balsa.raft.runtime.consensus.Duty;
-import io.balsa.raft.runtime.consensus.Cycle;
-import io.balsa.raft.runtime.consensus.Stamp;
-import io.balsa.raft.message.RemovalReply;
 import io.balsa.raft.NodeStoppedException;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.cluster.Membership;
@@ -14,9 +9,14 @@ import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.message.Message;
 import io.balsa.raft.message.PreVoteReply;
 import io.balsa.raft.message.RemovalInquiry;
+import io.balsa.raft.message.RemovalReply;
 import io.balsa.raft.message.RequestVoteReply;
 import io.balsa.raft.runtime.agent.Inbox;
 import io.balsa.raft.runtime.agent.Sender;
+import io.balsa.raft.runtime.consensus.Cycle;
+import io.balsa.raft.runtime.consensus.Duty;
+import io.balsa.raft.runtime.consensus.MessageFilter;
+import io.balsa.raft.runtime.consensus.Stamp;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;

@@ -1,18 +1,18 @@
 package io.balsa.raft.runtime.feature.replacement;
 
-import io.balsa.raft.runtime.consensus.MessageFilter;
-import io.balsa.raft.runtime.consensus.Duty;
-import io.balsa.raft.runtime.consensus.Cycle;
-import io.balsa.raft.runtime.consensus.Stamp;
-import io.balsa.raft.message.Message;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.message.ChunkRequest;
+import io.balsa.raft.message.Message;
 import io.balsa.raft.message.ReplacementRequest;
 import io.balsa.raft.message.SnapshotChunk;
 import io.balsa.raft.runtime.agent.Inbox;
 import io.balsa.raft.runtime.agent.Sender;
+import io.balsa.raft.runtime.consensus.Cycle;
+import io.balsa.raft.runtime.consensus.Duty;
+import io.balsa.raft.runtime.consensus.MessageFilter;
+import io.balsa.raft.runtime.consensus.Stamp;
 import io.balsa.raft.runtime.snapshot.SnapshotAgent;
 import io.balsa.raft.runtime.snapshot.SnapshotPublisher;
 import io.balsa.raft.storage.SnapshotInfo;

@@ -1,16 +1,16 @@
 package io.balsa.raft.runtime.feature.selfmanaged;
 
-import io.balsa.raft.message.Greeting;
 import io.balsa.raft.Levels;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.message.Greeting;
 import io.balsa.raft.runtime.agent.NodeParts;
+import io.balsa.raft.runtime.consensus.Stamp;
+import io.balsa.raft.runtime.feature.history.GroupLog;
 import io.balsa.raft.runtime.health.AddressReport;
 import io.balsa.raft.runtime.health.TransportChecks;
-import io.balsa.raft.runtime.feature.history.GroupLog;
-import io.balsa.raft.runtime.consensus.Stamp;
 import io.balsa.raft.runtime.state.History;
 import java.util.List;
 import java.util.Map;

@@ -1,23 +1,23 @@
 package io.balsa.raft.runtime.feature.selfmanaged;
 
-import io.balsa.raft.message.Greeting;
-import io.balsa.raft.message.RemovalInquiry;
-import io.balsa.raft.message.GreetingReply;
 import io.balsa.raft.RaftHealth.Kind;
 import io.balsa.raft.RaftHealth.Problem;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.message.AppendEntries;
+import io.balsa.raft.message.Greeting;
+import io.balsa.raft.message.GreetingReply;
 import io.balsa.raft.message.Heartbeat;
 import io.balsa.raft.message.InstallSnapshot;
 import io.balsa.raft.message.Message;
 import io.balsa.raft.message.PreVote;
 import io.balsa.raft.message.PreVoteReply;
+import io.balsa.raft.message.RemovalInquiry;
 import io.balsa.raft.message.RequestVote;
 import io.balsa.raft.message.RequestVoteReply;
-import io.balsa.raft.runtime.feature.history.GroupLog;
 import io.balsa.raft.runtime.consensus.Stamp;
+import io.balsa.raft.runtime.feature.history.GroupLog;
 import io.balsa.raft.runtime.state.History;
 import io.balsa.raft.storage.LogPosition;
 import java.util.ArrayList;

@@ -1,11 +1,11 @@
 package io.balsa.raft.runtime.feature.selfmanaged;
 
-import io.balsa.raft.message.GreetingReply;
 import io.balsa.raft.RaftHealth.Kind;
 import io.balsa.raft.RaftHealth.Problem;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.RaftRole;
 import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.message.GreetingReply;
 import io.balsa.raft.runtime.health.AddressReport;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

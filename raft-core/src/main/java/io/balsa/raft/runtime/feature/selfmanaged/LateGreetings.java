@@ -1,8 +1,8 @@
 package io.balsa.raft.runtime.feature.selfmanaged;
 
-import io.balsa.raft.message.Greeting;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.message.Greeting;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 

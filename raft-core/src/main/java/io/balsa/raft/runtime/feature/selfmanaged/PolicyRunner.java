@@ -1,9 +1,5 @@
 package io.balsa.raft.runtime.feature.selfmanaged;
 
-import io.balsa.raft.runtime.consensus.Cycle;
-import io.balsa.raft.runtime.consensus.AdminRequests;
-import io.balsa.raft.runtime.consensus.AdminRequest;
-import java.util.function.Supplier;
 import io.balsa.raft.Divergence;
 import io.balsa.raft.MembershipPolicy;
 import io.balsa.raft.cluster.Member;
@@ -11,14 +7,17 @@ import io.balsa.raft.cluster.MembershipChange;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.RaftRole;
 import io.balsa.raft.core.RaftCore;
-import io.balsa.raft.core.Ready;
 import io.balsa.raft.event.MemberEvent;
 import io.balsa.raft.runtime.agent.NodeParts;
+import io.balsa.raft.runtime.consensus.AdminRequest;
+import io.balsa.raft.runtime.consensus.AdminRequests;
+import io.balsa.raft.runtime.consensus.Cycle;
 import io.balsa.raft.runtime.feature.history.GroupLog;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -80,9 +79,8 @@ final class PolicyRunner {
 
     private void evaluate(Cycle cycle) {
         long nowNanos = cycle.nowNanos();
-        Set<NodeId> diverged = divergences.get().stream()
-                .map(Divergence::server)
-                .collect(Collectors.toSet());
+        Set<NodeId> diverged =
+                divergences.get().stream().map(Divergence::server).collect(Collectors.toSet());
         Planner planner = new Planner(policy, core.membership(), observer.observe(diverged, nowNanos));
         Optional<Member> joiner = admission.next(nowNanos);
         ownChange &= !admin.isIdle();

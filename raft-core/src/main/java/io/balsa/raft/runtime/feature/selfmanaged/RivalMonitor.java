@@ -1,11 +1,11 @@
 package io.balsa.raft.runtime.feature.selfmanaged;
 
-import io.balsa.raft.runtime.consensus.Stamp;
-import io.balsa.raft.message.GreetingReply;
-import io.balsa.raft.message.Greeting;
 import io.balsa.raft.RaftHealth.Kind;
 import io.balsa.raft.RaftHealth.Problem;
 import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.message.Greeting;
+import io.balsa.raft.message.GreetingReply;
+import io.balsa.raft.runtime.consensus.Stamp;
 import io.balsa.raft.runtime.feature.history.GroupLog;
 import io.balsa.raft.runtime.state.History;
 import java.util.List;

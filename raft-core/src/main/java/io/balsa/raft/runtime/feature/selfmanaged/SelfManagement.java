@@ -1,20 +1,6 @@
 package io.balsa.raft.runtime.feature.selfmanaged;
 
-import io.balsa.raft.runtime.consensus.Peers;
-import io.balsa.raft.runtime.consensus.MessageFilter;
-import io.balsa.raft.runtime.consensus.Duty;
-import io.balsa.raft.runtime.consensus.Cycle;
-import io.balsa.raft.runtime.consensus.AdminRequests;
 import io.balsa.raft.Divergence;
-import java.util.function.Supplier;
-import java.util.function.BooleanSupplier;
-import io.balsa.raft.message.JoinMessage;
-import java.nio.ByteBuffer;
-import io.balsa.raft.transport.Frame;
-import io.balsa.raft.message.Greeting;
-import io.balsa.raft.transport.Lane;
-import io.balsa.raft.message.ReleasedEncodings;
-import io.balsa.raft.message.GreetingReply;
 import io.balsa.raft.RaftHealth.Kind;
 import io.balsa.raft.RaftHealth.Problem;
 import io.balsa.raft.cluster.Member;
@@ -22,20 +8,34 @@ import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.RaftRole;
 import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.message.Greeting;
+import io.balsa.raft.message.GreetingReply;
+import io.balsa.raft.message.JoinMessage;
 import io.balsa.raft.message.Message;
+import io.balsa.raft.message.ReleasedEncodings;
 import io.balsa.raft.runtime.agent.Inbox;
 import io.balsa.raft.runtime.agent.NodeParts;
 import io.balsa.raft.runtime.agent.Seams;
+import io.balsa.raft.runtime.consensus.AdminRequests;
+import io.balsa.raft.runtime.consensus.Cycle;
+import io.balsa.raft.runtime.consensus.Duty;
+import io.balsa.raft.runtime.consensus.MessageFilter;
+import io.balsa.raft.runtime.consensus.Peers;
+import io.balsa.raft.runtime.consensus.Stamp;
 import io.balsa.raft.runtime.feature.history.GroupLog;
 import io.balsa.raft.runtime.feature.history.HistoryGate;
-import io.balsa.raft.runtime.consensus.Stamp;
 import io.balsa.raft.runtime.state.History;
+import io.balsa.raft.transport.Frame;
+import io.balsa.raft.transport.Lane;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /**
  * A self-managed node's part of the upkeep (ADR 112): it greets the others until it is a member, answers their greetings, and runs the
@@ -266,7 +266,10 @@ public final class SelfManagement implements Duty, MessageFilter {
      */
     private long heardOf(Greeting greeting) {
         long heardOf = gate.evidenceToShare();
-        return survey.hasData() || heardOf == Stamp.of(greeting.stamp()).history().id() ? heardOf : 0;
+        return survey.hasData()
+                        || heardOf == Stamp.of(greeting.stamp()).history().id()
+                ? heardOf
+                : 0;
     }
 
     /** Earlier releases do not read the evidence in a stamp, but obey a refusal. */

@@ -1,16 +1,15 @@
 package io.balsa.raft.runtime.feature.time;
 
-import io.balsa.raft.runtime.consensus.ProposalHook;
-import io.balsa.raft.runtime.consensus.ProposalFilter;
-import io.balsa.raft.runtime.consensus.Duty;
-import io.balsa.raft.runtime.consensus.Cycle;
-import io.balsa.raft.level.LibraryFeature;
 import io.balsa.raft.Applied;
 import io.balsa.raft.RaftException;
 import io.balsa.raft.cluster.RaftRole;
-import io.balsa.raft.core.Input;
 import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.level.LibraryFeature;
 import io.balsa.raft.runtime.agent.Clock;
+import io.balsa.raft.runtime.consensus.Cycle;
+import io.balsa.raft.runtime.consensus.Duty;
+import io.balsa.raft.runtime.consensus.ProposalFilter;
+import io.balsa.raft.runtime.consensus.ProposalHook;
 import io.balsa.raft.runtime.feature.history.GroupLog;
 import io.balsa.raft.runtime.request.Completer;
 import io.balsa.raft.runtime.request.Proposal;
@@ -19,7 +18,6 @@ import io.balsa.raft.runtime.state.TimeEntry;
 import io.balsa.raft.storage.EntryKind;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 
 /**
  * Appends a leader's time entries (ADR 108): before commands, at the state machine's deadline, and at growing intervals while that

@@ -1,12 +1,11 @@
 package io.balsa.raft.runtime.feature.watch;
 
-import io.balsa.raft.runtime.apply.Watches;
-import io.balsa.raft.runtime.request.PendingRead;
-import java.util.concurrent.CompletableFuture;
 import io.balsa.raft.RaftException;
 import io.balsa.raft.runtime.agent.Inbox;
+import io.balsa.raft.runtime.apply.Watches;
 import io.balsa.raft.runtime.request.CallbackRequests;
 import io.balsa.raft.runtime.request.Completer;
+import io.balsa.raft.runtime.request.PendingRead;
 import io.balsa.raft.runtime.state.ApplyScope;
 import io.balsa.raft.runtime.state.ValueFormat;
 import java.security.MessageDigest;
@@ -25,6 +24,7 @@ import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;

@@ -1,13 +1,13 @@
 package io.balsa.raft.runtime.feature.divergence;
 
-import io.balsa.raft.runtime.state.IndexRange;
-import io.balsa.raft.runtime.state.HashSpan;
 import static io.balsa.raft.runtime.state.HashSpanTest.span;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.runtime.state.HashSpan;
+import io.balsa.raft.runtime.state.IndexRange;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;

@@ -1,9 +1,5 @@
 package io.balsa.raft.runtime.feature.divergence;
 
-import io.balsa.raft.runtime.state.Quarantine;
-import io.balsa.raft.runtime.state.HashSpan;
-import io.balsa.raft.runtime.state.Checkpoint;
-import io.balsa.raft.runtime.feature.watch.ParkedReads;
 import static io.balsa.raft.runtime.SteppedNode.failureOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -20,15 +16,19 @@ import io.balsa.raft.runtime.apply.ApplyAgent;
 import io.balsa.raft.runtime.apply.CommittedEntries;
 import io.balsa.raft.runtime.apply.StateHome;
 import io.balsa.raft.runtime.apply.StateWithoutSnapshots;
+import io.balsa.raft.runtime.feature.watch.ParkedReads;
+import io.balsa.raft.runtime.feature.watch.Watch;
 import io.balsa.raft.runtime.feature.watch.WatchPace;
+import io.balsa.raft.runtime.feature.watch.WatchSlots;
+import io.balsa.raft.runtime.feature.watch.WatchedQuery;
 import io.balsa.raft.runtime.request.Completer;
 import io.balsa.raft.runtime.request.PendingBatch;
 import io.balsa.raft.runtime.request.PendingRead;
 import io.balsa.raft.runtime.request.Proposal;
 import io.balsa.raft.runtime.request.ReadSlots;
-import io.balsa.raft.runtime.feature.watch.Watch;
-import io.balsa.raft.runtime.feature.watch.WatchSlots;
-import io.balsa.raft.runtime.feature.watch.WatchedQuery;
+import io.balsa.raft.runtime.state.Checkpoint;
+import io.balsa.raft.runtime.state.HashSpan;
+import io.balsa.raft.runtime.state.Quarantine;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.balsa.raft.runtime.feature.history;
 
-import io.balsa.raft.runtime.consensus.Stamp;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -14,11 +13,12 @@ import io.balsa.raft.core.Bootstrapping;
 import io.balsa.raft.core.Readiness;
 import io.balsa.raft.message.MalformedMessageException;
 import io.balsa.raft.runtime.agent.StoreMark;
-import io.balsa.raft.runtime.state.Quarantine;
-import io.balsa.raft.runtime.state.ResultHashes;
+import io.balsa.raft.runtime.consensus.Stamp;
 import io.balsa.raft.runtime.state.GroupState;
 import io.balsa.raft.runtime.state.History;
+import io.balsa.raft.runtime.state.Quarantine;
 import io.balsa.raft.runtime.state.ReplicatedState;
+import io.balsa.raft.runtime.state.ResultHashes;
 import io.balsa.raft.runtime.state.ValueFormat;
 import io.balsa.raft.session.SessionLimits;
 import io.balsa.raft.session.SessionRequest;

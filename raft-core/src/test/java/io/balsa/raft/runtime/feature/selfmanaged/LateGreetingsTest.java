@@ -1,12 +1,12 @@
 package io.balsa.raft.runtime.feature.selfmanaged;
 
-import io.balsa.raft.message.Greeting;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.Levels;
 import io.balsa.raft.SupportedLevels;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.core.Readiness;
+import io.balsa.raft.message.Greeting;
 import io.balsa.raft.runtime.consensus.Stamp;
 import io.balsa.raft.runtime.state.History;
 import org.junit.jupiter.api.Test;
