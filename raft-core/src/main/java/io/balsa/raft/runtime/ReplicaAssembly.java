@@ -1,5 +1,6 @@
 package io.balsa.raft.runtime;
 
+import io.balsa.raft.runtime.consensus.Features;
 import io.balsa.raft.DurableStateMachine;
 import io.balsa.raft.Levels;
 import io.balsa.raft.RaftConfig;
@@ -154,12 +155,13 @@ final class ReplicaAssembly {
     private final Completer completer;
     private final SnapshotPublisher publisher;
     private final LogAgent log;
-    private final Optional<Rebuild> rebuild; // present if there is a database
     private final FollowerLoader loader;
     private final Requests requests;
-    private final ConsensusMonitor monitor;
-    private final ReadyDispatcher dispatcher;
-    private final List<Duty> duties = new ArrayList<>();
+    private final Leadership leadership;
+
+    // These are set once, during the construction.
+    private Optional<Rebuild> rebuild = Optional.empty(); // present if there is a database
+    private List<Duty> duties = List.of();
     private BiConsumer<NodeId, ByteBuffer> joinFrames = (from, payload) -> {}; // only a self-managed node reads them
 
     /**
@@ -181,147 +183,108 @@ final class ReplicaAssembly {
         this.seams = seams;
         this.placement = placement;
         this.database = database;
-        RaftConfig config = parts.config();
         identity = stored.identity();
         budgets = placement.budgets();
         Bootstrap bootstrap = Bootstrap.of(stored, parts, levels);
-        StoredState state = bootstrap.state();
         quarantine = new Quarantine(seams.clock().nanoTime()); // the time differs from that of earlier incarnations
         replicated = replicatedState(levels);
         BootstrapGuard.Setup setup = bootstrapSetup(bootstrap, levels, lowest);
-        groupLog = new GroupLog(parts.storage(), state, database.flatMap(Database::resumable));
-        groupLog.recallCommitted(StoreMark.evidence(stored));
-        core = core(state, bootstrap.rules(setup.firstEntries(), setup.explicit()));
+        groupLog = groupLog(bootstrap.state(), StoreMark.evidence(stored));
+        core = core(bootstrap.state(), bootstrap.rules(setup.firstEntries(), setup.explicit()));
         history = new HistoryGate(core, groupLog, parts, levels, setup, seams.clock());
         sender = new Sender(parts.transport(), seams.probe(), history::stampFor);
         droppedFrames = new DroppedFrameLog(parts.self(), seams.clock());
         completer = new Completer(parts.callbackExecutor(), seams.probe());
-
-        publisher = new SnapshotPublisher(identity, state.snapshot());
+        publisher = new SnapshotPublisher(identity, stored.snapshot());
         log = logAgent();
         load = loadAgent();
         snapshots = snapshotAgent();
-        restorer = restorer(state);
+        restorer = restorer(stored);
         localSnapshots = localSnapshots();
-        ApplyAgent.State applied = appliedState(state);
-        rebuild = database.map(unused -> new Rebuild(applied, publisher, parts, this::wakeApply));
-        apply = applyAgent(applied);
-        readSlots = new ReadSlots(config.maxPendingReads(), apply::onReadCancelled);
+        apply = applyAgent(bootstrap.state().initialMembership());
+        readSlots = new ReadSlots(parts.config().maxPendingReads(), apply::onReadCancelled);
         watchSlots = new WatchSlots(readSlots, apply::onWatchCancelled);
-        snapshotService = new SnapshotService(
-                parts.storage(), publisher, quarantine, snapshots, localSnapshots, apply, completer);
-
-        peers = new Peers(parts.self(), parts.transport(), parts.founding(), state, parts::withOverride);
+        snapshotService = snapshotService();
+        peers = new Peers(parts.self(), parts.transport(), parts.founding(), bootstrap.state(), parts::withOverride);
         status = new StatusPublisher(identity, core, peers, apply::appliedIndex);
-        members = new MemberPublisher(seams.clock(), config.heartbeatInterval().toNanos(), core);
+        members = memberPublisher();
         leaders = new LeaderMonitor(status::read, apply);
-        watchdog = new Watchdog(
-                parts, seams.clock(), apply, load, snapshots, log, restorer::isPending, this::isRebuilding);
-        Leadership leadership = new Leadership(seams.clock(), this::retryRead);
+        watchdog = watchdog();
+        leadership = new Leadership(seams.clock(), this::retryRead);
         loader = new FollowerLoader(load, leadership, quarantine, publisher, this::step, seams.hosting());
         requests = new Requests(peers, apply, completer, budgets.pending(), leadership);
-        monitor = monitor();
-        dispatcher = new ReadyDispatcher(
-                core,
-                seams.probe(),
-                history::onReady,
-                sender,
-                log,
-                loader,
-                snapshots,
-                apply,
-                leadership,
-                requests,
-                monitor);
-
-        groupState = new GroupStateCoordinator(core, groupLog, history, peers, apply, config, seams.clock());
-        removal = new RemovalMonitor(core, sender, config);
+        groupState = new GroupStateCoordinator(core, groupLog, history, peers, apply, parts.config(), seams.clock());
+        removal = new RemovalMonitor(core, sender, parts.config());
         divergence = divergenceMonitor();
-        consensus = plugInFeatures();
+        consensus = consensusAgent();
         agents = new AgentGroup(seams.clock(), List.of(consensus, log, load, snapshots, apply));
     }
 
     // --- features ---
 
-    /**
-     * Builds the consensus agent with its features. The agent calls the members of each list in the order in which they are added
-     * here. {@link MessageGate} explains the order of the message filters. A feature that is switched off is in no list.
-     */
-    private ConsensusAgent plugInFeatures() {
-        List<MessageFilter> messageFilters =
-                new ArrayList<>(List.of(groupState, history, removal, MessageGate.knownSenders(core)));
-        List<ProposalFilter> proposalFilters = new ArrayList<>(List.of(groupState));
-        List<ProposalHook> proposalHooks = new ArrayList<>();
-        List<InputObserver> observers = new ArrayList<>(List.of(history));
-        duties.add(groupState);
-        history.announce(readinessCheck()::sample);
-
+    /** Lists the features in the order in which they are called. {@link MessageGate} explains the order of the message filters. */
+    private Features plugInFeatures(Consumer<Input> stepUnobserved) {
+        Features features = new Features();
+        features.duties().add(groupState);
+        features.messageFilters().addAll(List.of(groupState, history, removal, MessageGate.knownSenders(core)));
+        features.proposalFilters().add(groupState);
+        features.observers().add(history);
         if (replicated.time().isUsed()) {
-            Timekeeper timekeeper =
-                    new Timekeeper(core, groupLog, replicated.time(), seams.clock(), this::wakeConsensus);
-            duties.add(timekeeper);
-            proposalFilters.add(timekeeper);
-            proposalHooks.add(timekeeper);
+            plugInTime(features);
         }
-
-        ForwardedIntake intake = new ForwardedIntake(
-                core, quarantine, new CommandCheck(parts), budgets.pending(), sender, this::wakeConsensus);
-        duties.add(intake);
-        if (parts.config().forwardProposals()) {
-            Forwarder forwarder = new Forwarder(
-                    core, seams.random().nextLong(), parts.config(), sender, apply, requests, peers, budgets.pending());
-            duties.add(forwarder);
-            messageFilters.add(forwarder);
-            proposalFilters.add(forwarder);
-        }
-        proposalFilters.add(intake);
-
-        SnapshotFetcher fetcher = new SnapshotFetcher(
-                core, parts.config(), publisher, snapshots, sender, restorer::isPending, this::wakeConsensus);
+        plugInForwarding(features);
+        SnapshotFetcher fetcher = snapshotFetcher();
         SnapshotDonor donor = snapshotDonor();
-        duties.addAll(List.of(divergence, fetcher, donor, removal));
-        messageFilters.addAll(List.of(intake, divergence, fetcher, donor));
-
+        features.duties().addAll(List.of(divergence, fetcher, donor, removal));
+        features.messageFilters().addAll(List.of(divergence, fetcher, donor));
         if (placement instanceof Placement.Hosted hosted) {
-            Hosting host = hosted.host();
-            Quiescence quiescence = new Quiescence(
-                    core, host, parts.config(), removal::isObsolete, List.of(divergence, fetcher), dispatcher::step);
-            duties.add(removal.inquiries());
-            duties.add(new HostTurns(core, host, loader, removal::isObsolete, dispatcher::step));
-            duties.add(quiescence);
-            observers.add(quiescence);
-            proposalHooks.add(0, quiescence); // the timers restart before a time entry is appended
+            plugInQuiescence(features, hosted.host(), List.of(divergence, fetcher), stepUnobserved);
         }
-
         if (isSelfManaged()) {
-            SelfManagement management = new SelfManagement(
-                    core,
-                    parts,
-                    seams,
-                    groupLog,
-                    history,
-                    peers,
-                    requests.admin(),
-                    removal::isObsolete,
-                    divergence::divergences);
-            duties.add(management);
-            duties.add(removal.inquiries());
-            messageFilters.add(management);
-            joinFrames = (from, payload) -> {
-                management.onFrame(from, payload);
-                wakeConsensus();
-            };
+            plugInSelfManagement(features);
         }
-        messageFilters.add(history.bootstrap());
+        features.messageFilters().add(history.bootstrap());
+        return features;
+    }
 
-        MessageGate gate = new MessageGate(core, messageFilters, history::sharesHistory, catchUp, droppedFrames);
-        Cycle cycle = new Cycle(core, dispatcher, requests, observers);
-        Upkeep upkeep = new Upkeep(
-                core, cycle, requests, gate, duties, proposalFilters, proposalHooks, monitor, watchSlots::isInUse);
-        ConsensusAgent agent = new ConsensusAgent(
-                core, seams.clock(), budgets.inbox(), parts.config().batching(), dispatcher, requests, gate, upkeep);
-        seams.hosting().ifPresent(host -> host.whenChanged(agent::requestUpkeep));
-        return agent;
+    private void plugInTime(Features features) {
+        Timekeeper timekeeper = new Timekeeper(core, groupLog, replicated.time(), seams.clock(), this::wakeConsensus);
+        features.duties().add(timekeeper);
+        features.proposalFilters().add(timekeeper);
+        features.proposalHooks().add(timekeeper);
+    }
+
+    /** Every node accepts forwarded proposals, but only one with the setting forwards its own. */
+    private void plugInForwarding(Features features) {
+        ForwardedIntake intake = new ForwardedIntake(core, quarantine, new CommandCheck(parts), budgets.pending(), sender, this::wakeConsensus);
+        features.duties().add(intake);
+        features.messageFilters().add(intake);
+        if (parts.config().forwardProposals()) {
+            Forwarder forwarder = new Forwarder(core, seams.random().nextLong(), parts.config(), sender, apply, requests, peers, budgets.pending());
+            features.duties().add(forwarder);
+            features.messageFilters().add(forwarder);
+            features.proposalFilters().add(forwarder);
+        }
+        features.proposalFilters().add(intake); // after the forwarder, so that no proposal is forwarded twice
+    }
+
+    private void plugInQuiescence(Features features, Hosting host, List<Duty> periodic, Consumer<Input> step) {
+        Quiescence quiescence = new Quiescence(core, host, parts.config(), removal::isObsolete, periodic, step);
+        HostTurns turns = new HostTurns(core, host, loader, removal::isObsolete, step);
+        features.duties().addAll(List.of(removal.inquiries(), turns, quiescence));
+        features.observers().add(quiescence);
+        features.proposalHooks().add(0, quiescence); // the timers restart before a time entry is appended
+    }
+
+    private void plugInSelfManagement(Features features) {
+        SelfManagement management = new SelfManagement(core, parts, seams, groupLog, history, peers, requests.admin(), removal::isObsolete, divergence::divergences);
+        // A learner that was removed during a partition learns of its removal only by asking.
+        features.duties().addAll(List.of(management, removal.inquiries()));
+        features.messageFilters().add(management);
+        joinFrames = (from, payload) -> {
+            management.onFrame(from, payload);
+            wakeConsensus();
+        };
     }
 
     private boolean isSelfManaged() {
@@ -340,6 +303,12 @@ final class ReplicaAssembly {
                         state.initialMembership().voters()),
                 new Evidence(bootstrap.evidence(), id -> log.replaceInitialMembership(bootstrap.withEvidence(id))),
                 parts.options().explicitBootstrap());
+    }
+
+    private GroupLog groupLog(StoredState state, long evidence) {
+        GroupLog recovered = new GroupLog(parts.storage(), state, database.flatMap(Database::resumable));
+        recovered.recallCommitted(evidence);
+        return recovered;
     }
 
     private ReadinessCheck readinessCheck() {
@@ -364,6 +333,10 @@ final class ReplicaAssembly {
     private void onCheckpoint(Checkpoint checkpoint) {
         divergence.put(checkpoint);
         wakeConsensus();
+    }
+
+    private SnapshotFetcher snapshotFetcher() {
+        return new SnapshotFetcher(core, parts.config(), publisher, snapshots, sender, restorer::isPending, this::wakeConsensus);
     }
 
     private SnapshotDonor snapshotDonor() {
@@ -416,6 +389,28 @@ final class ReplicaAssembly {
         return created;
     }
 
+    private ConsensusAgent consensusAgent() {
+        history.announce(readinessCheck()::sample);
+        ConsensusMonitor monitor = monitor();
+        ReadyDispatcher dispatcher = new ReadyDispatcher(core, seams.probe(), history::onReady, sender, log, loader, snapshots, apply, leadership, requests, monitor);
+        Features features = plugInFeatures(dispatcher::step);
+        duties = List.copyOf(features.duties());
+        MessageGate gate = new MessageGate(core, features.messageFilters(), history::sharesHistory, catchUp, droppedFrames);
+        Cycle cycle = new Cycle(core, dispatcher, requests, features.observers());
+        Upkeep upkeep = new Upkeep(core, cycle, requests, gate, features, monitor, watchSlots::isInUse);
+        ConsensusAgent agent = new ConsensusAgent(core, seams.clock(), budgets.inbox(), parts.config().batching(), dispatcher, requests, gate, upkeep);
+        seams.hosting().ifPresent(host -> host.whenChanged(agent::requestUpkeep));
+        return agent;
+    }
+
+    private MemberPublisher memberPublisher() {
+        return new MemberPublisher(seams.clock(), parts.config().heartbeatInterval().toNanos(), core);
+    }
+
+    private Watchdog watchdog() {
+        return new Watchdog(parts, seams.clock(), apply, load, snapshots, log, restorer::isPending, this::isRebuilding);
+    }
+
     private ConsensusMonitor monitor() {
         RoleLog roleLog = new RoleLog(identity, /* logsSilence= */ !placement.isShared());
         StallLog stallLog = new StallLog(identity, parts.config().maxSyncDelay().toNanos());
@@ -465,6 +460,10 @@ final class ReplicaAssembly {
                 parts.storage(), parts.config().snapshots().compress(), this::step, publisher, receiver, seams.probe());
     }
 
+    private SnapshotService snapshotService() {
+        return new SnapshotService(parts.storage(), publisher, quarantine, snapshots, localSnapshots, apply, completer);
+    }
+
     /** Takes a snapshot if there are new entries, and compacts the log without keeping trailing entries. */
     CompletableFuture<SnapshotInfo> compact() {
         return snapshotService.coverApplied().whenComplete((snapshot, cause) -> step(new Input.SpaceNeeded()));
@@ -500,13 +499,10 @@ final class ReplicaAssembly {
         return local;
     }
 
-    private ApplyAgent.State appliedState(StoredState state) {
-        Membership initial = state.initialMembership();
+    private ApplyAgent applyAgent(Membership initial) {
         AppliedPosition position = new AppliedPosition(initial, initial.contains(parts.self()));
-        return new ApplyAgent.State(replicated, position, restorer, localSnapshots, quarantine);
-    }
-
-    private ApplyAgent applyAgent(ApplyAgent.State applied) {
+        ApplyAgent.State applied = new ApplyAgent.State(replicated, position, restorer, localSnapshots, quarantine);
+        rebuild = database.map(unused -> new Rebuild(applied, publisher, parts, this::wakeApply));
         CommittedEntries committed = new CommittedEntries(budgets.committed());
         StateHome home = database.map(durable -> durable.homeOf(
                         applied, committed, () -> status.read().term(), rebuild.orElseThrow(), seams.probe()))

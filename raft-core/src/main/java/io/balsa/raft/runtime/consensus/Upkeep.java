@@ -43,18 +43,16 @@ public final class Upkeep {
             Cycle cycle,
             Requests requests,
             MessageGate gate,
-            List<Duty> duties,
-            List<ProposalFilter> proposalFilters,
-            List<ProposalHook> proposalHooks,
+            Features features,
             ConsensusMonitor monitor,
             BooleanSupplier watched) {
         this.core = core;
         this.cycle = cycle;
         this.requests = requests;
         this.gate = gate;
-        this.duties = duties.toArray(Duty[]::new);
-        this.proposalFilters = proposalFilters.toArray(ProposalFilter[]::new);
-        this.proposalHooks = proposalHooks.toArray(ProposalHook[]::new);
+        duties = features.duties().toArray(Duty[]::new);
+        proposalFilters = features.proposalFilters().toArray(ProposalFilter[]::new);
+        proposalHooks = features.proposalHooks().toArray(ProposalHook[]::new);
         this.monitor = monitor;
         reads = new ReadBatcher(requests.callbacks());
         inquiry = new CommitInquiry(core, requests, watched);
