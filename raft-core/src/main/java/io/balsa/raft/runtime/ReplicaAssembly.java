@@ -1,9 +1,7 @@
 package io.balsa.raft.runtime;
 
-import io.balsa.raft.runtime.consensus.Features;
 import io.balsa.raft.DurableStateMachine;
 import io.balsa.raft.Levels;
-import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftHealth;
 import io.balsa.raft.SupportedLevels;
 import io.balsa.raft.cluster.Membership;
@@ -34,15 +32,12 @@ import io.balsa.raft.runtime.consensus.ConsensusAgent;
 import io.balsa.raft.runtime.consensus.ConsensusMonitor;
 import io.balsa.raft.runtime.consensus.Cycle;
 import io.balsa.raft.runtime.consensus.Duty;
+import io.balsa.raft.runtime.consensus.Features;
 import io.balsa.raft.runtime.consensus.FollowerLoader;
-import io.balsa.raft.runtime.consensus.InputObserver;
 import io.balsa.raft.runtime.consensus.LeaderMonitor;
 import io.balsa.raft.runtime.consensus.MemberPublisher;
-import io.balsa.raft.runtime.consensus.MessageFilter;
 import io.balsa.raft.runtime.consensus.MessageGate;
 import io.balsa.raft.runtime.consensus.Peers;
-import io.balsa.raft.runtime.consensus.ProposalFilter;
-import io.balsa.raft.runtime.consensus.ProposalHook;
 import io.balsa.raft.runtime.consensus.ReadinessCheck;
 import io.balsa.raft.runtime.consensus.ReadyDispatcher;
 import io.balsa.raft.runtime.consensus.Requests;
@@ -256,11 +251,13 @@ final class ReplicaAssembly {
 
     /** Every node accepts forwarded proposals, but only one with the setting forwards its own. */
     private void plugInForwarding(Features features) {
-        ForwardedIntake intake = new ForwardedIntake(core, quarantine, new CommandCheck(parts), budgets.pending(), sender, this::wakeConsensus);
+        ForwardedIntake intake = new ForwardedIntake(
+                core, quarantine, new CommandCheck(parts), budgets.pending(), sender, this::wakeConsensus);
         features.duties().add(intake);
         features.messageFilters().add(intake);
         if (parts.config().forwardProposals()) {
-            Forwarder forwarder = new Forwarder(core, seams.random().nextLong(), parts.config(), sender, apply, requests, peers, budgets.pending());
+            Forwarder forwarder = new Forwarder(
+                    core, seams.random().nextLong(), parts.config(), sender, apply, requests, peers, budgets.pending());
             features.duties().add(forwarder);
             features.messageFilters().add(forwarder);
             features.proposalFilters().add(forwarder);
@@ -277,7 +274,16 @@ final class ReplicaAssembly {
     }
 
     private void plugInSelfManagement(Features features) {
-        SelfManagement management = new SelfManagement(core, parts, seams, groupLog, history, peers, requests.admin(), removal::isObsolete, divergence::divergences);
+        SelfManagement management = new SelfManagement(
+                core,
+                parts,
+                seams,
+                groupLog,
+                history,
+                peers,
+                requests.admin(),
+                removal::isObsolete,
+                divergence::divergences);
         // A learner that was removed during a partition learns of its removal only by asking.
         features.duties().addAll(List.of(management, removal.inquiries()));
         features.messageFilters().add(management);
@@ -336,7 +342,8 @@ final class ReplicaAssembly {
     }
 
     private SnapshotFetcher snapshotFetcher() {
-        return new SnapshotFetcher(core, parts.config(), publisher, snapshots, sender, restorer::isPending, this::wakeConsensus);
+        return new SnapshotFetcher(
+                core, parts.config(), publisher, snapshots, sender, restorer::isPending, this::wakeConsensus);
     }
 
     private SnapshotDonor snapshotDonor() {
@@ -392,19 +399,33 @@ final class ReplicaAssembly {
     private ConsensusAgent consensusAgent() {
         history.announce(readinessCheck()::sample);
         ConsensusMonitor monitor = monitor();
-        ReadyDispatcher dispatcher = new ReadyDispatcher(core, seams.probe(), history::onReady, sender, log, loader, snapshots, apply, leadership, requests, monitor);
+        ReadyDispatcher dispatcher = new ReadyDispatcher(
+                core,
+                seams.probe(),
+                history::onReady,
+                sender,
+                log,
+                loader,
+                snapshots,
+                apply,
+                leadership,
+                requests,
+                monitor);
         Features features = plugInFeatures(dispatcher::step);
         duties = List.copyOf(features.duties());
-        MessageGate gate = new MessageGate(core, features.messageFilters(), history::sharesHistory, catchUp, droppedFrames);
+        MessageGate gate =
+                new MessageGate(core, features.messageFilters(), history::sharesHistory, catchUp, droppedFrames);
         Cycle cycle = new Cycle(core, dispatcher, requests, features.observers());
         Upkeep upkeep = new Upkeep(core, cycle, requests, gate, features, monitor, watchSlots::isInUse);
-        ConsensusAgent agent = new ConsensusAgent(core, seams.clock(), budgets.inbox(), parts.config().batching(), dispatcher, requests, gate, upkeep);
+        ConsensusAgent agent = new ConsensusAgent(
+                core, seams.clock(), budgets.inbox(), parts.config().batching(), dispatcher, requests, gate, upkeep);
         seams.hosting().ifPresent(host -> host.whenChanged(agent::requestUpkeep));
         return agent;
     }
 
     private MemberPublisher memberPublisher() {
-        return new MemberPublisher(seams.clock(), parts.config().heartbeatInterval().toNanos(), core);
+        return new MemberPublisher(
+                seams.clock(), parts.config().heartbeatInterval().toNanos(), core);
     }
 
     private Watchdog watchdog() {

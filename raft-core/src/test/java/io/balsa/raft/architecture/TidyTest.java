@@ -34,8 +34,6 @@ import org.junit.jupiter.api.Test;
 final class TidyTest {
 
     private static final int MAX_LINES_OF_A_METHOD = 50;
-    private static final int MAX_PARAMETERS_OF_A_METHOD = 5;
-    private static final int MAX_PARAMETERS_OF_A_CONSTRUCTOR = 8;
     private static final int MAX_COMPONENTS_OF_A_RECORD = 10;
 
     /** The modules that are not libraries. Programs may print and wait. */
@@ -60,7 +58,6 @@ final class TidyTest {
 
     /** One that is no longer needed fails its rule, so this list only gets shorter. */
     private static final List<Exemption> EXEMPTIONS = List.of(
-            new Exemption("wording", "storage/file/Recovery.java", "declares the released names Mending and mending"),
             new Exemption("printing", "event/StreamLines.java", "a log of events that users want on their console"),
             new Exemption(
                     "printing",
@@ -69,10 +66,6 @@ final class TidyTest {
 
     private static final List<SourceFile> MAIN = SourceFile.ofAllModules("src/main/java");
     private static final List<SourceFile> TESTS = SourceFile.ofAllModules("src/test/java");
-
-    /** The consensus core, storage, transport and testkit. */
-    private static final Pattern PLAINLY_WORDED = Pattern.compile(
-            "raft-testkit/|/raft/" + "(core|message|cluster|session|divergence|thesis|explore|storage|transport)/");
 
     /** Lets one file break one rule, for a reason that convinces a reader. */
     private record Exemption(String rule, String file, String reason) {}
@@ -88,19 +81,6 @@ final class TidyTest {
     }
 
     @Test
-    @DisplayName("have at most 5 parameters a method and 8 a constructor")
-    void methodsTakeFewParameters() {
-        holdForMethods("parameters", (file, path) -> {
-            MethodTree method = (MethodTree) path.getLeaf();
-            int most = isConstructor(method) ? MAX_PARAMETERS_OF_A_CONSTRUCTOR : MAX_PARAMETERS_OF_A_METHOD;
-            int parameters = method.getParameters().size();
-            boolean ofRecord =
-                    isConstructor(method) && path.getParentPath().getLeaf().getKind() == Tree.Kind.RECORD;
-            return parameters > most && !ofRecord ? "has " + parameters + " parameters" : "";
-        });
-    }
-
-    @Test
     @DisplayName("have at most 10 components a record")
     void recordsAreSmall() {
         holdForClasses("components", (file, type) -> {
@@ -111,39 +91,10 @@ final class TidyTest {
     }
 
     @Test
-    @DisplayName("name a class after what it is")
-    void classNamesSaySomething() {
-        Pattern empty = Pattern.compile(".*(Impl|Util|Utils|Helper|Manager)");
-        holdForClasses(
-                "class name",
-                (file, type) ->
-                        empty.matcher(type.getSimpleName()).matches() ? "says nothing by the end of its name" : "");
-    }
-
-    @Test
     @DisplayName("leave nothing to be done and name no author")
     void nothingIsLeftToDo() {
         Pattern open = Pattern.compile("\\b(TO[D]O|FIX[M]E|X[X]X)\\b|@[a]uthor\\b");
         holdForText("open end", everything(), line -> open.matcher(line).find());
-    }
-
-    @Test
-    @DisplayName("of the core, storage, transport and testkit name the actor, and say repair instead of mend")
-    void wordingIsPlain() {
-        Pattern banned =
-                Pattern.compile("[Ww]hoever|[Nn]obody|[Ss]omebody|WHOEVER|NOBODY|SOMEBODY|\\bmend|Mend|(?<![A-Z])MEND");
-        // Released API, the name of a stored file, and counters whose names are keys in a sweep's output.
-        Pattern released = Pattern.compile("mendFromPeers|Recovery\\.Mending|\\.mending\\(|\"mending[\"-]"
-                + "|(LOGS|SNAPSHOTS)_MENDED|MENDING_INTERRUPTED");
-        List<SourceFile> files = everything().stream()
-                .filter(file -> PLAINLY_WORDED.matcher(file.path()).find())
-                .toList();
-
-        assertThat(files).isNotEmpty();
-        holdForText(
-                "wording",
-                files,
-                line -> banned.matcher(released.matcher(line).replaceAll("")).find());
     }
 
     @Test

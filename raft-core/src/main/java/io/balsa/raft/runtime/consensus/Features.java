@@ -1,7 +1,8 @@
 package io.balsa.raft.runtime.consensus;
 
-import java.util.List;
 import java.util.ArrayList;
+import java.util.List;
+
 /**
  * The features of one replica, listed by the ways in which they plug in. The consensus agent calls the members of each list in
  * order, and copies the lists when it is built. A feature that is switched off is in no list.
