@@ -39,6 +39,9 @@
  *       It is <em>crowded</em> while many of its groups are not quiescent.
  * </ul>
  *
+ * <p>The core assumes that its peers belong to one cluster. The rules that keep other clusters and wiped disks away from it are in
+ * {@code io.balsa.raft.runtime.consensus.MessageGate}.
+ *
  * <p>Types enforce the rule of section 3.8: a message that depends on persistent state is an
  * {@link io.balsa.raft.message.AfterSync}, and waits for the disk. A server's own vote and entries also count only once
  * they are durable.
