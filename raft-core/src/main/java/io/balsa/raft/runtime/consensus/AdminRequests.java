@@ -34,7 +34,7 @@ public final class AdminRequests {
         return request.toInput(lastRequest, inEffect);
     }
 
-    /** Whether every request that the core took has its result. */
+    /** Whether every request that was submitted to the core has a result. */
     public boolean isIdle() {
         return waiting.isEmpty();
     }
@@ -69,7 +69,9 @@ public final class AdminRequests {
         }
     }
 
-    /** Fails pending requests at shutdown. Another leader may still finish them. */
+    /**
+     * Fails the pending requests at shutdown. Their outcome is unknown, because another leader may still finish them.
+     */
     void failAll() {
         for (long request : List.copyOf(waiting.keySet())) {
             fail(request, new OutcomeUnknownException("the node stopped; the request may still take effect"));

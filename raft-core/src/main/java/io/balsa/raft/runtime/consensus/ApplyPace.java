@@ -6,7 +6,7 @@ package io.balsa.raft.runtime.consensus;
  */
 public final class ApplyPace {
 
-    /** A round's pace counts once it has lasted an election timeout divided by this. */
+    /** A round's pace is used only after the round has lasted an election timeout divided by this number. */
     private static final int SAMPLE_DIVISOR = 10;
 
     private final long timeoutNanos;
@@ -14,7 +14,7 @@ public final class ApplyPace {
     private long goalIndex;
     private long beganNanos;
     private boolean overdue; // this round was seen to last an election timeout
-    private boolean suspect; // the previous round was overdue, or this is the first and may replay a long log
+    private boolean suspect; // the previous round was overdue, or this is the first round, which may replay a long log
 
     public ApplyPace(long timeoutNanos) {
         this.timeoutNanos = timeoutNanos;

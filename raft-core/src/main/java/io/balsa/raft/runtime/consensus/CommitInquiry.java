@@ -10,24 +10,32 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 
 /**
- * Asks the leader for a read index when a local read waits for an index that this follower does not know to be committed, or when
- * it has watches and such entries. The reply advances the commit index, which a quiet group would announce only with the next
- * heartbeat. No read depends on the reply, so none fails with it. Runs on the consensus thread; any thread may call {@link #await}.
+ * Lets a follower learn the commit index early, by asking the leader for a read index. The reply advances the commit
+ * index, which a quiet group would announce only with the next heartbeat.
+ *
+ * <p>The follower asks if a local read waits for an index that is not known to be committed. It also asks if it has
+ * watches and its log has entries that are not known to be committed. No read depends on the reply, so a failed inquiry
+ * fails no read. Runs on the consensus thread; any thread may call {@link #await}.
  */
 final class CommitInquiry {
 
-    /** In a busy group, new entries bring the commit index within this time, and nothing is asked. */
+    /**
+     * The delay before an inquiry. In a busy group, new entries bring the commit index within this time, so no inquiry
+     * is sent.
+     */
     private static final long DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
     private final RaftCore core;
     private final Requests requests;
     private final BooleanSupplier watched;
-    private final AtomicLong queuedIndex = new AtomicLong(); // the highest that is not timed yet; 0 if none
-    private long timedIndex; // 0 if none
+    /** The highest awaited index for which no inquiry is scheduled yet; 0 if none. */
+    private final AtomicLong queuedIndex = new AtomicLong();
+
+    private long timedIndex; // the index for which an inquiry is scheduled; 0 if none
     private long dueNanos;
-    private long lastRead; // at most one is outstanding
-    private long watchedCommitIndex = -1; // when an inquiry for the watches was last timed,
-    private long watchedDelayNanos; // and its delay
+    private long lastRead; // the number of the last inquiry's read; at most one inquiry is outstanding
+    private long watchedCommitIndex = -1; // the commit index when the last inquiry for watches was scheduled
+    private long watchedDelayNanos; // the delay of the last inquiry for watches
 
     CommitInquiry(RaftCore core, Requests requests, BooleanSupplier watched) {
         this.watched = watched;
@@ -35,12 +43,12 @@ final class CommitInquiry {
         this.requests = requests;
     }
 
-    /** Returns whether the caller must request a full cycle. */
+    /** Notes that a local read waits for this index. Returns whether the caller must request a full cycle. */
     boolean await(long index) {
         return queuedIndex.getAndAccumulate(index, Math::max) == 0;
     }
 
-    /** The request to step, if one is due. */
+    /** The read request to give to the core, if an inquiry is due. */
     Optional<Input> poll(long nowNanos) {
         Optional<Input> request = Optional.empty();
         if (!isWorthAsking(timedIndex)) {
@@ -61,7 +69,10 @@ final class CommitInquiry {
         return request;
     }
 
-    /** The entries may commit only after the reply, so this asks again, at doubling intervals while nothing commits. */
+    /**
+     * Schedules an inquiry for the watches. The entries may commit only after the leader has replied, so the inquiry is
+     * repeated. The interval doubles while the commit index stays the same.
+     */
     private void timeForWatches(long nowNanos) {
         watchedDelayNanos = core.commitIndex() == watchedCommitIndex
                 ? Math.min(2 * watchedDelayNanos, core.heartbeatIntervalNanos())
@@ -77,7 +88,10 @@ final class CommitInquiry {
                 && core.leader().isPresent();
     }
 
-    /** False on a follower with watches, where any new entry may need an inquiry. */
+    /**
+     * Whether routine cycles may skip this class. Always false on a follower with watches, where any new entry may need
+     * an inquiry.
+     */
     boolean isIdle() {
         return timedIndex == 0 && (core.role() == RaftRole.LEADER || !watched.getAsBoolean());
     }

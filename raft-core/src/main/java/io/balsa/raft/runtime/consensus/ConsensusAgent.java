@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ConsensusAgent extends AbstractAgent {
 
-    /** A peer's message, and the frame that carried it and its stamp. */
+    /** A peer's message, and the frame that carried the message and its {@link Stamp}. */
     record Arrived(Message message, ByteBuffer frame) {}
 
     private final RaftCore core;
@@ -51,15 +51,18 @@ public final class ConsensusAgent extends AbstractAgent {
     private final CallbackRequests callbacks;
 
     private boolean steady; // the last upkeep left nothing in progress
-    private boolean leads; // as of the last upkeep
+    private boolean leads; // whether this node was the leader at the last upkeep
     private long nextUpkeepNanos;
     private long reportedDeadlineNanos;
     private long steppedSync;
     private volatile long lastSync; // the number of the last durable Ready
     private volatile long lastSyncNanos;
     private volatile boolean upkeepRequested;
-    private volatile boolean syncsCanWait; // for the next cycle, which saves one that would only take note of them
+    /** Whether a sync report may wait for the next cycle. This saves a cycle that would only record the sync. */
+    private volatile boolean syncsCanWait;
+    /** Whether an acknowledgement may wait for the next cycle, because it would commit and send nothing. */
     private volatile boolean acknowledgementsCanWait;
+
     private volatile List<Proposal> takenProposals = List.of(); // not yet stepped; kept so that abandon can fail them
     private volatile boolean stopped;
 
@@ -101,7 +104,7 @@ public final class ConsensusAgent extends AbstractAgent {
         }
     }
 
-    /** Queues a report of the log agent, and may run this agent on the calling thread. */
+    /** Queues a report from the log agent. May run the consensus agent on the calling thread. */
     public void report(Input input) {
         if (!(input instanceof Input.Persisted sync)) {
             put(input);
@@ -166,12 +169,16 @@ public final class ConsensusAgent extends AbstractAgent {
     }
 
     private void afterRequestUnlessHeld() {
-        if (stopped || !callbacks.holds()) { // a hung callback would never wake the agent
+        // A stopped agent fails the request at once, because a hung callback would never deliver the deferred wake-up.
+        if (stopped || !callbacks.holds()) {
             afterRequest();
         }
     }
 
-    /** The deferred wake-up after callbacks. Their proposals are stepped on the calling thread. */
+    /**
+     * The wake-up that was deferred while callbacks ran. The proposals that the callbacks made are stepped on the
+     * calling thread.
+     */
     private void afterCallbacks() {
         if (stopped || proposals.isEmpty()) {
             afterRequest();
@@ -180,7 +187,10 @@ public final class ConsensusAgent extends AbstractAgent {
         }
     }
 
-    /** Either the stopping agent sees the queued request, or this thread sees that it has stopped. */
+    /**
+     * Wakes the agent, or fails the queued requests if the agent has stopped. No request is missed: either the stopping
+     * agent sees the queued request, or this thread sees that the agent has stopped.
+     */
     private void afterRequest() {
         if (stopped) {
             failQueued();
@@ -224,7 +234,10 @@ public final class ConsensusAgent extends AbstractAgent {
         return gate.isRoutine(arrived.message, arrived.frame, leads);
     }
 
-    /** Comes before the time, so that a report's wait for this cycle does not count as a stalled disk. */
+    /**
+     * Steps the latest sync report. This must precede {@code TimePassed}. Otherwise the time that the report has waited
+     * for this cycle would count as a stalled disk.
+     */
     private int stepSync(long number) {
         if (number == steppedSync) {
             return 0;
@@ -263,8 +276,9 @@ public final class ConsensusAgent extends AbstractAgent {
             takenProposals = List.of();
             proposals.wakeAt(batching.missingCommands(), batching.missingBytes());
         } else {
-            // Only a leader with no admin request pending lets a batch wait: a non-leader rejects it anyway, and
-            // a transfer would reject it later. No election fits in one cycle, so none waits into a later term.
+            // Only a leader with no admin request pending lets a batch wait. A non-leader rejects the batch anyway, and
+            // a transfer would reject it later. An election takes more than one cycle, so no batch waits into a later
+            // term.
             boolean mayWait = core.role() == RaftRole.LEADER && !upkeep.hasAdminRequests();
             if (!mayWait && !(routed.isEmpty() && batching.isEmpty())) {
                 batching.release();
@@ -276,8 +290,9 @@ public final class ConsensusAgent extends AbstractAgent {
     }
 
     /**
-     * Returns the remaining messages. Comes before the time, which may send heartbeats: each announces only the commits that its
-     * follower is known to have stored.
+     * Steps the acknowledgements that were allowed to wait, and returns the remaining messages. This must precede
+     * {@code TimePassed}, which may send heartbeats. A heartbeat announces only the commits that its follower is known
+     * to have stored.
      */
     private List<Arrived> stepDeferredAcknowledgements(List<Arrived> arrived) {
         int count = 0;
@@ -297,7 +312,7 @@ public final class ConsensusAgent extends AbstractAgent {
         leads = core.role() == RaftRole.LEADER;
         steady = upkeep.isSteady() && (leads || batching.isEmpty());
         reportedDeadlineNanos = nowNanos;
-        // A little more than an interval, so that a follower's next heartbeat usually comes first.
+        // A little more than a heartbeat interval, so that a follower usually receives the next heartbeat first.
         long pauseNanos = core.heartbeatIntervalNanos() + core.heartbeatIntervalNanos() / 4;
         nextUpkeepNanos = upkeep.earlierEntry(nowNanos + Math.min(pauseNanos, core.nextDeadlineNanos() - nowNanos));
         return work;
@@ -320,7 +335,10 @@ public final class ConsensusAgent extends AbstractAgent {
         return taken;
     }
 
-    /** Consecutive proposals of one kind become one input: one run, one write and one message per follower. */
+    /**
+     * Gives the due batch to the core. Consecutive proposals of one kind become one input, and so one run of entries,
+     * one write and one message per follower.
+     */
     private int append(List<Proposal> arrived, long nowNanos) {
         batching.onCommitIndex(core.commitIndex(), nowNanos);
         if (arrived.isEmpty() && batching.isEmpty()) {
@@ -395,7 +413,8 @@ public final class ConsensusAgent extends AbstractAgent {
         stopped = true;
         dispatcher.stop();
         requests.failAll();
-        requests.failUnknown(takenProposals); // some may have been forwarded
+        // The outcome is unknown, because some of these proposals may have been forwarded.
+        requests.failUnknown(takenProposals);
         upkeep.stop();
         failQueued();
     }

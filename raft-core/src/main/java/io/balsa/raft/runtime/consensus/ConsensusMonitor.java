@@ -57,7 +57,7 @@ public final class ConsensusMonitor {
         peers.learn(core);
     }
 
-    /** Publishes the little that a routine Ready can change. */
+    /** Publishes the commit index and the last index. A routine Ready changes nothing else in the status. */
     void publishIndexes(Ready ready) {
         status.publishIndexes(ready.commitIndex(), ready.lastIndex());
     }
@@ -69,7 +69,8 @@ public final class ConsensusMonitor {
             Notice notice = ready.notices().get(i);
             roleLog.onNotice(notice);
             if (notice instanceof Notice.StoreLost) {
-                members.refresh(core); // health must not stay clean until the next heartbeat
+                // Publish now, so that the node does not report good health until the next heartbeat.
+                members.refresh(core);
             }
         }
     }

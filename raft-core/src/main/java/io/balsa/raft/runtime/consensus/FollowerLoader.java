@@ -17,7 +17,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 
-/** Fetches the entries and snapshot chunks that a leader needs for its followers, through the load agent. */
+/** Uses the load agent to fetch the entries and snapshot chunks that a leader needs for its followers. */
 public final class FollowerLoader {
 
     private final LoadAgent agent;
@@ -26,7 +26,9 @@ public final class FollowerLoader {
     private final SnapshotPublisher publisher;
     private final Consumer<Input> consensus;
     private final Optional<Hosting> hosting;
-    private final SortedSet<NodeId> transfers = new TreeSet<>(); // the followers for which the host was asked
+    /** The followers for which a slot for a snapshot transfer was requested from the host. */
+    private final SortedSet<NodeId> transfers = new TreeSet<>();
+
     private volatile long baseIndex;
 
     public FollowerLoader(
@@ -72,7 +74,10 @@ public final class FollowerLoader {
         read(chunk, data -> consensus.accept(new Input.ChunkLoaded(chunk, data)));
     }
 
-    /** Passes the chunk to the reader, on this thread or the load thread; empty if it is unreadable or must not be sent. */
+    /**
+     * Passes the chunk to the reader, on this thread or the load thread. The reader gets an empty value if the chunk is
+     * unreadable or must not be sent.
+     */
     public void read(Load.Chunk chunk, Consumer<Optional<SnapshotBytes>> reader) {
         if (maySend(chunk.snapshot())) {
             agent.load(chunk, data -> reader.accept(data.map(SnapshotBytes::of)));
@@ -81,13 +86,16 @@ public final class FollowerLoader {
         }
     }
 
-    /** Diverged or corrupt state must not spread. */
+    /** Whether the snapshot may be sent to a peer. Diverged or corrupt state must not spread. */
     public boolean maySend(SnapshotInfo snapshot) {
         return quarantine.allowsSnapshot(snapshot.index())
                 && publisher.distrust().isEmpty();
     }
 
-    /** Returns the slots of transfers that have completed, or whose follower or leadership is gone. */
+    /**
+     * Gives the host back the slots of finished snapshot transfers. A transfer also ends when its follower is gone, or
+     * when this node loses the leadership.
+     */
     public void releaseSlots(RaftCore core) {
         if (transfers.isEmpty()) {
             return;

@@ -22,7 +22,10 @@ public final class LeaderMonitor {
         this.apply = apply;
     }
 
-    /** Registers before checking, so that a concurrently published leader is not missed. */
+    /**
+     * Returns a future of the leader. The future is registered before the status is checked, so that a concurrently
+     * published leader is not missed.
+     */
     public CompletableFuture<Member> await() {
         CompletableFuture<Member> future = waiting.add();
         poll();

@@ -63,7 +63,7 @@ public final class MemberPublisher {
     }
 
     /** Publishes if the view has changed or is too old, and returns whether it did. */
-    @SuppressWarnings("ReferenceEquality") // the same membership is the same object, and comparing it costs nothing
+    @SuppressWarnings("ReferenceEquality") // an unchanged membership is the same object, so identity is a cheap test
     boolean publish(RaftCore core) {
         if (missingVoters != core.missingVoters()) {
             missingVoters = core.missingVoters();
@@ -108,7 +108,7 @@ public final class MemberPublisher {
         return missingVoters;
     }
 
-    /** As last published, in the order of their ids. */
+    /** The followers' progress as last published, in the order of their ids. */
     List<PeerProgress> followers() {
         return view.followers;
     }
@@ -130,7 +130,10 @@ public final class MemberPublisher {
                 clock.nanoTime());
     }
 
-    /** In the order of their ids. A quiescent follower was last heard when its host was. */
+    /**
+     * The members' statuses, in the order of their ids. For a quiescent follower, the last contact is the last contact
+     * with its host.
+     */
     public List<MemberStatus> read(Function<NodeId, Optional<Duration>> quiescentContact) {
         View now = view;
         SortedMap<NodeId, Member> all = new TreeMap<>();
@@ -144,8 +147,9 @@ public final class MemberPublisher {
     }
 
     /**
-     * The voters that lost their disks or entries: this node, and on a leader its followers. The membership lists a wiped voter
-     * with its old store, and then as a learner with its new one until it has caught up (ADR 25).
+     * Reports the voters that lost their disks or log entries. Every node reports on itself, and a leader also reports
+     * on its followers. The membership first lists a wiped voter with its old store. It then lists the node as a
+     * learner with its new store, until the node has caught up (ADR 25).
      */
     public List<Problem> problems(boolean underRepair, long ownStoreId) {
         View now = view;
@@ -156,7 +160,7 @@ public final class MemberPublisher {
             sentences.add("this server lost log entries and cannot vote until a leader has replaced them");
         }
         stores.forEach((id, store) -> {
-            // Without a leader, BootstrapHealth reports a loss that only the first entry shows.
+            // While there is no leader, BootstrapHealth reports a lost store that only the first entry names.
             long listed = id.equals(self) && now.leader.isPresent() ? now.ownListedStore : now.membership.storeOf(id);
             if (listed != 0 && (!now.membership.isVoter(id) || (store != 0 && store != listed))) {
                 sentences.add(id + " lost its disk and cannot vote until it has caught up");

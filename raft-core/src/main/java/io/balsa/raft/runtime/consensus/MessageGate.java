@@ -23,9 +23,9 @@ import java.util.function.Predicate;
  *   <li>{@code HistoryGate} drops the messages of another history (H1), and those of a leader whose levels this node cannot run
  *       (H2). It also drops a vote that was meant for a store which this node has lost (H4).
  *   <li>{@code RemovalMonitor} notes reports of this replica's removal. It drops every message once the replica has agreed to be
- *       deleted, so that no leader counts on it.
+ *       deleted, so that no leader counts on the replica.
  *   <li>{@link #knownSenders} drops the {@link NodeMessage}s of non-members. Forwarding, divergence checks and snapshot replacement
- *       then each take their own.
+ *       then each take their own messages.
  *   <li>{@code SelfManagement}, on a self-managed node, keeps an empty node out of a bootstrap until all initial members have
  *       reported that they have no data (N1).
  *   <li>{@code BootstrapGuard} keeps an empty node out of a bootstrap if it has heard of a history or waits for an operator (H3). It
@@ -57,7 +57,10 @@ public final class MessageGate {
         this.droppedFrames = droppedFrames;
     }
 
-    /** A filter that admits a {@link NodeMessage} only from a member or the leader, which this node's log may not list yet. */
+    /**
+     * A filter that admits a {@link NodeMessage} only from a member or from the leader. This node's log may not list
+     * the leader as a member yet.
+     */
     public static MessageFilter knownSenders(RaftCore core) {
         return (message, stamp, cycle) -> !(message instanceof NodeMessage)
                 || core.membership().contains(message.from())
@@ -81,7 +84,8 @@ public final class MessageGate {
                 return;
             }
         }
-        if (!(message instanceof NodeMessage)) { // such a message is left over if its feature is switched off
+        // A NodeMessage gets this far only if its feature is switched off. The core must not see it.
+        if (!(message instanceof NodeMessage)) {
             catchUp.onMessage(message);
             cycle.step(new Input.Received(message, stamp.readiness()));
         }
@@ -93,7 +97,10 @@ public final class MessageGate {
         }
     }
 
-    /** Whether routine cycles may skip this gate. A follower's first entries must pass it, because they show how far it lags. */
+    /**
+     * Whether routine cycles may skip this gate. The first entries that a follower receives must pass the gate, because
+     * they show how far the follower lags.
+     */
     boolean isSteady() {
         return core.role() == RaftRole.LEADER || catchUp.isContacted();
     }

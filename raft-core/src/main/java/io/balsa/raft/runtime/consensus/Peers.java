@@ -17,9 +17,11 @@ import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
 /**
- * Keeps the transport's peer list current: the members, departing followers, a leader not yet in the local membership
- * and, until this node is a member, its seeds. Also advertises this node's address to peers whose membership is out of
- * date. Runs on the consensus thread.
+ * Keeps the transport's peer list current. The list holds the members, departing followers, and a leader that is not
+ * yet in the local membership. Until this node is a member, the list also holds the seeds: the members that the node
+ * was configured with.
+ *
+ * <p>Also advertises this node's address to peers whose membership is out of date. Runs on the consensus thread.
  */
 public final class Peers {
 
@@ -29,7 +31,7 @@ public final class Peers {
     private final UnaryOperator<Member> overrides;
     private final NavigableMap<NodeId, Member> known = new TreeMap<>(); // current and recent peers
     private Membership membership;
-    private Optional<Member> own; // from the latest membership that had this server
+    private Optional<Member> own; // this server's entry in the latest membership that contained this server
     private Optional<Member> configured = Optional.empty(); // a self-managed server knows its own address
     private boolean greeting;
     private Optional<String> advertised = Optional.empty();
@@ -63,15 +65,15 @@ public final class Peers {
         known.putAll(membership.members());
     }
 
-    /** The membership or the leader may have changed. */
-    @SuppressWarnings("ReferenceEquality") // the same membership is the same object, and comparing it costs nothing
+    /** Updates the peer list if the membership or the leader has changed. */
+    @SuppressWarnings("ReferenceEquality") // an unchanged membership is the same object, so identity is a cheap test
     void learn(RaftCore core) {
         if (membership != core.membership() || !leader.equals(core.leader())) {
             refresh(core, core.followers());
         }
     }
 
-    /** The same, also checking the followers. */
+    /** Updates the peer list if the membership, the leader or the followers have changed. */
     @SuppressWarnings("ReferenceEquality")
     void refresh(RaftCore core, List<PeerProgress> latest) {
         boolean same =
@@ -89,7 +91,10 @@ public final class Peers {
         announce();
     }
 
-    /** A server whose removal is not committed yet may still have to lead, so it keeps its address. */
+    /**
+     * Adopts the membership, but keeps this server's address if the membership omits this server. A server whose
+     * removal is not committed yet may still have to lead.
+     */
     private void adopt(Membership latest) {
         membership = latest;
         if (latest.contains(self)) {
@@ -97,13 +102,19 @@ public final class Peers {
         }
     }
 
-    /** Advertises this address whatever the membership says, and keeps the seeds listed. Called before the first announcement. */
+    /**
+     * Advertises this member's address whatever the membership says, and keeps the seeds in the peer list. Called
+     * before the first {@link #announce}.
+     */
     public void greetAs(Member member) {
         configured = Optional.of(member);
         greeting = true;
     }
 
-    /** The seeds that are not members are dialled only while they are greeted. */
+    /**
+     * Sets whether this node is sending greetings. A member connects to seeds that are not members only while it greets
+     * them.
+     */
     public void setGreeting(boolean on) {
         if (greeting != on) {
             greeting = on;
@@ -119,7 +130,9 @@ public final class Peers {
         }
     }
 
-    /** Tells the transport what has changed; everything on the first call. */
+    /**
+     * Passes this node's address and the peer list to the transport if they have changed. The first call passes both.
+     */
     public void announce() {
         advertise();
         NavigableMap<NodeId, Member> named = new TreeMap<>();

@@ -9,19 +9,25 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Holds a leader's proposals until the batch is full, or until its delay has passed, the previous batch has completed
- * and its callers had time to {@linkplain Refill propose again}. Without that wait they split into two groups, each
- * waiting for the other's write. Runs on the consensus thread.
+ * Holds a leader's proposals back, to form larger batches. A full batch is released at once. Any other batch is
+ * released when its delay has passed, the previous batch has completed, and that batch's callers have had time to
+ * {@linkplain Refill propose again}. Without that wait the callers would split into two groups, each waiting for the
+ * other's write. Runs on the consensus thread.
  */
 final class ProposalBatcher {
 
-    /** The usual commit time, in local writes. Distant followers are not waited for. */
+    /**
+     * The usual commit time, as a multiple of the duration of a local write. A batch waits no longer for the previous
+     * batch, even if distant followers make commits slower.
+     */
     private static final int MAX_WRITES = 2;
 
-    /** Caps the estimate, because a stalled write does not predict the next one. */
+    /** Caps the estimated duration of a write, because a stalled write does not predict the next write. */
     private static final long MAX_WRITE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-    private final Inbox<List<Proposal>> waiting = new Inbox<>(); // where another thread finds them if the agent hangs
+    /** An inbox, so that another thread can fail the held proposals if the agent hangs. */
+    private final Inbox<List<Proposal>> waiting = new Inbox<>();
+
     private final CallbackRequests callbacks;
     private volatile BatchConfig config;
     private final Refill refill = new Refill();
@@ -32,7 +38,7 @@ final class ProposalBatcher {
     private long sinceNanos; // arrival of the oldest proposal
     private long awaitedIndex; // the index whose completion the batch awaits; 0 if none
     private long writeNanos; // duration of the last timed write
-    private long timedWrite; // the number of the Ready whose write is timed now; 0 if none is
+    private long timedWrite; // the number of the Ready whose write is being timed; 0 if none
     private long timedSinceNanos;
 
     ProposalBatcher(BatchConfig config, CallbackRequests callbacks) {
@@ -40,7 +46,10 @@ final class ProposalBatcher {
         this.callbacks = callbacks;
     }
 
-    /** Also applies to held proposals. Called by any thread, which then wakes the agent. */
+    /**
+     * Changes the settings, also for the proposals that are already held. Called by any thread, which must then wake
+     * the agent.
+     */
     void set(BatchConfig next) {
         config = next;
     }
@@ -85,7 +94,10 @@ final class ProposalBatcher {
         return List.of();
     }
 
-    /** Keeps these and any waiting batch without a deadline, until the next call of {@link #due} or {@link #all}. */
+    /**
+     * Holds the arrived proposals and any waiting batch without a deadline, until the next call of {@link #due} or
+     * {@link #all}.
+     */
     void hold(List<Proposal> arrived) {
         keep(arrived);
         held = !waiting.isEmpty();
@@ -124,17 +136,21 @@ final class ProposalBatcher {
         return waiting.isEmpty();
     }
 
-    /** How many more commands can change what {@link #due} returns. The first one starts a batch. */
+    /**
+     * How many more commands must arrive before {@link #due} can return something else. If no batch is waiting, one
+     * command is enough, because it starts a batch.
+     */
     int missingCommands() {
         BatchConfig now = config;
-        if (commands == 0 || !now.maxDelay().isZero()) { // a delay is long enough for the settings to change
+        // With a delay, every proposal wakes the agent, because the settings may change while the batch waits.
+        if (commands == 0 || !now.maxDelay().isZero()) {
             return 1;
         }
         boolean onlyRefills = commands < refillTarget && awaitedIndex == 0;
         return (onlyRefills ? Math.min(refillTarget, now.maxCommands()) : now.maxCommands()) - commands;
     }
 
-    /** The same in bytes. */
+    /** How many more bytes of commands would fill the batch. */
     long missingBytes() {
         return config.maxBytes() - bytes;
     }

@@ -3,7 +3,10 @@ package io.balsa.raft.runtime.consensus;
 import io.balsa.raft.runtime.request.Proposal;
 import java.util.List;
 
-/** Lets a feature redirect or delay requests in a full cycle. A feature that does so must not be {@linkplain Duty#isSteady steady}. */
+/**
+ * Lets a feature redirect or delay requests in a full cycle. While a feature does either, it must not be
+ * {@linkplain Duty#isSteady steady}.
+ */
 public interface ProposalFilter {
 
     /** Returns the proposals that this node should append. The filter may take proposals out, or add some. */

@@ -1,12 +1,18 @@
 package io.balsa.raft.runtime.consensus;
 
-/** Lets a feature act just before commands are appended. This is the only call that routine cycles make, so it must be cheap. */
+/**
+ * Lets a feature act just before commands are appended. This is the only plug-in interface that routine cycles call, so
+ * a hook must be cheap.
+ */
 public interface ProposalHook {
 
     /** Called before the core steps a batch of proposals. */
     void beforeProposals(Cycle cycle);
 
-    /** The earlier of the given time and the time of this feature's next own entry, which even a steady leader must append. */
+    /**
+     * The earlier of the given time and the time at which this feature must append its next entry. Even a steady leader
+     * must meet that time.
+     */
     default long earlierEntry(long deadlineNanos) {
         return deadlineNanos;
     }

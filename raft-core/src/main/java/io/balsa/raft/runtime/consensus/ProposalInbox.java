@@ -24,7 +24,10 @@ final class ProposalInbox extends Inbox<Proposal> {
         BYTES.getAndAdd(this, (long) proposal.command().length);
     }
 
-    /** Sets the thresholds of {@link #needsAgent}. The agent must check that afterwards, as producers do after a put. */
+    /**
+     * Sets the thresholds of {@link #needsAgent}. The agent must call {@code needsAgent} afterwards, as producers do
+     * after {@link #put}.
+     */
     void wakeAt(int commands, long commandBytes) {
         if (wakeCommands != commands || wakeBytes != commandBytes) {
             wakeCommands = commands;

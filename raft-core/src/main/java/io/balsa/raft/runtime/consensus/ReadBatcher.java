@@ -13,12 +13,12 @@ import java.util.concurrent.TimeUnit;
  */
 final class ReadBatcher extends Inbox<PendingRead<?>> {
 
-    /** Enough for over a thousand completions. */
+    /** The longest that reads are held. It is long enough to complete over a thousand futures. */
     private static final long MAX_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
     private final CallbackRequests callbacks;
     private boolean held;
-    private long sinceNanos; // when the first that is held was seen
+    private long sinceNanos; // when the oldest held read was first seen
 
     ReadBatcher(CallbackRequests callbacks) {
         this.callbacks = callbacks;

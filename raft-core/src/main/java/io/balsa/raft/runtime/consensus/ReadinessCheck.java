@@ -23,7 +23,7 @@ public record ReadinessCheck(
     public Readiness sample() {
         boolean behind = pace.isBehind(appliedIndex.getAsLong(), core.commitIndex(), clock.nanoTime());
         if (core.role() == RaftRole.LEADER) {
-            return Readiness.READY; // only a follower's report is read
+            return Readiness.READY; // only a follower's readiness is ever used
         }
         if (quarantine.isImposed() || core.isUnderRepair() || !core.hasWorkingDisk()) {
             return Readiness.UNABLE;

@@ -69,7 +69,8 @@ public final class ReadyDispatcher {
     /** The core's pending work, which the caller must dispatch; null if there is none. */
     @Nullable
     Ready takeReady() {
-        // Before the commit index, so that the apply agent cannot load an entry that is being overwritten.
+        // Publish the durable index before the commit index, so that the apply agent cannot load an entry that is being
+        // overwritten.
         publishDurableIndex();
         if (!core.hasReady()) {
             return null;
@@ -107,10 +108,12 @@ public final class ReadyDispatcher {
 
     void dispatch(Ready ready) {
         beforeSending.accept(ready);
-        // Published before the write, which may truncate or compact entries that are being loaded.
+        // Publish the role and the base index before the write, which may truncate or compact entries that are being
+        // loaded.
         if (ready.role() == RaftRole.LEADER) {
             leadership.leads(ready.term());
-            monitor.publishPeers(); // or the transport would drop the first probe to a new member
+            // Before sending, because the transport would otherwise drop the first probe to a new member.
+            monitor.publishPeers();
         } else {
             leadership.doesNotLead();
         }
@@ -145,7 +148,7 @@ public final class ReadyDispatcher {
     }
 
     private void commit(Ready ready) {
-        committed.loadableUpTo(loadableIndex); // in case publishDurableIndex withheld it
+        committed.loadableUpTo(loadableIndex); // in case publishDurableIndex withheld this index
         if (ready.commitIndex() > committed.commitIndex()) {
             committed.commit(ready.commitIndex(), ready.committed());
             apply.wake();
@@ -153,7 +156,10 @@ public final class ReadyDispatcher {
         probe.onDispatched(ready);
     }
 
-    /** A lagging apply agent may be waiting for entries to reach the disk. */
+    /**
+     * Publishes how far entries can be loaded from the storage. A lagging apply agent may be waiting for entries to
+     * reach the disk.
+     */
     private void publishDurableIndex() {
         if (core.durableIndex() != loadableIndex) {
             long before = loadableIndex;
@@ -168,8 +174,9 @@ public final class ReadyDispatcher {
     }
 
     /**
-     * Whether the next Ready may install a snapshot. The snapshot's index is durable, but the disk may still hold replaced
-     * entries below it, so the apply agent must see the snapshot before that index.
+     * Whether the next Ready may install a snapshot. The snapshot's index counts as durable, but the disk may still
+     * hold replaced entries below that index. The apply agent must therefore see the snapshot before it sees the
+     * durable index.
      */
     private boolean mayInstall() {
         return core.baseIndex() > committed.commitIndex() && core.hasReady();

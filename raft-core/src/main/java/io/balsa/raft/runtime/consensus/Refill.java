@@ -3,29 +3,38 @@ package io.balsa.raft.runtime.consensus;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Gives the callers of a committed batch time to propose again, on whichever threads they run. Otherwise the first of
- * them would start a batch alone, and the others would wait for its write. Runs on the consensus thread.
+ * Gives the callers of a committed batch time to propose again, on whichever threads they run. Otherwise the first
+ * caller would start a batch alone, and the other callers would wait for that batch's write. Runs on the consensus
+ * thread.
  */
 final class Refill {
-    /** A timer costs more than a smaller batch saves. */
+    /**
+     * The smallest batch whose callers are waited for. For a smaller batch, the timer costs more than the wait saves.
+     */
     private static final int MIN_COMMANDS = 8;
 
-    /** Enough to wake a blocked thread. */
+    /** The wait for each expected command. It is long enough to wake a blocked thread. */
     private static final long NANOS_PER_COMMAND = TimeUnit.MICROSECONDS.toNanos(20);
 
     private static final long MAX_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
     private int expected;
-    private long uncommittedIndex; // the end of the last batch; 0 once it is committed
+    private long uncommittedIndex; // the last index of the latest batch; 0 once that batch is committed
     private long deadlineNanos;
 
-    /** Expects an eighth fewer commands next, so that batches shrink again when callers do not wait for results. */
+    /**
+     * Expects the next batch to have an eighth fewer commands than this one, so that batches shrink again when callers
+     * do not wait for results.
+     */
     void onAppended(int commands, long lastIndex) {
         expected = commands < MIN_COMMANDS ? 0 : commands - commands / 8;
         uncommittedIndex = lastIndex;
     }
 
-    /** The wait starts at the commit, so a leader that has been idle since holds nothing back. */
+    /**
+     * Starts the wait when the latest batch commits. A leader that has been idle since that commit therefore holds no
+     * proposal back.
+     */
     void onCommitIndex(long index, long nowNanos, long limitNanos) {
         if (uncommittedIndex > 0 && index >= uncommittedIndex) {
             uncommittedIndex = 0;

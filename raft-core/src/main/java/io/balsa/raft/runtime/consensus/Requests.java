@@ -37,7 +37,7 @@ public final class Requests {
     private final ByteBudget pendingBytes;
     private final Leadership leadership;
     private final AdminRequests admin;
-    // Used by the consensus agent only, unless it hangs: see failAll.
+    // Only the consensus agent uses these collections, unless the agent hangs: see failAll.
     private final Map<Long, List<PendingRead<?>>> reads = new ConcurrentSkipListMap<>();
     private final Deque<PendingBatch> appended =
             new ConcurrentLinkedDeque<>(); // not known to be committed; in the order of the log
@@ -45,7 +45,7 @@ public final class Requests {
     private long lastBatch;
     private long lastRead;
 
-    /** A submitted batch whose proposals from {@code from} on await a notice. */
+    /** A submitted batch. Its proposals from position {@code from} onwards still await a notice from the core. */
     private record Proposed(long batch, int from, List<Proposal> proposals) {
 
         List<Proposal> rest() {
@@ -113,13 +113,16 @@ public final class Requests {
         return arrived;
     }
 
-    /** Numbers a batch that the core is about to be given. Its notices come in the order of the batches. */
+    /**
+     * Registers a batch that is about to be given to the core, and returns the batch's number. The core's notices come
+     * in the order of the batches.
+     */
     long propose(List<Proposal> batch) {
         proposed.add(new Proposed(++lastBatch, 0, batch));
         return lastBatch;
     }
 
-    /** Numbers reads that the core is about to be asked for. */
+    /** Registers a batch of reads that is about to be given to the core, and returns the batch's number. */
     long read(List<PendingRead<?>> batch) {
         reads.put(++lastRead, batch);
         return lastRead;
@@ -176,7 +179,8 @@ public final class Requests {
             }
             settleCommitted(batch, core);
         }
-        // The rest of a term in which this server no longer leads may be committed by another leader, or not.
+        // The remaining batches of a term in which this server no longer leads have an unknown outcome, because another
+        // leader may still commit them.
         while (!appended.isEmpty()
                 && (ready.role() != RaftRole.LEADER || appended.peek().term() < ready.term())) {
             failUnknown(appended.remove(), "the node lost its leadership; the command may still commit");
@@ -209,7 +213,10 @@ public final class Requests {
         }
     }
 
-    /** Fails pending proposals and reads. Removes nothing, because the closing thread calls it if the agent hangs. */
+    /**
+     * Fails the pending proposals and reads. It leaves the collections unchanged, because the closing thread calls this
+     * method if the agent hangs.
+     */
     void failAll() {
         appended.forEach(batch -> failUnknown(batch.proposals()));
         proposed.forEach(batch -> failUnknown(batch.rest()));

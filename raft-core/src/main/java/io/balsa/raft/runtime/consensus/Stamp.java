@@ -16,19 +16,21 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * What a frame says about its sender, ahead of the message. Later releases may append fields, which this one ignores.
+ * What a frame says about its sender, ahead of the message. Later releases may append fields, which this release
+ * ignores.
  *
  * @param history the history at the end of the sender's log
  * @param established whether that history's id is known to be committed
  * @param levels the levels that the sender knows to be committed
  * @param storeId the sender's store
- * @param enrolledStore the receiver's store according to {@link GroupState#enrolled}; 0 if it is not listed
- * @param readiness whether the sender could lead; left out if it is ready and nothing follows
+ * @param enrolledStore the receiver's store according to {@link GroupState#enrolled}; 0 if the receiver is not listed
+ * @param readiness whether the sender could lead; left out of the encoding if the sender is ready and no other field
+ *     follows
  * @param voterLast with a vote, the end of the sender's log; otherwise zero, and left out
- * @param heardOf the id of a committed history that the empty sender has heard of; otherwise 0, and left out. With the vote request
- *     of an operator's bootstrap, it is the history that the operator has given up
- * @param initialMembers in an empty member's reply to a survey, the {@linkplain #hashOf hash} of its initial members; otherwise 0,
- *     and left out
+ * @param heardOf the id of a committed history that the sender heard of while it was empty; otherwise 0, and left out.
+ *     With the vote request of an operator's bootstrap, this field holds the history that the operator has given up
+ * @param initialMembers in an empty member's reply to a survey, the {@linkplain #hashOf hash} of its initial members;
+ *     otherwise 0, and left out
  */
 public record Stamp(
         History history,
@@ -45,14 +47,17 @@ public record Stamp(
     /** The size of the fields from the levels to the enrolled store. */
     private static final int TAIL_BYTES = 5 * Integer.BYTES + 2 * Long.BYTES;
 
-    /** With the longest history, a stamp has no room for a 64-bit term. A higher term is sent as the highest that fits. */
+    /**
+     * The size of {@code voterLast}, whose term has only 32 bits: with the longest history, a stamp has no space for
+     * 64. A term that does not fit is sent as the highest that does.
+     */
     private static final int POSITION_BYTES = Long.BYTES + Integer.BYTES;
 
-    /** By their code on the wire. */
+    /** The values of {@link Readiness}, indexed by their code on the wire. */
     private static final List<Readiness> READINESS =
             List.of(Readiness.READY, Readiness.DRAINING, Readiness.BEHIND, Readiness.UNABLE);
 
-    /** Stands for the sender of a frame without a stamp. */
+    /** The stamp that is assumed for a frame without one. */
     public static final Stamp ABSENT =
             new Stamp(History.NONE, false, Levels.BASELINE, SupportedLevels.BASELINE, 0, 0, Readiness.READY);
 
@@ -85,7 +90,10 @@ public record Stamp(
                 history, established, levels, supported, storeId, enrolledStore, readiness, last, heard, members);
     }
 
-    /** Stands for all that a bootstrap takes from one node's list: the members' ids, roles, addresses and priorities. */
+    /**
+     * A hash of everything that a bootstrap takes from one node's list of initial members: their ids, roles, addresses
+     * and priorities.
+     */
     public static long hashOf(Membership initial) {
         long hash = 0;
         for (Member member : initial.members().values()) {
@@ -117,7 +125,8 @@ public record Stamp(
         boolean hasPosition = hasHeardOf || !voterLast.equals(LogPosition.ZERO);
         boolean hasReadiness = hasPosition || readiness != Readiness.READY;
         int length = history.sizeBytes() + 1 + TAIL_BYTES + (hasReadiness ? 1 : 0) + (hasPosition ? POSITION_BYTES : 0);
-        // An empty sender has no forks, so there is space.
+        // Only a sender without a committed history sets these two fields. Its history has no forks, so the stamp has
+        // space for them.
         length += (hasHeardOf ? Long.BYTES : 0) + (initialMembers == 0 ? 0 : Long.BYTES);
         ByteBuffer out =
                 ByteBuffer.allocate(2 + length).put(MessageCodec.STAMPED).put((byte) length);
@@ -169,7 +178,7 @@ public record Stamp(
         }
     }
 
-    /** The two levels as a stamp holds them. */
+    /** The library level and the application level in one long, as a stamp encodes them. */
     public static long packed(Levels levels) {
         return (long) levels.library() << Integer.SIZE | levels.application();
     }
@@ -189,7 +198,7 @@ public record Stamp(
         return in.remaining() < Long.BYTES ? 0 : in.getLong();
     }
 
-    /** An unknown code is ignored, like any later field. */
+    /** An unknown code counts as ready: it is ignored, like any field that a later release adds. */
     private static Readiness readReadiness(ByteBuffer in) {
         int code = in.hasRemaining() ? Byte.toUnsignedInt(in.get()) : 0;
         return code < READINESS.size() ? READINESS.get(code) : Readiness.READY;

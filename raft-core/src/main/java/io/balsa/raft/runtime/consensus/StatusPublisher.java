@@ -10,7 +10,10 @@ import java.util.function.LongSupplier;
 /** Publishes the node's status. The consensus agent writes; any thread reads. */
 public final class StatusPublisher {
 
-    /** A status without the applied index. Its two indexes advance in place, which spares most Readies a new one. */
+    /**
+     * A status without the applied index. The commit index and the last index advance in place, so that most Readies
+     * need no new status object.
+     */
     private static final class Published {
         private final RaftStatus status;
         private volatile long commitIndex;
@@ -26,7 +29,7 @@ public final class StatusPublisher {
     private final NodeIdentity identity;
     private final Peers peers;
     private final LongSupplier appliedIndex;
-    private boolean diskFull; // the consensus agent's
+    private boolean diskFull; // used by the consensus agent only
     private volatile Published published;
     private volatile boolean underRepair;
 
@@ -45,10 +48,10 @@ public final class StatusPublisher {
         }
     }
 
-    /** Publishes a change of nothing but these. */
+    /** Publishes the two indexes, when nothing else in the status has changed. */
     void publishIndexes(long commitIndex, long lastIndex) {
         Published current = published;
-        current.lastIndex = lastIndex; // first, so that no reader sees a commit index beyond it
+        current.lastIndex = lastIndex; // first, so that no reader sees a commit index beyond the last index
         current.commitIndex = commitIndex;
     }
 
@@ -76,7 +79,10 @@ public final class StatusPublisher {
                 diskFull);
     }
 
-    /** Reads a consistent status: retries if a new one is published while the indexes are read, from the lowest up. */
+    /**
+     * Reads a consistent status. The indexes are read from the lowest to the highest, and again if a new status was
+     * published meanwhile.
+     */
     public RaftStatus read() {
         while (true) {
             Published current = published;

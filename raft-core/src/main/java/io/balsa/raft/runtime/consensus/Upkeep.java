@@ -75,14 +75,17 @@ public final class Upkeep {
         adminRequests.put(request);
     }
 
-    /** Returns whether the caller must request a full cycle. */
+    /** Notes that a local read waits for this index. Returns whether the caller must request a full cycle. */
     boolean awaitCommit(long index) {
         return inquiry.await(index);
     }
 
     // --- the steps of a full cycle, in order ---
 
-    /** Call this before taking the frames, so that the cycle sees the heartbeat that precedes a host's signal. */
+    /**
+     * Takes the queued inputs and admin requests. Call this before taking the frames: if the cycle sees a host's
+     * quiescence signal, it must also see the heartbeat that preceded the signal.
+     */
     void takeInputs() {
         cycle.beforeInputs();
         takenInputs = inputs.takeAll();
@@ -131,7 +134,7 @@ public final class Upkeep {
         return !takenAdminRequests.isEmpty();
     }
 
-    /** Also called in routine cycles. */
+    /** Runs the proposal hooks. Unlike the other steps, this one also runs in routine cycles. */
     void beforeProposals(long nowNanos) {
         cycle.setTime(nowNanos);
         for (ProposalHook hook : proposalHooks) {
@@ -223,7 +226,10 @@ public final class Upkeep {
         return earliest;
     }
 
-    /** The earlier of the given time and the next entry of a feature, which a steady or quiescent leader must also append. */
+    /**
+     * The earlier of the given time and the time at which a feature must append its next entry. Even a steady or
+     * quiescent leader must meet that time.
+     */
     long earlierEntry(long deadlineNanos) {
         long earliest = deadlineNanos;
         for (ProposalHook hook : proposalHooks) {
