@@ -44,7 +44,7 @@ public final class DivergenceCheck {
     private static final class DivergedServer {
         private long firstMismatch;
         private @Nullable HashSpan span;
-        private boolean isLocated; // its first differing entry has been searched for
+        private boolean isLocated; // whether the search for the server's first differing entry has run
 
         DivergedServer(long firstMismatch) {
             this.firstMismatch = firstMismatch;
@@ -136,14 +136,14 @@ public final class DivergenceCheck {
         equalUpTo.merge(server, checkpoint, Math::max);
         DivergedServer diverged = divergedServers.get(server);
         if (diverged != null && diverged.firstMismatch < checkpoint) {
-            divergedServers.remove(server); // its state was replaced: otherwise its hash could not match again
+            divergedServers.remove(server); // the server's state was replaced, or its hash could not match again
         }
     }
 
     /** Records a mismatch, and returns whether the server has newly diverged. */
     private boolean recordMismatch(NodeId server, long checkpoint) {
         if (equalUpTo(server) >= checkpoint) {
-            return false; // a late report from before its state was replaced
+            return false; // a late report from before the server's state was replaced
         }
         DivergedServer diverged = divergedServers.get(server);
         if (diverged == null) {
@@ -175,7 +175,8 @@ public final class DivergenceCheck {
     }
 
     /**
-     * Records a server's recent hashes. Those of a server that has not diverged serve as the reference to compare with.
+     * Records a server's recent hashes. If the server has not diverged, its hashes serve as the reference for
+     * comparisons.
      *
      * @return the newly located first differences. Locating one needs the diverged server's span, and the span of a
      *     server that agreed with the quorum at the checkpoint of the divergence
@@ -228,7 +229,7 @@ public final class DivergenceCheck {
 
     /**
      * Discards a server's reports because its state was replaced. Unlike with {@link #resetIgnoringDelayedReports}, new
-     * reports count immediately, so the caller must filter out those of the old state.
+     * reports count immediately, so the caller must filter out the reports about the old state.
      */
     public void reset(NodeId server) {
         replacedAt.remove(server);

@@ -14,9 +14,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The leader's side of divergence detection: compares checkpoint hashes, locates the first differing entry and notifies
- * the diverged node until it confirms quarantine. Works even if the leader itself has diverged. One instance per
- * leadership, on the consensus thread.
+ * The leader's side of divergence detection. It compares checkpoint hashes and locates the first differing entry. It
+ * then notifies the diverged node until that node confirms its quarantine. This works even if the leader itself has
+ * diverged. There is one instance per leadership, on the consensus thread.
  */
 final class DivergenceJudge {
 
@@ -34,7 +34,7 @@ final class DivergenceJudge {
         /** Reports a divergence, once per server. */
         void found(Divergence divergence);
 
-        /** Reports that no majority agrees, once until one does. */
+        /** Reports that no majority agrees on a hash. Not called again until a majority has agreed in between. */
         void undecidable(Verdict.Undecidable verdict);
     }
 
@@ -85,7 +85,7 @@ final class DivergenceJudge {
         return !suspects.containsKey(server) && !findings.containsKey(server);
     }
 
-    @SuppressWarnings("ReferenceEquality") // the same membership is the same object, and comparing it costs nothing
+    @SuppressWarnings("ReferenceEquality") // an unchanged membership is the same object, so identity is a cheap test
     void membership(Membership inEffect) {
         if (membership != inEffect) {
             membership = inEffect;
@@ -123,9 +123,11 @@ final class DivergenceJudge {
             if (undecided.isEmpty()) {
                 undecidedSinceNanos = nowNanos;
             }
+            // Keep the first undecidable checkpoint, which is the most informative. Update its verdict as more reports
+            // for that checkpoint arrive.
             undecided = undecided
                     .filter(first -> first.checkpoint() != verdict.checkpoint())
-                    .or(() -> Optional.of(undecidable)); // the first checkpoint says most, and all reports of it
+                    .or(() -> Optional.of(undecidable));
             return;
         }
         undecided = Optional.empty();
@@ -184,7 +186,7 @@ final class DivergenceJudge {
                 }
             });
         }
-        // Not at once: a report that is yet to come may decide it.
+        // Wait before reporting an undecidable checkpoint, because a report that is yet to come may decide it.
         if (undecided.isPresent() && !saidUndecidable && nowNanos - undecidedSinceNanos >= timeoutNanos) {
             saidUndecidable = true;
             actions.undecidable(undecided.get());
@@ -197,10 +199,14 @@ final class DivergenceJudge {
         }
     }
 
-    /** Between the last checkpoint at which it agreed, and the one at which it did not. */
+    /**
+     * Establishes a divergence whose hashes did not arrive in time. The first difference lies between the last
+     * checkpoint at which the server agreed and the checkpoint at which it differed.
+     */
     private void establishWithoutHashes(NodeId server, Suspect differing) {
         check.onSpan(server, NO_HASHES).forEach(this::establish);
         check.onSpan(differing.verdict.majority().first(), NO_HASHES).forEach(this::establish);
-        establish(server, new IndexRange(1, differing.verdict.checkpoint())); // unless it was done just now
+        // Does nothing if the calls above have established the divergence.
+        establish(server, new IndexRange(1, differing.verdict.checkpoint()));
     }
 }

@@ -15,7 +15,7 @@ public record DivergenceLog(NodeIdentity identity, SnapshotPublisher snapshots, 
 
     private static final Logger LOG = LoggerFactory.getLogger("io.balsa.raft");
 
-    /** On the leader. */
+    /** Logs, on the leader, that a server has diverged. */
     void found(Divergence divergence) {
         LOG.error(
                 "node={} cluster={} peer={} diverged: {}; quarantining it",
@@ -25,7 +25,7 @@ public record DivergenceLog(NodeIdentity identity, SnapshotPublisher snapshots, 
                 divergence);
     }
 
-    /** On the diverged node. */
+    /** Logs, on the diverged node, that it has entered quarantine. */
     void quarantine(Divergence divergence) {
         long snapshot = snapshots.newestIndex();
         LOG.error(
@@ -49,7 +49,7 @@ public record DivergenceLog(NodeIdentity identity, SnapshotPublisher snapshots, 
                         + " and restart it";
     }
 
-    /** On the leader. */
+    /** Logs, on the leader, that no majority agrees on a hash. */
     void undecidable(Verdict.Undecidable verdict) {
         LOG.error(
                 "node={} cluster={} checkpoint={} the state machine is not deterministic: nodes computed different"

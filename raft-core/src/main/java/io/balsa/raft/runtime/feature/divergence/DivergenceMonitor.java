@@ -43,15 +43,20 @@ public final class DivergenceMonitor implements Duty, MessageFilter, DivergenceJ
     private final Runnable onQuarantine;
     private final Consumer<Optional<NodeId>> transfer;
     private final LatestCheckpoints arrived = new LatestCheckpoints();
-    private final NavigableMap<Long, Checkpoint> kept = new TreeMap<>(); // for the leader's queries
-    private @Nullable DivergenceJudge judge; // if this server leads
+    /** Recent checkpoints, to answer the leader's hash requests. */
+    private final NavigableMap<Long, Checkpoint> kept = new TreeMap<>();
+
+    private @Nullable DivergenceJudge judge; // null unless this server leads
     private long term;
     private Optional<NodeId> leader = Optional.empty();
     private long nowNanos;
     private long transferAtNanos;
     private volatile List<Divergence> found = List.of();
 
-    /** {@code transfer} is called, with a successor if one is preferred, until a quarantined leader steps down. */
+    /**
+     * @param transfer starts a leadership transfer, to the given successor if one is preferred. It is called repeatedly
+     *     until a quarantined leader has stepped down
+     */
     public DivergenceMonitor(
             RaftCore core,
             RaftConfig config,
@@ -85,13 +90,15 @@ public final class DivergenceMonitor implements Duty, MessageFilter, DivergenceJ
         return judge == null || (judge.isSettled() && !quarantine.isImposed());
     }
 
-    /** The judge's timeouts are checked in the full cycle that a leader has for each heartbeat. */
+    /** Sets no deadline. A leader runs a full cycle for each heartbeat, and that cycle checks the judge's timeouts. */
     @Override
     public long earlierDeadline(long deadlineNanos) {
         return deadlineNanos;
     }
 
-    /** The divergences found as leader, and this node's own. Called by any thread. */
+    /**
+     * The divergences that this node has found as leader, and its own divergence if it has one. Called by any thread.
+     */
     public List<Divergence> divergences() {
         NavigableMap<NodeId, Divergence> all = new TreeMap<>();
         found.forEach(divergence -> all.put(divergence.server(), divergence));
@@ -131,7 +138,7 @@ public final class DivergenceMonitor implements Duty, MessageFilter, DivergenceJ
         }
     }
 
-    @SuppressWarnings("ReferenceEquality") // whether it is the very same list, as nearly always
+    @SuppressWarnings("ReferenceEquality") // an unchanged list is the same object, and the list rarely changes
     private void publish(List<Divergence> divergences) {
         if (found != divergences) {
             found = divergences;
@@ -146,7 +153,7 @@ public final class DivergenceMonitor implements Duty, MessageFilter, DivergenceJ
         }
     }
 
-    /** A new leader has no reports, so they are sent again. */
+    /** A new leader has none of this node's reports, so this node sends them again. */
     private void onLeaderChanged() {
         judge = core.role() == RaftRole.LEADER
                 ? new DivergenceJudge(core.membership(), interval, timeoutNanos, this)
@@ -197,7 +204,7 @@ public final class DivergenceMonitor implements Duty, MessageFilter, DivergenceJ
         }
     }
 
-    /** The best voter that has not diverged; empty leaves the choice to the core. */
+    /** The most up-to-date responsive voter that has not diverged. An empty result leaves the choice to the core. */
     private Optional<NodeId> successor() {
         DivergenceJudge judging = judge;
         if (judging == null || core.membership().voters().stream().allMatch(this::isSelfOrTrusted)) {

@@ -19,7 +19,7 @@ public sealed interface Verdict {
 
     /**
      * A quorum has the same hash, and some servers have a different one. A diverged server is not reported again,
-     * unless the check has forgotten it or it has agreed in the meantime.
+     * unless the check has forgotten the server or the server has agreed in the meantime.
      *
      * @param minority the servers to quarantine; request the {@link HashSpan} of each
      * @param majority the servers with the quorum's hash; request the span of any one as the reference

@@ -35,9 +35,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The leader's side of forwarding. A forwarded proposal is appended at most once: only the leader of its term accepts
- * it, and {@link SeenForwards} filters duplicates. A refusal means that it was not and never will be appended. Runs on
- * the consensus thread unless noted.
+ * The leader's side of forwarding. A forwarded proposal is appended at most once: only the leader of the proposal's
+ * term accepts it, and {@link SeenForwards} filters duplicates. A refusal means that the proposal was not and never
+ * will be appended. Runs on the consensus thread unless noted.
  */
 public final class ForwardedIntake implements Duty, MessageFilter, ProposalFilter {
 
@@ -54,7 +54,7 @@ public final class ForwardedIntake implements Duty, MessageFilter, ProposalFilte
     private final Inbox<NodeMessage> replies = new Inbox<>();
     private List<ForwardedCommand> taken = new ArrayList<>();
     private SeenForwards seen = new SeenForwards();
-    private long seenTerm; // the last term in which this node received one as leader; 0 if none
+    private long seenTerm; // the last term in which this node received a forwarded proposal as leader; 0 if none
     private volatile long term;
 
     /** @param wake wakes the consensus agent */
@@ -94,7 +94,8 @@ public final class ForwardedIntake implements Duty, MessageFilter, ProposalFilte
             return; // this node cannot have led a term it has not seen
         }
         if (request.term() != seenTerm) {
-            // It may have accepted the proposal before a restart, so it refuses only if another node leads that term.
+            // This node may have accepted the proposal before a restart. It therefore reports an unknown outcome, and
+            // refuses only if another node leads the proposal's term.
             boolean ledByAnother = request.term() == term
                     && core.leader().isPresent()
                     && !core.leader().equals(Optional.of(self));
@@ -137,7 +138,10 @@ public final class ForwardedIntake implements Duty, MessageFilter, ProposalFilte
         }
     }
 
-    /** Adds the accepted proposals, unless this node has lost its leadership since. Must run after the {@link Forwarder}. */
+    /**
+     * Adds the accepted proposals, unless this node has lost its leadership since it accepted them. Must run after the
+     * {@link Forwarder}.
+     */
     @Override
     public List<Proposal> route(List<Proposal> own, Cycle cycle) {
         if (taken.isEmpty()) {
@@ -198,7 +202,10 @@ public final class ForwardedIntake implements Duty, MessageFilter, ProposalFilte
         wake.run();
     }
 
-    /** Sends the queued replies. Each follower must then apply its commands to complete them, so it gets the commit index at once. */
+    /**
+     * Sends the queued replies. A follower completes a forwarded proposal only after it has applied the command itself,
+     * so the follower is also sent the commit index at once.
+     */
     @Override
     public void poll(Cycle cycle) {
         if (replies.isEmpty()) {
@@ -218,7 +225,7 @@ public final class ForwardedIntake implements Duty, MessageFilter, ProposalFilte
         }
     }
 
-    /** A new request or a queued reply asks for a full cycle by itself. */
+    /** Always true, because a new request or a queued reply triggers a full cycle anyway. */
     @Override
     public boolean isSteady() {
         return true;

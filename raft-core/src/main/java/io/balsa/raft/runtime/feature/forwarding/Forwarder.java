@@ -54,7 +54,7 @@ public final class Forwarder implements Duty, MessageFilter, ProposalFilter {
 
     private record Waiting(Proposal proposal, NodeId leader, long term, long giveUpNanos) {}
 
-    /** @param incarnation a random id of this incarnation */
+    /** @param incarnation a random id that distinguishes this start of the node from earlier starts */
     public Forwarder(
             RaftCore core,
             long incarnation,
@@ -77,7 +77,7 @@ public final class Forwarder implements Duty, MessageFilter, ProposalFilter {
         this.pendingBytes = pendingBytes;
     }
 
-    /** Takes the proposals of a follower that knows its leader. */
+    /** Forwards the proposals if this node is a follower that knows its leader. Otherwise returns them unchanged. */
     @Override
     public List<Proposal> route(List<Proposal> own, Cycle cycle) {
         if (own.isEmpty() || core.role() == RaftRole.LEADER || core.leader().isEmpty()) {
@@ -114,7 +114,10 @@ public final class Forwarder implements Duty, MessageFilter, ProposalFilter {
         sender.flush();
     }
 
-    /** The leader has applied the command; its future completes when this node has too. */
+    /**
+     * Handles the result of a command that the leader has applied. The proposal's future completes when this node has
+     * applied the command too.
+     */
     private void onResult(ForwardedResult reply) {
         take(reply.id(), reply.from()).ifPresent(proposal -> {
             Applied applied = new Applied(reply.entry().index(), reply.entry().term(), reply.result());

@@ -28,7 +28,10 @@ final class SeenForwards {
     private final Map<NodeId, Map<Long, Window>> senders = new TreeMap<>();
     private int incarnations;
 
-    /** A sliding bitmap below the highest number seen; n is at {@code n % WINDOW}. */
+    /**
+     * A sliding bitmap of the sequence numbers up to the highest one seen. Number {@code n} is at bit
+     * {@code n % WINDOW}.
+     */
     private static final class Window {
 
         private final BitSet bits = new BitSet(WINDOW);
@@ -49,7 +52,7 @@ final class SeenForwards {
         }
     }
 
-    /** Records an id, which is never {@link Verdict#NEW} again. */
+    /** Records an id. Later calls with the same id never return {@link Verdict#NEW}. */
     Verdict add(NodeId sender, ForwardId id) {
         Map<Long, Window> known = senders.computeIfAbsent(sender, any -> new TreeMap<>());
         Window window = known.get(id.incarnation());

@@ -24,9 +24,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Decides whether an initial voter with an empty log takes part in a first election, and collects the stores that its first entry
- * will name (ADR 25). It drops the messages of a bootstrap if the node has {@link Evidence} of an existing cluster, or waits for an
- * operator. As a candidate, it holds the votes back until the other members have been heard. Runs on the consensus thread.
+ * Decides whether an initial voter with an empty log takes part in a first election (ADR 25). Also collects the store
+ * ids that the node's first entry will name.
+ *
+ * <p>The guard drops the messages of a bootstrap if the node has {@link Evidence} of an existing cluster, or waits for
+ * an operator. While the node is a candidate, the guard withholds the received votes from the core until the other
+ * members have been heard from. Runs on the consensus thread.
  */
 public final class BootstrapGuard implements MessageFilter {
 
@@ -43,14 +46,15 @@ public final class BootstrapGuard implements MessageFilter {
     private final Evidence evidence;
     private final boolean explicit;
     private final long patienceNanos;
-    private final Map<NodeId, Long> stores = new TreeMap<>(); // of the other members, as last heard
+    private final Map<NodeId, Long> stores = new TreeMap<>(); // the other members' store ids, as last reported
     private final Set<NodeId> unreachable = new TreeSet<>();
     private final Map<NodeId, RequestVoteReply> heldVotes = new TreeMap<>();
     private OptionalLong firstHeldNanos = OptionalLong.empty();
-    private long requestedTerm; // of this node's election for an operator's bootstrap; 0 if there was none
+    private long requestedTerm; // the term of this node's election for an operator's bootstrap; 0 if there was none
     private boolean requested; // this node has campaigned or voted in an operator's bootstrap
-    private long sharedHistory; // the evidence that this process has sent to the other members
-    private volatile long lostHistory; // that bootstrap's operator has given it up
+    private long sharedHistory; // the history id that this process has sent to the other members as evidence
+    /** The id of the history that the operator of the requested bootstrap has given up; 0 if none. */
+    private volatile long lostHistory;
 
     BootstrapGuard(RaftCore core, Setup setup, HistoryRules rules, Clock clock, long timeoutNanos) {
         this.core = core;
@@ -70,12 +74,17 @@ public final class BootstrapGuard implements MessageFilter {
         return evidence;
     }
 
-    /** The id of the existing history that this node has heard of, as long as it is empty; otherwise 0. */
+    /**
+     * The id of the existing history that this node has heard of, as long as the node is an empty voter; otherwise 0.
+     */
     public long heardOf() {
         return isActive() ? evidence.historyId() : 0;
     }
 
-    /** The members to send new evidence to. With the automatic bootstrap they get it in reply to their pre-votes instead. */
+    /**
+     * The members to which this node must send its new evidence. Empty with the automatic bootstrap, where the members
+     * get the evidence in reply to their pre-votes instead.
+     */
     List<NodeId> takeUninformed() {
         if (!explicit || !evidence.exists() || evidence.historyId() == sharedHistory) {
             return List.of();
@@ -91,19 +100,22 @@ public final class BootstrapGuard implements MessageFilter {
         return isActive() && (explicit || evidence.exists());
     }
 
-    /** Whether an operator has asked for the bootstrap that is under way, so that no other check applies. */
+    /** Whether an operator has asked for the bootstrap that is under way. If so, no other check applies. */
     public boolean isRequested(Message message) {
         return requested || isRequestedElection(message);
     }
 
-    /** A transfer needs a leader, so with an empty log the flag means an operator's bootstrap. */
+    /**
+     * Whether the message is the vote request of an operator's bootstrap. Such a request has the transfer flag and an
+     * empty log. A real transfer needs a leader, so its candidate's log is never empty.
+     */
     static boolean isRequestedElection(Message message) {
         return message instanceof RequestVote request
                 && request.transfer()
                 && request.last().index() == 0;
     }
 
-    /** Called by any thread. */
+    /** The id of the history that the operator has given up; 0 if none. Called by any thread. */
     long lostHistory() {
         return lostHistory;
     }
@@ -119,7 +131,7 @@ public final class BootstrapGuard implements MessageFilter {
         }
     }
 
-    /** Learns that a peer holds this committed history; 0 stands for none. */
+    /** Learns that a peer holds the committed history with this id. An id of 0 means that the peer holds none. */
     public void onCommittedHistory(NodeId from, long historyId) {
         if (isActive()) {
             evidence.onCommitted(from, History.of(historyId));
@@ -138,11 +150,15 @@ public final class BootstrapGuard implements MessageFilter {
         if (message instanceof RequestVoteReply vote) {
             onStore(vote.from(), vote.storeId());
         } else if (peer.isAbsent() && message instanceof LevelReply) {
-            onUnreachable(message.from()); // a release without stamps shows its store only with a vote
+            // A release without stamps reveals its store id only in a vote, so do not wait for the id.
+            onUnreachable(message.from());
         }
     }
 
-    /** An operator's bootstrap keeps the stores of its survey, which no late message can have supplied. */
+    /**
+     * Records a member's store id, except during the election of an operator's bootstrap. That election keeps the store
+     * ids from its survey, because those cannot have come from a late message.
+     */
     private void onStore(NodeId peer, long storeId) {
         if (core.membership().contains(peer) && !isInRequestedElection()) {
             stores.put(peer, storeId);
@@ -159,8 +175,8 @@ public final class BootstrapGuard implements MessageFilter {
     @Override
     public boolean admits(Message message, Stamp peer, Cycle cycle) {
         if (message instanceof HeartbeatReply reply && rules.hasRivalFirstEntry(peer)) {
-            // The peer may be replying to a rival first leader. Its reply shows that it is alive, but confirms no
-            // round.
+            // The peer may be replying to a rival first leader. The reply shows that the peer is alive, but must not
+            // confirm a heartbeat round.
             Message alive = new HeartbeatReply(reply.term(), reply.from(), reply.to(), 0, reply.storeId(), 0);
             cycle.step(new Input.Received(alive, peer.readiness()));
             return false;
@@ -182,7 +198,10 @@ public final class BootstrapGuard implements MessageFilter {
         return true;
     }
 
-    /** With a committed entry on a majority, an empty log can win only by the votes of nodes that lost theirs. */
+    /**
+     * Whether the message could help a candidate with an empty log to win an election. Once a majority has stored a
+     * committed entry, such a candidate can win only with the votes of nodes that have lost their logs.
+     */
     static boolean supportsEmptyLog(Message message) {
         return (message instanceof RequestVoteReply vote && vote.granted())
                 || (message instanceof PreVoteReply preVote && preVote.granted())
@@ -190,7 +209,12 @@ public final class BootstrapGuard implements MessageFilter {
                 || (message instanceof PreVote question && question.last().index() == 0);
     }
 
-    /** Returns the input that starts an operator's bootstrap with these stores, all of which have just reported to be empty. */
+    /**
+     * Returns the input that starts an operator's bootstrap.
+     *
+     * @param surveyed the members' store ids; every member has just reported that it is empty
+     * @param despite the id of a history that the operator has given up; 0 if there is none
+     */
     Input request(Map<NodeId, Long> surveyed, long despite) {
         evidence.dismiss(despite);
         lostHistory = despite;
@@ -205,7 +229,10 @@ public final class BootstrapGuard implements MessageFilter {
         return core.currentTerm() == requestedTerm && core.role() == RaftRole.CANDIDATE;
     }
 
-    /** The members for whose reply a vote is held. A learner may hold the only copy of the data, so it is asked too. */
+    /**
+     * The members that must reply before the held votes are released. Learners are included, because a learner may hold
+     * the only copy of the data.
+     */
     List<NodeId> awaited() {
         return heldVotes.isEmpty() ? List.of() : unheard();
     }
@@ -216,19 +243,25 @@ public final class BootstrapGuard implements MessageFilter {
                 .toList();
     }
 
-    /** An operator's bootstrap needs the vote of every surveyed store, which also shows that each has dismissed its evidence. */
+    /**
+     * Whether the candidate need not wait for this member any longer. An operator's bootstrap needs a vote from the
+     * surveyed store of every voter. That vote also shows that the voter has dismissed its evidence.
+     */
     private boolean isAccountedFor(NodeId member) {
         if (!isInRequestedElection() || !core.membership().isVoter(member)) {
             return stores.containsKey(member) || unreachable.contains(member);
         }
         RequestVoteReply vote = heldVotes.get(member);
         if (vote != null && stores.getOrDefault(member, 0L) == 0) {
-            stores.put(member, vote.storeId()); // a release without stamps
+            stores.put(member, vote.storeId()); // the survey has no store id for a release without stamps
         }
         return vote != null && vote.storeId() == stores.getOrDefault(member, 0L);
     }
 
-    /** The patience needs no timer: a candidate whose votes are held starts another election. */
+    /**
+     * Whether the held votes must wait for more members. The time limit needs no timer: a candidate whose votes are
+     * held starts another election.
+     */
     private boolean mustWait() {
         if (unheard().isEmpty()) {
             return false;

@@ -12,12 +12,15 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports why a node at the start of its log does not campaign, and whether its log has empty seats (ADR 25). Runs on the consensus
- * thread; any thread may call {@link #problem}.
+ * Reports why a node at the start of its log does not campaign (ADR 25). Also reports <em>empty seats</em>: voters
+ * whose store the log does not name. Runs on the consensus thread; any thread may call {@link #problem}.
  */
 final class BootstrapHealth {
 
-    /** A node that starts late in a new group has a problem too, until the leader reaches it, so the log line waits. */
+    /**
+     * A problem is logged only after it has lasted this many election timeouts. A node that starts late in a new group
+     * also has a problem, but only until the leader reaches it.
+     */
     private static final int QUIET_TIMEOUTS = 2;
 
     private static final String QUORUM_LOSS =

@@ -7,18 +7,23 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an empty initial voter knows of an existing cluster: the id of a committed history, heard from a node that holds it or from
- * another empty node (ADR 25). Runs on the consensus thread.
+ * What an empty initial voter knows of an existing cluster: the id of a committed history (ADR 25). The voter hears the
+ * id from a node that holds the history, or from another empty node. Runs on the consensus thread.
  */
 public final class Evidence {
 
     private final LongConsumer store;
-    private long historyId; // 0 if there is none
+    private long historyId; // the id of the history that this node has heard of; 0 if none
     private long storedId;
-    private long dismissedId; // an operator has given this history up
-    private @Nullable NodeId survivor; // holds that history; unknown after a restart, or if the id was passed on
+    private long dismissedId; // the id of a history that an operator has given up
+    // A node that holds the history. Null after a restart, or if the id came from a node that had only heard of the
+    // history.
+    private @Nullable NodeId survivor;
 
-    /** @param store queues the write of a history id, or of 0 to erase it, ahead of this node's later votes */
+    /**
+     * @param store queues the write of a history id, or of 0 to erase the stored id. The write precedes this node's
+     *     later votes
+     */
     public Evidence(long storedId, LongConsumer store) {
         this.store = store;
         this.storedId = storedId;
@@ -42,7 +47,10 @@ public final class Evidence {
         }
     }
 
-    /** Keeps the first history that it hears of, and then moves on only to a fork of that history. */
+    /**
+     * Records a committed history. The first history that this node hears of is kept, and only a fork of that history
+     * replaces it.
+     */
     void onCommitted(NodeId holder, History history) {
         if (history.exists() && history.id() != dismissedId && permits(history)) {
             historyId = history.id();
@@ -50,7 +58,10 @@ public final class Evidence {
         }
     }
 
-    /** Whether this node may copy that history. Before library level 2, a node of the right cluster may have no id. */
+    /**
+     * Whether this node may copy the other history. A history without an id is permitted, because below library level 2
+     * a node of the right cluster may have no id.
+     */
     boolean permits(History other) {
         return !exists()
                 || !other.exists()
@@ -58,7 +69,7 @@ public final class Evidence {
                 || other.forkFrom(History.of(historyId)).isPresent();
     }
 
-    /** Forgets this history, and ignores it until the next start. */
+    /** Forgets the history with this id, and ignores that history until the node restarts. */
     void dismiss(long id) {
         if (id != 0) {
             dismissedId = id;

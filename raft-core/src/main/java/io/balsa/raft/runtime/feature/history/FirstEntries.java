@@ -18,7 +18,10 @@ import java.util.TreeMap;
  */
 public record FirstEntries(Optional<GroupState> state, NodeIdentity self, Set<NodeId> voters) {
 
-    /** The entry that names this node's store and the given ones. The other voters get empty seats. */
+    /**
+     * The entry that names this node's store and the given stores. Any other voter gets an empty seat, which is a store
+     * id of 0.
+     */
     public Bootstrapping.FirstEntry naming(Map<NodeId, Long> heard) {
         if (state.isEmpty()) {
             return Bootstrapping.PLAIN.firstEntry();

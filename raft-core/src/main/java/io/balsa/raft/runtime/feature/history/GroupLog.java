@@ -29,8 +29,9 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 
 /**
- * Tracks the {@link GroupState} along this node's log: what is known to be committed, and what a leader may still overwrite. Runs on
- * the consensus thread, because a message must be admitted or refused before anything is applied.
+ * Tracks the {@link GroupState} along this node's log: the state that is known to be committed, and the later states
+ * that a leader may still overwrite. Runs on the consensus thread, because a message must be admitted or refused before
+ * anything is applied.
  */
 public final class GroupLog {
 
@@ -43,9 +44,14 @@ public final class GroupLog {
     private GroupState committed = GroupState.BASELINE;
     private long committedIndex;
     private SortedMap<NodeId, Long> initialStores = Collections.emptySortedMap();
-    private long holdingTerm; // its leader appends no command before the first entry is committed
+    // The term of the latest no-op that has a payload. That term's leader appends no command before the first entry is
+    // committed.
+    private long holdingTerm;
 
-    /** Recovers the state from a resuming database, or else the newest snapshot, and the entries after it. */
+    /**
+     * Recovers the state. It starts from the state of a resuming database, or else from the newest snapshot, and then
+     * scans the later log entries.
+     */
     public GroupLog(Storage storage, StoredState stored, Optional<SavedState> resumed) {
         this.storage = storage;
         soleInitialVoter = stored.initialMembership()
@@ -75,7 +81,10 @@ public final class GroupLog {
         }
     }
 
-    /** Applies the evidence that the store saved while it was empty. A log that ends after its first entry proves no commit. */
+    /**
+     * Marks the first entry as committed if it has the history id that the store saved as evidence while it was empty.
+     * The log alone cannot prove that commit if it ends after the first entry.
+     */
     public void recallCommitted(long historyId) {
         GroupState first = pending.get(1L);
         if (first != null && historyId != 0 && first.history().id() == historyId) {
@@ -92,7 +101,10 @@ public final class GroupLog {
         return pending.isEmpty() ? committed : pending.lastEntry().getValue();
     }
 
-    /** The stores that the first entry names. A snapshot has them only until the first membership entry, which repeats them. */
+    /**
+     * The store ids that the first entry names. A snapshot contains these ids only until the first membership entry,
+     * which repeats them.
+     */
     public SortedMap<NodeId, Long> initialStores() {
         return initialStores;
     }
@@ -107,7 +119,10 @@ public final class GroupLog {
         return (newer == null ? committed : newer.getValue()).levels().library();
     }
 
-    /** A pause counts from when it is appended, and a resumption from when it is committed. */
+    /**
+     * Whether the membership policy is paused. A pause takes effect when it is appended, but a resumption only when it
+     * is committed.
+     */
     public boolean isPolicyPaused() {
         return committed.policyPaused() || latest().policyPaused();
     }
@@ -132,7 +147,8 @@ public final class GroupLog {
         try {
             receivedSnapshots.put(snapshot.index(), read(snapshot));
         } catch (StorageException e) {
-            // The snapshot is already published, so the receiver must not retry it as it would a failed write.
+            // The snapshot is already published, so the receiver must not treat this failure as a failed write and
+            // retry.
             throw new IllegalStateException(e.getMessage(), e);
         }
     }
@@ -182,7 +198,7 @@ public final class GroupLog {
         try {
             next = latest().after(run, index, previousTerm);
         } catch (IllegalArgumentException unknown) {
-            return; // it may never commit; if it does, the apply thread stops the node there
+            return; // the entry may never commit; if it does, the apply thread stops the node at this index
         }
         if (next.isPresent()) {
             pending.put(index, next.get());

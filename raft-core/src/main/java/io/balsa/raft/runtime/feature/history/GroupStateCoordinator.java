@@ -73,13 +73,16 @@ public final class GroupStateCoordinator implements Duty, MessageFilter, Proposa
 
     private static final class Activation extends Request<Levels> {
         private Levels levels;
-        private volatile long appendedInTerm; // 0 until then
+        private volatile long appendedInTerm; // the term in which the activation was appended; 0 until then
 
         Activation(Levels levels) {
             this.levels = levels;
         }
 
-        /** Applications name the library level that they were written for, which a new cluster passes by itself. */
+        /**
+         * Raises the requested library level to the active level. An application requests the library level that it was
+         * written for, but a new cluster may already have activated a higher level by itself.
+         */
         void keepLibraryLevelOf(Levels active) {
             if (LibraryFeature.HISTORY_IDS.isActiveAt(levels.library()) && levels.library() < active.library()) {
                 levels = new Levels(active.library(), levels.application());
@@ -95,9 +98,12 @@ public final class GroupStateCoordinator implements Duty, MessageFilter, Proposa
     private final long timeoutNanos;
     private final ConcurrentLinkedQueue<Request<?>> requests = new ConcurrentLinkedQueue<>();
     private @Nullable LevelSurvey automatic;
-    private Optional<Input> election = Optional.empty(); // of an operator's bootstrap, until the core takes it
-    private long bootstrapTerm; // in which this node appended the first entry; 0 once it has surveyed the members
-    private long surveyedTerm; // in which the first round of the automatic survey has ended
+    /** The input that starts an operator's bootstrap, until the core is given that input. */
+    private Optional<Input> election = Optional.empty();
+    /** The term in which this node appended the first entry; 0 once the node has surveyed the members. */
+    private long bootstrapTerm;
+
+    private long surveyedTerm; // the term in which the first round of the automatic survey ended
     private boolean holdsForLevel;
     private long nextAutomaticNanos;
     private long lastNonce;
@@ -174,8 +180,9 @@ public final class GroupStateCoordinator implements Duty, MessageFilter, Proposa
     }
 
     /**
-     * Whether these proposals, and all that were held before, must wait. A session that is opened before a new cluster has raised its
-     * level gets an id that other histories also give out, so it waits for the first round of the survey. So do a database's commands,
+     * Whether these proposals, and all that were held before, must wait. In a new cluster, two kinds of proposal wait
+     * for the first round of the level survey. One is the opening of a session: before the cluster has raised its
+     * level, the session would get an id that other histories also give out. The other is any command for a database,
      * which would otherwise escape the rules of a new database (ADR 90).
      */
     @Override
@@ -193,7 +200,10 @@ public final class GroupStateCoordinator implements Duty, MessageFilter, Proposa
                 || (proposal.kind() == EntryKind.SESSION && SessionRequest.isOpen(proposal.command()));
     }
 
-    /** Until the history id is committed a leader appends no command, so a log with a command has a final id. */
+    /**
+     * Whether this leader still waits for the history id to commit. It appends no command until then, so the history id
+     * of a log that contains a command is final.
+     */
     private boolean holdsProposals() {
         return core.role() == RaftRole.LEADER
                 && core.commitIndex() == 0
@@ -201,7 +211,10 @@ public final class GroupStateCoordinator implements Duty, MessageFilter, Proposa
                 && (log.isBootstrapping() || core.durableIndex() == 0);
     }
 
-    /** A node that was added now could catch up without having been asked about the new application level. */
+    /**
+     * True while a higher application level is appended but not committed. A node that was added then could catch up
+     * without having been asked whether it supports that level.
+     */
     @Override
     public boolean blocksMembershipChanges() {
         return core.role() == RaftRole.LEADER
@@ -227,7 +240,7 @@ public final class GroupStateCoordinator implements Duty, MessageFilter, Proposa
         gate.pollBootstrap(cycle);
     }
 
-    /** Returns an entry that must be appended before the core takes any other input. */
+    /** Advances the pending requests. A returned entry must be appended before the core takes any other input. */
     private Optional<Proposal> advanceRequests(long nowNanos) {
         hasWork = false;
         gate.probeUnknownMembers(nowNanos);
@@ -307,7 +320,10 @@ public final class GroupStateCoordinator implements Duty, MessageFilter, Proposa
         failure.ifPresent(reason -> fail(request, reason));
     }
 
-    /** The survey only limits the wait, during which a new cluster may still raise its level. */
+    /**
+     * Advances a pause or resumption of the policy. The survey serves only as a timeout. Until it expires, a new
+     * cluster may still raise its library level to one that supports a pause.
+     */
     private Optional<Proposal> advance(Pause request, LevelSurvey survey) {
         GroupState current = log.committed();
         boolean supported =
@@ -378,7 +394,7 @@ public final class GroupStateCoordinator implements Duty, MessageFilter, Proposa
             return Optional.empty();
         }
         surveyedTerm = core.currentTerm();
-        hasWork |= holdsForLevel; // the next cycle releases it
+        hasWork |= holdsForLevel; // the next cycle releases the held proposals
         holdsForLevel = false;
         Optional<Proposal> entry = Optional.empty();
         if (survey.isComplete()) {
@@ -401,8 +417,10 @@ public final class GroupStateCoordinator implements Duty, MessageFilter, Proposa
     }
 
     /**
-     * Other clusters must remain able to roll back. One that has a history id at the baseline is new. One that starts at level 2, for
-     * the sake of its application level, looks like an older release's cluster to every leader but the first.
+     * Whether the cluster is new, and so may raise its level automatically. Other clusters must remain able to roll
+     * back. A cluster that has a history id at the baseline level is new. A new cluster may also start at library level
+     * 2, because its application level requires that. Only its first leader knows that such a cluster is new: to later
+     * leaders it looks like a cluster of an older release.
      */
     private boolean isNewCluster(GroupState current) {
         return current.history().exists() && (!current.isStrict() || bootstrapTerm == core.currentTerm());
@@ -480,7 +498,10 @@ public final class GroupStateCoordinator implements Duty, MessageFilter, Proposa
         apply.completeLater(request.future, result);
     }
 
-    /** An activation, its confirmation or a pause. It takes no share of the budget for commands, so load cannot starve it. */
+    /**
+     * The entry of an activation, of its confirmation, or of a pause or resumption. The entry takes no share of the
+     * budget for commands, so load cannot starve it.
+     */
     private static final class StateEntry extends Proposal {
         private final GroupState state;
         private final CompletableFuture<Levels> caller;

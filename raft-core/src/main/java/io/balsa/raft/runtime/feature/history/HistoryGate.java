@@ -45,8 +45,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stamps outgoing frames, and keeps messages of other histories, unsupported levels and lost stores from the core. Runs on the
- * consensus thread; any thread may call {@link #stampFor} and {@link #problems}.
+ * Stamps outgoing frames, and filters incoming messages. The core sees no message from another history, at unsupported
+ * levels, or meant for a lost store. Runs on the consensus thread; any thread may call {@link #stampFor} and
+ * {@link #problems}.
  */
 public final class HistoryGate implements MessageFilter, InputObserver {
 
@@ -58,14 +59,14 @@ public final class HistoryGate implements MessageFilter, InputObserver {
 
     private enum Release {
         UNKNOWN,
-        /** The peer answered a probe without a stamp, so it cannot decode one. */
+        /** The peer's reply to a probe had no stamp, so the peer runs a release that cannot decode stamps. */
         BASELINE,
         STAMPING
     }
 
     private record Finding(RaftHealth.Problem problem, long nanos) {}
 
-    /** What senders on other threads need from the log. */
+    /** The facts about the log and this node that senders on other threads need to build a stamp. */
     private record View(
             GroupState latest, Levels committed, boolean established, boolean alwaysStamp, Readiness readiness) {
         @SuppressWarnings("ReferenceEquality") // an unchanged state is the same object
@@ -82,7 +83,10 @@ public final class HistoryGate implements MessageFilter, InputObserver {
         }
     }
 
-    /** A peer's stamp, shared by all frames until the view changes. It links to those of the other peers. */
+    /**
+     * The encoded stamp for one peer, shared by all frames to that peer until the view changes. The stamps for all
+     * peers form a linked list.
+     */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Encoded(
             View view, long peer, byte[] stamp, @Nullable Encoded next) {}
@@ -114,9 +118,12 @@ public final class HistoryGate implements MessageFilter, InputObserver {
     private final Map<NodeId, Link> links = new ConcurrentSkipListMap<>();
     private volatile View view;
     private volatile @Nullable Encoded encoded;
-    private volatile Optional<String> historyId; // of the view; an endpoint asks for it with every command
+    /** Cached from the view, because an endpoint asks for the id with every command. */
+    private volatile Optional<String> historyId;
+
     private volatile LogPosition lastWhenAsked = LogPosition.ZERO; // the end of the log at the latest RequestVote
-    private long steadyHistory; // this and the next, as of the last call of isSteady
+    // The committed history id and the packed levels, both as of the last call of isSteady.
+    private long steadyHistory;
     private long steadyLevels;
     private Supplier<Readiness> readiness = () -> Readiness.READY;
     private long nextRoundNanos;
@@ -151,8 +158,9 @@ public final class HistoryGate implements MessageFilter, InputObserver {
     }
 
     /**
-     * Ends a full cycle: tells the core of the stores that a new first entry names, stores and shares new evidence, and updates the
-     * health. A node with a leader stores its evidence only if entries arrive, because a snapshot makes it unnecessary.
+     * Ends a full cycle. Gives the core the store ids that a new first entry names, saves and shares new evidence, and
+     * updates the health. A node that has a leader does not save its evidence here. It saves the evidence only if
+     * entries arrive, because a snapshot makes the evidence unnecessary.
      */
     public void pollBootstrap(Cycle cycle) {
         if (core.membershipIndex() == 0 && !core.initialStores().equals(log.initialStores())) {
@@ -167,7 +175,7 @@ public final class HistoryGate implements MessageFilter, InputObserver {
         bootstrapHealth.update(cycle.nowNanos());
     }
 
-    /** Sets the source of the readiness that stamps report. It is asked in each {@link #onReady}. */
+    /** Sets the source of the readiness that stamps report. Each {@link #onReady} reads that source. */
     public void announce(Supplier<Readiness> own) {
         readiness = own;
     }
@@ -192,7 +200,10 @@ public final class HistoryGate implements MessageFilter, InputObserver {
                 readiness.get());
     }
 
-    /** The stamp to put ahead of a message; empty if the peer may be unable to decode it. The caller must not change it. */
+    /**
+     * The stamp to put ahead of a message; empty if the peer may be unable to decode a stamp. The caller must not
+     * modify the array.
+     */
     public byte[] stampFor(Message message) {
         View now = view;
         if (BootstrapGuard.isRequestedElection(message) && bootstrap.lostHistory() != 0) {
@@ -222,7 +233,10 @@ public final class HistoryGate implements MessageFilter, InputObserver {
         return stamps ? encodedStamp(now, peer) : NO_STAMP;
     }
 
-    /** Two senders may race to extend the list; the loser encodes its stamp again next time. */
+    /**
+     * Returns the cached stamp for the peer, or encodes and caches one. Two senders may race to extend the cache. The
+     * loser then encodes its stamp again next time.
+     */
     @SuppressWarnings("ReferenceEquality") // a view is replaced only when it changes
     private byte[] encodedStamp(View now, NodeId peer) {
         Encoded latest = encoded;
@@ -238,7 +252,10 @@ public final class HistoryGate implements MessageFilter, InputObserver {
         return stamp;
     }
 
-    /** The stamp of a probe's reply or a greeting, which also passes on this node's evidence of an existing cluster. */
+    /**
+     * The stamp for a greeting or for the reply to a probe. This stamp also carries this node's evidence of an existing
+     * cluster.
+     */
     public Stamp stamp(NodeId peer) {
         return stamp(view, peer).withHeardOf(evidenceToShare());
     }
@@ -252,8 +269,8 @@ public final class HistoryGate implements MessageFilter, InputObserver {
     }
 
     private Stamp stamp(View now, NodeId peer) {
-        // Below level 2 the map holds only the initial stores, which must not make an earlier release trust another
-        // history.
+        // Below library level 2, the enrolled map holds only the initial stores. Those are not sent, because they must
+        // not make an earlier release trust another history.
         long enrolled = now.latest.isStrict() ? now.latest.enrolled().getOrDefault(peer, 0L) : 0;
         return new Stamp(
                 now.latest.history(), now.established, now.committed, supported, storeId, enrolled, now.readiness);
@@ -281,7 +298,8 @@ public final class HistoryGate implements MessageFilter, InputObserver {
     }
 
     /**
-     * Probes are answered here, and no {@link HistoryMessage} goes further.
+     * Judges a message by its stamp. Also answers probes. No {@link HistoryMessage} reaches the later filters or the
+     * core.
      *
      * @throws IllegalStateException if the leader has committed levels above those this node supports
      */
@@ -328,7 +346,7 @@ public final class HistoryGate implements MessageFilter, InputObserver {
             return false;
         }
         if (peer.isAbsent() && log.committed().isStrict()) {
-            return message instanceof PreVote || message instanceof RemovalInquiry; // neither changes any state
+            return message instanceof PreVote || message instanceof RemovalInquiry; // neither message changes any state
         }
         if (message instanceof AppendEntriesAccepted) {
             if (rules.hasRivalFirstEntry(peer)) {
@@ -337,14 +355,18 @@ public final class HistoryGate implements MessageFilter, InputObserver {
             link.finding = null;
         }
         if (message instanceof AppendEntries && bootstrap.isActive()) {
-            bootstrap.evidence().save(); // only an empty store can
+            // Save before the entries are appended, because only an empty store can save evidence.
+            bootstrap.evidence().save();
         }
         return HistoryRules.isFromLeader(message)
                 ? follows(link, peer, message.from())
                 : admitsToElection(peer, message);
     }
 
-    /** An empty initial member adds its member list to the reply to a survey, which may be that of an operator's bootstrap. */
+    /**
+     * Replies to a probe. If the probe belongs to a survey, an empty initial member adds the hash of its member list,
+     * because the survey may be that of an operator's bootstrap.
+     */
     private void answer(LevelProbe probe) {
         Message reply = new LevelReply(core.self(), probe.from(), probe.nonce());
         if (probe.nonce() != LevelProbe.NO_SURVEY
@@ -357,7 +379,10 @@ public final class HistoryGate implements MessageFilter, InputObserver {
         }
     }
 
-    /** An empty node copies no history but the one that it has heard of. An uncommitted id may just have lost to that one. */
+    /**
+     * Refuses a message from a history other than the one that this empty node has heard of. A problem is reported only
+     * if the peer's history id is committed: an uncommitted id may just have lost to the known history.
+     */
     private boolean refuseOtherHistory(Link link, Stamp peer, Message message) {
         if (peer.established()) {
             report(
@@ -371,7 +396,10 @@ public final class HistoryGate implements MessageFilter, InputObserver {
         return false;
     }
 
-    /** A voter supports no log that is behind its own, so such a vote was meant for a store that this node has lost (ADR 25). */
+    /**
+     * Drops a vote from a voter whose log is ahead of this node's log. No voter grants a vote to a candidate that is
+     * behind it, so the vote was meant for a store that this node has lost (ADR 25).
+     */
     private boolean admitsToElection(Stamp peer, Message message) {
         if (message instanceof RequestVote) {
             lastWhenAsked = lastPosition();
@@ -402,7 +430,10 @@ public final class HistoryGate implements MessageFilter, InputObserver {
         }
     }
 
-    /** A node acknowledges nothing at levels it lacks, so it cannot be promoted to a voter that then stops. */
+    /**
+     * Whether this node may follow the leader. A node acknowledges nothing at levels that it does not support.
+     * Otherwise the node could be promoted to a voter, and then stop.
+     */
     private boolean follows(Link link, Stamp leader, NodeId id) {
         if (!supported.highest().isAtLeast(leader.levels())) {
             sendStamped(new LevelReply(core.self(), id, LevelProbe.NO_SURVEY));
@@ -426,7 +457,10 @@ public final class HistoryGate implements MessageFilter, InputObserver {
         }
     }
 
-    /** Finds members that are silent because they cannot decode stamps, and asks those that a bootstrap waits for. */
+    /**
+     * Probes the members that a bootstrap waits for. Also probes members of an unknown or older release, which may be
+     * silent because they cannot decode stamps.
+     */
     public void probeUnknownMembers(long nowNanos) {
         for (NodeId voter : bootstrap.awaited()) {
             probeIfDue(link(voter), voter);
@@ -516,7 +550,7 @@ public final class HistoryGate implements MessageFilter, InputObserver {
         return now.established || !now.latest.history().exists() ? Optional.of(now.committed) : Optional.empty();
     }
 
-    /** Empty until the id is committed. Called by any thread. */
+    /** The history id; empty until the id is committed. Called by any thread. */
     public Optional<String> historyId() {
         return historyId;
     }

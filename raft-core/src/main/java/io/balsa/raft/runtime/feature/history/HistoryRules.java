@@ -33,7 +33,7 @@ final class HistoryRules {
     private final RaftCore core;
     private final GroupLog log;
     private final long storeId;
-    private Stamp source = Stamp.ABSENT; // of the leader whose history this node is still copying
+    private Stamp source = Stamp.ABSENT; // the stamp of the leader whose history this node is still copying
 
     HistoryRules(RaftCore core, GroupLog log, long storeId) {
         this.core = core;
@@ -70,14 +70,15 @@ final class HistoryRules {
             return other.forkFrom(own).filter(this::endsWithin).isPresent() ? Verdict.TRUSTED : judgeAgainst(own, peer);
         }
         if (log.isBootstrapping()) {
-            return Verdict.TRUSTED; // its choice of an id may lose to a rival's
+            return Verdict.TRUSTED; // this log's history id is not committed, and may still lose to a rival's id
         }
         return peer.isStrict() && !mayPrecede(other) ? Verdict.FOREIGN : Verdict.TRUSTED;
     }
 
     /**
-     * Whether the peer's log began with another first entry than this one's. Two first leaders can share a term, if one has lost its
-     * disk and the other has got its votes. Such a peer may be replying to the other leader.
+     * Whether the peer's log and this node's log begin with different first entries. Two first leaders can share a
+     * term, if one leader has lost its disk and the other has received the votes that were meant for the lost store.
+     * Such a peer may be replying to the other leader.
      */
     boolean hasRivalFirstEntry(Stamp peer) {
         History own = log.latest().history();
@@ -90,7 +91,10 @@ final class HistoryRules {
         return history.exists() && !history.upgraded() && history.forks().isEmpty();
     }
 
-    /** Binds the node to this leader's history until its own log names it, so that it cannot copy from two at once. */
+    /**
+     * Binds this node to the leader's history until the node's own log names that history. The node thus cannot copy
+     * from two histories at once.
+     */
     void onLeaderMessage(Stamp leader) {
         if (leader.established()
                 && leader.history().id() != log.committed().history().id()) {
@@ -112,14 +116,18 @@ final class HistoryRules {
         return mayCatchUp ? Verdict.BEHIND : Verdict.FOREIGN;
     }
 
-    /** Whether this log holds nothing that the parent history can have committed beyond the fork. */
+    /**
+     * Whether this log ends at or before the last entry that a fork shares with its parent history. If so, the log
+     * holds nothing that the parent can have committed after the fork.
+     */
     private boolean endsWithin(LogPosition shared) {
         return core.lastIndex() <= shared.index() && core.termAt(core.lastIndex()) <= shared.term();
     }
 
     /**
-     * Within one history, logs with different first entries share no term. If these do, the consistency check would take
-     * different entries for equal.
+     * Whether a rival leader's message shows that its log shares a term with this log. Within one history, logs with
+     * different first entries share no term. If these two logs share one, Raft's consistency check would mistake
+     * different entries for equal ones.
      */
     private boolean collides(Message message) {
         if (message instanceof AppendEntries append) {
@@ -139,8 +147,9 @@ final class HistoryRules {
     }
 
     /**
-     * Whether this log, which has no id and is not enrolled, can be the start of that history. A node that joined after the
-     * activation replays entries without an id, but none of those can name its store as a voter.
+     * Whether this log, which has no history id and whose store is not enrolled, can be the start of the other history.
+     * A node that joined after the activation replays entries without a history id. However, none of those entries can
+     * name that node's store as a voter.
      */
     private boolean mayPrecede(History other) {
         Membership membership = core.membership();
@@ -153,7 +162,7 @@ final class HistoryRules {
         return message instanceof AppendEntries || message instanceof Heartbeat || message instanceof InstallSnapshot;
     }
 
-    /** Whether only a leader or a candidate sends this. */
+    /** Whether only a leader or a candidate sends this kind of message. */
     static boolean claimsAuthority(Message message) {
         return isFromLeader(message)
                 || message instanceof RequestVote

@@ -45,7 +45,7 @@ public final class LevelSurvey {
         }
     }
 
-    /** Probes the members that have not replied, if it is time to. */
+    /** Probes the members that have not replied, if the next attempt is due. */
     public void poll(long nowNanos) {
         if (rounds == 0 || nowNanos - deadlineNanos >= 0) {
             rounds++;
@@ -69,7 +69,10 @@ public final class LevelSurvey {
         return rounds > ATTEMPTS;
     }
 
-    /** Judged against the current membership, so that a member added meanwhile is asked too. */
+    /**
+     * Whether all members have replied. The current membership counts, so that a member that was added during the
+     * survey is asked too.
+     */
     public boolean isComplete() {
         return replies.keySet().containsAll(core.membership().members().keySet());
     }
@@ -96,15 +99,17 @@ public final class LevelSurvey {
 
     /** The state that activating these levels leads to. A cluster without a history id gets one. */
     public GroupState activation(GroupState current, Levels levels) {
-        // An earlier release cannot decode a pinned original format, so it has no say once that is in the log.
+        // An earlier release cannot decode a state that is pinned to the original format. Once such a state is in the
+        // log, the pin is therefore kept whatever levels the members report.
         boolean settled = current.pinnedFormat() && current.valueFormat() == ValueFormat.ORIGINAL;
         return enrolling(current, levels)
                 .keeping(current.valueFormat(), settled ? LibraryFeature.PINNED_VALUE_FORMAT.level() : commonLibrary());
     }
 
     /**
-     * The state in which a new cluster writes the values of an earlier release, if a member of one has replied. The first release has
-     * no JSON codec, and would stop at the entry.
+     * The state without its pinned value format, if a member of a new cluster has replied from an earlier release. The
+     * cluster then writes values as that release does. Empty if a member runs the first release, which has no JSON
+     * codec and would stop at the entry.
      */
     public Optional<GroupState> withoutPin(GroupState current) {
         int common = commonLibrary();
@@ -124,7 +129,8 @@ public final class LevelSurvey {
     }
 
     private GroupState enrolling(GroupState current, Levels levels) {
-        // Until a membership entry repeats the initial stores, a snapshot can get them only from the state.
+        // Keep the initial stores until a membership entry repeats them, because until then a snapshot can get them
+        // only from this state.
         if (current.isStrict()
                 || (core.membershipIndex() == 0 && !current.enrolled().isEmpty())) {
             return new GroupState(levels, current.history(), false, current.enrolled())
@@ -140,7 +146,10 @@ public final class LevelSurvey {
         return new GroupState(levels, history, false, enrolled);
     }
 
-    /** In a cluster bootstrapped beside an older release, that release's snapshots drop the id on some nodes only. */
+    /**
+     * Adopts a history id that some member still has, or else creates one. If a cluster was bootstrapped with a member
+     * of an older release, that release's snapshots drop the id, but only on some nodes.
+     */
     private History adoptOrCreateHistory() {
         return replies.values().stream()
                 .filter(stamp -> stamp.established() && !stamp.isStrict())

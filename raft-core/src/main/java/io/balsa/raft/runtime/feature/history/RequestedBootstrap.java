@@ -33,7 +33,7 @@ public final class RequestedBootstrap {
     private final BootstrapGuard guard;
     private final long despite;
     private int surveys;
-    private boolean campaigned; // with the current survey
+    private boolean campaigned; // whether the current survey has led to an election
     private boolean everCampaigned;
 
     /** @param despite the id of a history that the operator has given up; 0 if there is none */
@@ -61,7 +61,10 @@ public final class RequestedBootstrap {
         return Optional.of(guard.request(stores, despite));
     }
 
-    /** Whether a node with this committed history has nothing left to do. */
+    /**
+     * Whether the request is fulfilled when this node has the given committed history. Any history counts, except the
+     * one that the operator has given up.
+     */
     public boolean isDoneBy(History own) {
         return own.id() != despite;
     }
@@ -116,8 +119,9 @@ public final class RequestedBootstrap {
     }
 
     /**
-     * The nodes that share each list of initial members, the most common list first. Nodes with different lists could form two
-     * majorities, and this node's addresses would replace the others'. Earlier releases do not report their list.
+     * Groups the nodes by their list of initial members, with the largest group first. Nodes with different lists could
+     * form two majorities, and this node's addresses would replace the addresses in the other lists. Earlier releases
+     * do not report their list.
      */
     private List<List<NodeId>> byMemberList(LevelSurvey survey) {
         Map<Long, List<NodeId>> nodes = new LinkedHashMap<>();

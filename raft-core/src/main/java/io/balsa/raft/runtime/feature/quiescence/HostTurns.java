@@ -9,7 +9,10 @@ import io.balsa.raft.runtime.consensus.FollowerLoader;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/** Takes and returns what a host grants to its replicas in turn: the right to campaign, and the slots for snapshot transfers. */
+/**
+ * Acquires and releases the resources that a host's replicas take turns with: the right to campaign, and the slots for
+ * snapshot transfers.
+ */
 public final class HostTurns implements Duty {
 
     private final RaftCore core;
@@ -58,7 +61,7 @@ public final class HostTurns implements Duty {
         return !wantedElection && !loader.holdsSlots();
     }
 
-    /** The host asks for a full cycle when it grants a turn. */
+    /** Always false, because the host requests a full cycle when it grants a turn. */
     @Override
     public boolean hasWork() {
         return false;

@@ -14,8 +14,9 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Keeps a backlog on either host from deposing leaders. While it lasts, a peer's beats stand in for the group's late messages,
- * for a bounded time (ADR 0071). Consensus thread only.
+ * Keeps a backlog on this host or a peer's host from deposing leaders (ADR 0071). Hosts exchange <em>beats</em>, which
+ * show that a host is alive. During a backlog, a beat from a peer's host counts in place of the group's late messages,
+ * for a bounded time. Consensus thread only.
  */
 final class OverloadGrace {
 
@@ -34,7 +35,9 @@ final class OverloadGrace {
         this.step = step;
     }
 
-    /** Call before the core sees this time. */
+    /**
+     * Credits the peers with their hosts' beats during an overload. Call this before the core steps {@code TimePassed}.
+     */
     void beforeTime(long nowNanos) {
         if (!host.isOverloaded() || core.isQuiescent() || core.leader().isEmpty()) {
             silentSinceNanos.clear();
@@ -52,7 +55,10 @@ final class OverloadGrace {
         }
     }
 
-    /** Only new heartbeats and replies show that the peer still has its role. A leader that campaigns has lost it. */
+    /**
+     * Notes whether the sender still has its role. Only a new heartbeat or a heartbeat reply shows that it does. A
+     * leader that sends a pre-vote has lost its leadership.
+     */
     void onMessage(Message message, long nowNanos) {
         if (message.term() != core.currentTerm()) {
             return;

@@ -30,8 +30,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * Stops an idle group's timers and restarts them when anything happens (ADR 0071). Only timers depend on it, so a mistake costs
- * availability and never safety. Consensus thread only.
+ * Stops an idle group's timers and restarts them when anything happens (ADR 0071). Only timers depend on this class, so
+ * a mistake costs availability and never safety. Consensus thread only.
  */
 public final class Quiescence implements Duty, InputObserver, ProposalHook {
 
@@ -44,19 +44,21 @@ public final class Quiescence implements Duty, InputObserver, ProposalHook {
     private final long idleNanos;
     private final long patienceNanos;
     private final SortedSet<NodeId> agreed = new TreeSet<>(); // the peers that are quiescent with this replica
-    private final SortedSet<NodeId> awaited = new TreeSet<>(); // the followers that have not acknowledged yet
+    /** The followers that have not yet acknowledged the offer to quiesce. */
+    private final SortedSet<NodeId> awaited = new TreeSet<>();
+
     private final SortedSet<NodeId> absent = new TreeSet<>();
     private Map<NodeId, Signal> signals = Map.of();
-    private Optional<NodeId> reliedLeader = Optional.empty(); // peers may be quiescent under this leader,
-    private long reliedTerm; // in this term
+    private Optional<NodeId> reliedLeader = Optional.empty(); // the leader under which peers may still be quiescent
+    private long reliedTerm; // the term of reliedLeader
     private long nowNanos;
     private long activeNanos;
     private long offeredNanos;
-    private long round; // at the end of the last cycle
+    private long round; // the heartbeat round at the end of the last cycle
 
     /**
      * @param obsolete whether the replica has been removed from its group
-     * @param periodic the duties that rely on the cycles of heartbeats while they are not steady
+     * @param periodic the duties that, while they are not steady, rely on the full cycle that each heartbeat causes
      * @param step steps the core without calling {@link #beforeStep}
      */
     public Quiescence(
@@ -110,7 +112,8 @@ public final class Quiescence implements Duty, InputObserver, ProposalHook {
 
     private void beforeMessage(Message message) {
         if (message instanceof PreVote && !host.isLive(message.from()) && !agreed.contains(message.from())) {
-            return; // a host that cannot receive asks forever; the core refuses without timers
+            // A host that cannot receive sends pre-votes forever. The core refuses them without needing its timers.
+            return;
         }
         if (message instanceof RemovalInquiry
                 || (message instanceof PreVote && !core.membership().contains(message.from()))) {
@@ -183,7 +186,10 @@ public final class Quiescence implements Duty, InputObserver, ProposalHook {
         signals = Map.of();
     }
 
-    /** An obsolete replica needs no timers: only a leader that adds it again has any use for it, and its message wakes it. */
+    /**
+     * Whether the replica is removed and passive, and so needs no timers. Only a leader that adds the replica again has
+     * any use for it, and that leader's message wakes the replica.
+     */
     private boolean isIdleForGood() {
         return obsolete.getAsBoolean() && (core.role() == RaftRole.FOLLOWER || core.role() == RaftRole.LEARNER);
     }
@@ -206,7 +212,8 @@ public final class Quiescence implements Duty, InputObserver, ProposalHook {
             agreed.add(follower);
             publish();
         } else if (agreed.contains(follower) && !host.isLive(follower)) {
-            // Sleeps on if a quorum remains, which leaves the CPU to the groups that have lost their leader.
+            // The follower's host is down. The group stays quiescent if a quorum remains, which leaves the CPU to the
+            // groups that have lost their leader.
             step.accept(new Input.HostContact(follower, nowNanos - host.silentNanos(follower)));
             agreed.remove(follower);
             publish();
@@ -226,7 +233,10 @@ public final class Quiescence implements Duty, InputObserver, ProposalHook {
         }
     }
 
-    /** The leader pauses its heartbeats while it waits: each would wake the followers that have already agreed. */
+    /**
+     * Asks the followers to quiesce. The leader pauses its heartbeats while it waits for their acknowledgements,
+     * because each heartbeat would wake the followers that have already agreed.
+     */
     private void offer() {
         SortedSet<NodeId> followers = new TreeSet<>(core.membership().members().keySet());
         absent.retainAll(followers);
@@ -277,7 +287,10 @@ public final class Quiescence implements Duty, InputObserver, ProposalHook {
         return !awaited.isEmpty() && dueNanos - deadlineNanos < 0 ? dueNanos : deadlineNanos;
     }
 
-    /** Whether the replica is awake and misses no peer, so that entries and their acknowledgements change nothing here. */
+    /**
+     * Whether the replica is awake and no peer is reported absent. Entries and their acknowledgements then change
+     * nothing in this class.
+     */
     @Override
     public boolean isSteady() {
         return !core.isQuiescent() && absent.isEmpty();

@@ -25,19 +25,19 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out from its peers whether this replica was removed, which its own log may never show (ADR 102). Runs on the consensus
- * thread, except where noted.
+ * Finds out from the peers whether this replica was removed (ADR 102). The replica's own log may never show the
+ * removal. Runs on the consensus thread, except where noted.
  *
- * <p>Every reply to a vote or pre-vote says whether the sender's committed membership lacks the receiver. A replica that does not
- * campaign sends a {@link RemovalInquiry} instead.
+ * <p>Every reply to a vote or pre-vote says whether the sender's committed membership lacks the receiver. A replica
+ * that does not campaign sends a {@link RemovalInquiry} instead.
  */
 public final class RemovalMonitor implements Duty, MessageFilter {
 
-    private static final int CHECK_TIMEOUTS = 3; // outlasts a follower's belief in a dead leader
+    private static final int CHECK_TIMEOUTS = 3; // longer than a follower goes on believing in a dead leader
     private static final int FIRST_PAUSE_TIMEOUTS = 2;
     private static final int LONGEST_PAUSE_TIMEOUTS = 32;
 
-    /** A check before a deletion. Only replies to its own inquiries count. */
+    /** A check of whether this replica may be deleted. Only replies to this check's own inquiries count. */
     private static final class Check {
         private final SortedMap<NodeId, Long> removedAt = new TreeMap<>();
         private final long nonce;
@@ -55,13 +55,15 @@ public final class RemovalMonitor implements Duty, MessageFilter {
     private final Sender sender;
     private final long timeoutNanos;
     private final long intervalNanos;
-    private final Inbox<CompletableFuture<Boolean>> requests = new Inbox<>(); // until their check ends
+    /** The futures of retire, until their check ends. */
+    private final Inbox<CompletableFuture<Boolean>> requests = new Inbox<>();
+
     private @Nullable Check check;
     private volatile boolean obsolete;
     private volatile boolean stopped;
-    private long reportedAt; // the latest removal that a peer has reported
+    private long reportedAt; // the membership index of the latest removal that a peer has reported
     private boolean retired;
-    private long pauseNanos; // between inquiries; 0 while none is due
+    private long pauseNanos; // the pause between inquiries; 0 while no inquiry is due
     private long inquiryNanos;
 
     public RemovalMonitor(RaftCore core, Sender sender, RaftConfig config) {
@@ -71,14 +73,18 @@ public final class RemovalMonitor implements Duty, MessageFilter {
         intervalNanos = config.heartbeatInterval().toNanos();
     }
 
-    /** Whether a peer has reported this replica's removal, and no leader has contacted it since. Called by any thread. */
+    /**
+     * Whether a peer has reported this replica's removal, and no leader has contacted the replica since. Called by any
+     * thread.
+     */
     public boolean isObsolete() {
         return obsolete;
     }
 
     /**
-     * Checks whether the group can do without this replica. If so, the replica takes no more messages, so that no leader can come to
-     * count on it before it is stopped. Called by any thread, which must then ask the consensus agent for a full cycle.
+     * Checks whether the group can do without this replica. If so, the replica takes no more messages, so that no
+     * leader starts to rely on the replica before it is stopped. Called by any thread, which must then ask the
+     * consensus agent for a full cycle.
      *
      * @return completes on the consensus thread
      */
@@ -109,7 +115,10 @@ public final class RemovalMonitor implements Duty, MessageFilter {
         return !retired;
     }
 
-    /** A peer reports every joining replica as a non-member, but an empty one is waiting to be added. */
+    /**
+     * Handles a peer's report that this replica is not a member. An empty joining replica ignores the report: peers
+     * report every joining replica as a non-member, but this replica is only waiting to be added.
+     */
     private void onReport(long removedAt) {
         if (core.leader().isEmpty() && !isJoining() && core.provesRemoval(removedAt)) {
             reportedAt = Math.max(reportedAt, removedAt);
@@ -143,12 +152,18 @@ public final class RemovalMonitor implements Duty, MessageFilter {
         return deadlineNanos;
     }
 
-    /** The duty that sends the inquiries. Only hosted and self-managed replicas have it, and only hosted ones can be deleted. */
+    /**
+     * The duty that sends the inquiries. Only hosted and self-managed replicas run this duty, and only hosted replicas
+     * can be deleted.
+     */
     public Duty inquiries() {
         return new Inquiries();
     }
 
-    /** A voter finds out by campaigning. Any other replica without a leader asks, ever less often. */
+    /**
+     * Sends inquiries at growing intervals while this replica has no leader and does not campaign. A voter that
+     * campaigns needs no inquiry, because the replies to its campaign report a removal.
+     */
     private void inquireIfSilent(long nowNanos) {
         boolean silent = core.leader().isEmpty() && (core.role() == RaftRole.LEARNER || core.isUnderRepair());
         if (!silent || obsolete || isJoining()) {
@@ -181,9 +196,13 @@ public final class RemovalMonitor implements Duty, MessageFilter {
         requests.takeAll().forEach(request -> request.complete(removed));
     }
 
-    /** While a leader sends to this replica, it may be adding it again, and a follower may not know that yet. */
+    /**
+     * Whether the replies prove this replica's removal. If the replica has a leader, only the leader's reply counts:
+     * the leader may be adding the replica again, and a follower may not know that yet.
+     */
     private boolean isReportedRemoved(Check running) {
-        if (core.leader().isEmpty() && isJoining()) { // it does not know which seed leads, so all must agree
+        // A joining replica does not know which seed is the leader, so all seeds must report the removal.
+        if (core.leader().isEmpty() && isJoining()) {
             return core.membership().members().keySet().stream()
                     .allMatch(seed -> core.provesRemoval(running.removedAt.getOrDefault(seed, 0L)));
         }
@@ -193,7 +212,10 @@ public final class RemovalMonitor implements Duty, MessageFilter {
                 : running.removedAt.values().stream().anyMatch(core::provesRemoval);
     }
 
-    /** With no peer left to contradict it, the replica's own knowledge decides. */
+    /**
+     * Decides from the replica's own knowledge when the check has timed out, provided that no peer has contradicted the
+     * removal.
+     */
     private boolean isRemovedAsFarAsKnown(Check running) {
         boolean byOwnLog = !core.membership().contains(core.self()) && core.membershipIndex() <= core.commitIndex();
         return core.leader().isEmpty() && !running.removedAt.containsValue(0L) && (obsolete || byOwnLog);

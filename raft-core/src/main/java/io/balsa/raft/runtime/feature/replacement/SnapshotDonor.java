@@ -33,9 +33,12 @@ public final class SnapshotDonor implements Duty, MessageFilter {
     private final Supplier<CompletableFuture<SnapshotInfo>> takeSnapshot;
     private final int chunkBytes;
     private final Runnable wake;
-    private final Set<NodeId> loading = new HashSet<>(); // at most one chunk for each peer
+    /** The peers for which a chunk is being loaded; at most one chunk per peer. */
+    private final Set<NodeId> loading = new HashSet<>();
+
     private final Inbox<Runnable> loaded = new Inbox<>();
-    private Optional<CompletableFuture<SnapshotInfo>> fresh = Optional.empty(); // the last one taken for a peer
+    /** The last snapshot that was taken for a peer. */
+    private Optional<CompletableFuture<SnapshotInfo>> fresh = Optional.empty();
 
     /** @param wake requests a full cycle */
     public SnapshotDonor(
@@ -68,8 +71,8 @@ public final class SnapshotDonor implements Duty, MessageFilter {
     }
 
     /**
-     * Offers the newest snapshot, or first takes another. If the peer has rejected this very snapshot, the fault may be here: a new
-     * one makes the state machine check its data.
+     * Offers the newest snapshot to the peer, or first takes a new snapshot. If the peer has rejected this node's
+     * newest snapshot, the fault may be on this node. Taking a new snapshot makes the state machine check its data.
      */
     private void onRequest(ReplacementRequest request) {
         SnapshotInfo corrupt = request.corrupt();
@@ -117,7 +120,7 @@ public final class SnapshotDonor implements Duty, MessageFilter {
         }
     }
 
-    /** A request or a loaded chunk asks for a full cycle by itself. */
+    /** Always true, because a request or a loaded chunk triggers a full cycle anyway. */
     @Override
     public boolean isSteady() {
         return true;

@@ -24,15 +24,19 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fetches a peer's snapshot in place of a rejected one (ADR 115). It asks the members in turn, and accepts only a snapshot whose
- * entries the local log has committed, so the log never changes. Runs on the consensus thread.
+ * Fetches a peer's snapshot to replace a local snapshot that was rejected (ADR 115). It asks the members in turn. It
+ * accepts only a snapshot whose entries the local log has committed, so the log never changes. Runs on the consensus
+ * thread.
  */
 public final class SnapshotFetcher implements Duty, MessageFilter {
 
     /** How often a chunk is requested before another peer is asked. */
     private static final int MAX_REQUESTS = 5;
 
-    /** The pause before a transfer doubles with each replacement that is rejected too, up to this many times. */
+    /**
+     * The pause before a transfer doubles each time that a replacement is also rejected. It doubles at most this many
+     * times.
+     */
     private static final int MAX_DOUBLINGS = 9;
 
     private final RaftCore core;
@@ -46,7 +50,7 @@ public final class SnapshotFetcher implements Duty, MessageFilter {
     private final Inbox<OptionalLong> stored = new Inbox<>();
     private @Nullable Transfer transfer;
     private boolean active;
-    private int replacements; // fetched since a snapshot last proved to be good
+    private int replacements; // the number of snapshots fetched since a snapshot last proved to be good
     private int turn;
     private long nowNanos;
     private long dueNanos;
@@ -55,7 +59,7 @@ public final class SnapshotFetcher implements Duty, MessageFilter {
         final NodeId donor;
         final SnapshotInfo snapshot;
         long offset;
-        int requests; // for the chunk at that offset
+        int requests; // how often the chunk at the current offset was requested
         boolean storing;
 
         Transfer(NodeId donor, SnapshotInfo snapshot) {
@@ -171,7 +175,7 @@ public final class SnapshotFetcher implements Duty, MessageFilter {
             current = new Transfer(chunk.from(), chunk.snapshot());
             transfer = current;
         } else if (current == null || !current.snapshot.equals(chunk.snapshot()) || current.offset != chunk.offset()) {
-            return; // late or repeated
+            return; // a late or duplicate chunk
         }
         current.storing = true;
         dueNanos = nowNanos + (bytesPerSecond == 0 ? 0 : (long) (chunk.data().size() * 1e9 / bytesPerSecond));
@@ -181,7 +185,10 @@ public final class SnapshotFetcher implements Duty, MessageFilter {
         });
     }
 
-    /** During an installation, another snapshot could displace the one that the log is waiting for. */
+    /**
+     * Whether the local log has committed and stored all of the snapshot's entries. False while a leader's snapshot is
+     * being installed, because a fetched snapshot could displace the one that the log is waiting for.
+     */
     private boolean isInLog(SnapshotInfo snapshot) {
         return snapshot.index() <= Math.min(core.commitIndex(), core.durableIndex()) && !core.isInstalling();
     }

@@ -17,10 +17,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Judges requests to join, and holds those that a leader has yet to act on. A request never changes a member. Consensus thread only. */
+/**
+ * Judges requests to join, and holds the requests that the leader has not yet acted on. A request never changes an
+ * existing member. Consensus thread only.
+ */
 public final class Admission {
 
-    /** More requests are dropped, and their senders repeat them. */
+    /** Requests beyond this limit are dropped, and their senders repeat them. */
     private static final int MAX_REQUESTS = 64;
 
     private record Request(Greeting greeting, long receivedNanos) {}
@@ -38,7 +41,7 @@ public final class Admission {
         timeoutNanos = parts.config().electionTimeout().toNanos();
     }
 
-    /** Why the sender cannot join, as far as this node knows, in words for the sender's health. */
+    /** Why the sender cannot join, as far as this node knows. The text is worded for the sender's health report. */
     public Optional<String> refusal(Greeting greeting) {
         Member sender = greeting.sender();
         for (Member member : core.membership().members().values()) {
@@ -89,7 +92,7 @@ public final class Admission {
         }
     }
 
-    /** Whether the greeting asks for a change that may be made. */
+    /** Whether the greeting asks to join, and its sender is a non-member that may be added. */
     public boolean accepts(Greeting greeting) {
         return greeting.joins()
                 && !core.membership().contains(greeting.sender().id())

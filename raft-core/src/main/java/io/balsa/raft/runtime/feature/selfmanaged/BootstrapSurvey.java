@@ -30,17 +30,20 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps an initial member out of a bootstrap until all the others have recently told this process that they have no data. A majority
- * would not do, because two wiped disks are a majority of three. Voters and followers check as well as candidates: a candidate that was
- * paused may hold outdated answers, but it needs a wiped node, and that node has asked afresh.
+ * Keeps an initial member out of a bootstrap until all other initial members have recently reported to this process
+ * that they have no data. A majority of reports is not enough, because two wiped disks are a majority of three.
  *
- * <p>The same goes for a store of an earlier release with only the first entries of a log, which may be a wiped node that has begun to catch up.
+ * <p>Voters and followers make this check as well as candidates. A candidate that was paused may hold outdated replies.
+ * But that candidate needs the support of a wiped node, and the wiped node has asked the members afresh.
  *
- * <p>Only drops messages. Runs on the consensus thread.
+ * <p>A similar check applies to a store of an earlier release that holds only the first entries of a log. Such a store
+ * may belong to a wiped node that has begun to catch up.
+ *
+ * <p>This class only drops messages. Runs on the consensus thread.
  */
 public final class BootstrapSurvey {
 
-    /** An answer counts for this many election timeouts from the greeting. */
+    /** A reply is valid for this many election timeouts, counted from when its greeting was sent. */
     private static final int VALID_TIMEOUTS = 4;
 
     private final RaftCore core;
@@ -48,9 +51,11 @@ public final class BootstrapSurvey {
     private final Membership initial;
     private final long validNanos;
     private final ListeningTime listening;
-    private final Map<NodeId, GreetingReply> answers = new TreeMap<>(); // the latest of each initial member
-    private @Nullable NodeId laterSurvivor; // not an initial member, and has sent a message with a committed history
-    private long reportedCommitIndex; // the highest that a node of this history has sent
+    private final Map<NodeId, GreetingReply> answers = new TreeMap<>(); // the latest reply of each initial member
+    /** A node that is not an initial member, and has sent a message with a committed history. */
+    private @Nullable NodeId laterSurvivor;
+
+    private long reportedCommitIndex; // the highest commit index that a node of this history has sent
 
     public BootstrapSurvey(
             RaftCore core, GroupLog log, Membership initial, long timeoutNanos, ListeningTime listening) {
@@ -61,7 +66,10 @@ public final class BootstrapSurvey {
         this.listening = listening;
     }
 
-    /** Stands for the ids and roles of the initial members. An automatic bootstrap lets their addresses differ from node to node. */
+    /**
+     * A hash of the ids and roles of the initial members. It omits their addresses, which an automatic bootstrap allows
+     * to differ from node to node.
+     */
     public long initialHash() {
         long hash = 0;
         for (NodeId id : initial.members().keySet()) {
@@ -70,7 +78,10 @@ public final class BootstrapSurvey {
         return hash;
     }
 
-    /** Why this empty node will not bootstrap with the sender: nodes with different lists could form two majorities. */
+    /**
+     * Why this empty node will not bootstrap with the sender; empty if both have the same initial members. Nodes with
+     * different lists could form two majorities.
+     */
     public Optional<String> objection(Greeting greeting) {
         if (greeting.initialHash() == initialHash()) {
             return Optional.empty();
@@ -102,7 +113,10 @@ public final class BootstrapSurvey {
                 && !isCommitted(log.latest().history());
     }
 
-    /** Whether this voter's log ends before the entry with the store ids, so that it would count the votes of wiped nodes. The core keeps a marked store safe without this. */
+    /**
+     * Whether this voter's log ends before the entry that names the store ids. Such a voter would count the votes of
+     * wiped nodes. False for a marked store, which the core keeps safe without this check.
+     */
     public boolean lacksStoreIds() {
         Membership membership = core.membership();
         return !core.isMarked()
@@ -118,21 +132,28 @@ public final class BootstrapSurvey {
         return new LogPosition(core.lastIndex(), core.termAt(core.lastIndex()));
     }
 
-    /** The answer must be to a greeting of this process. */
+    /**
+     * Records an initial member's reply. The caller must have checked that the reply answers a greeting of this
+     * process.
+     */
     public void onAnswer(NodeId from, GreetingReply answer) {
         if (initial.contains(from)) {
             answers.merge(from, answer, (old, next) -> next.sentNanos() - old.sentNanos() > 0 ? next : old);
         }
     }
 
-    /** A node may hold the first entry of a history without knowing that it is committed. */
+    /**
+     * Whether an initial member has reported this history as committed. A node may hold the first entry of a history
+     * without knowing that the entry is committed.
+     */
     private boolean isCommitted(History history) {
         return history.exists() && answers.values().stream().anyMatch(answer -> answer.historyId() == history.id());
     }
 
     /**
-     * Whether every other voter has recently reported a log that is no more up to date, and no node has reported a commit beyond this
-     * log. One voter always passes this test, unless they have all lost committed entries.
+     * Whether every other voter has recently reported a log that is no more up to date than this node's, and no node
+     * has reported a commit index beyond this node's log. At least one voter always passes this test, unless all voters
+     * have lost committed entries.
      */
     private boolean hasLatestLog(long nowNanos) {
         return unheardVoters(nowNanos).isEmpty()
@@ -148,7 +169,10 @@ public final class BootstrapSurvey {
         return unheard(nowNanos).stream().filter(initial::isVoter).toList();
     }
 
-    /** Later members cannot be asked, so they call the initial members that do not hear from them otherwise. */
+    /**
+     * Learns from any message of a peer. An initial member cannot ask the members that joined later, because it does
+     * not know them. Those members therefore greet the initial members that would not otherwise hear from them.
+     */
     public void observe(NodeId from, Stamp peer, long commitIndex) {
         History own = log.latest().history();
         if (!own.exists() || own.id() == peer.history().id()) {
@@ -159,7 +183,10 @@ public final class BootstrapSurvey {
         }
     }
 
-    /** A node with data that is not an initial member, if one has called. It counts even after it stops, as it must for a recovery. */
+    /**
+     * A node that has data and is not an initial member, if such a node has contacted this one. The node still counts
+     * after it has stopped, because a recovery requires stopping it.
+     */
     public Optional<NodeId> laterSurvivor() {
         return Optional.ofNullable(laterSurvivor);
     }
@@ -191,7 +218,8 @@ public final class BootstrapSurvey {
                 || message instanceof InstallSnapshot) {
             return hasFirstEntry;
         }
-        // An empty node's reply to an inquiry would contradict the peers that know of the removal.
+        // A removal inquiry is dropped too, because an empty node's reply would contradict the peers that know of the
+        // removal.
         return isGranted(message) || message instanceof RemovalInquiry;
     }
 

@@ -21,7 +21,10 @@ public record Decision(Action action, Member member, String reason) {
         }
     }
 
-    /** The decisions as one change, which holds only for the membership that they were made for. */
+    /**
+     * The decisions as one membership change. The change applies only to the membership for which the decisions were
+     * made.
+     */
     public static MembershipChange changeOf(List<Decision> decisions, long membershipIndex) {
         MembershipChange change = MembershipChange.begin().onlyIfAt(membershipIndex);
         for (Decision decision : decisions) {

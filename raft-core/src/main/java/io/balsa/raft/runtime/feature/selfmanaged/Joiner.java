@@ -11,8 +11,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides for how long a node asks to join: from its start until a leader has confirmed that it is a member, and its own log agrees.
- * A node that is removed later stays out until it restarts. Runs on the consensus thread.
+ * Decides for how long a node asks to join. The node asks from its start until a leader has confirmed that the node is
+ * a member, and the node's own log agrees. A node that is removed later stays out until it restarts. Runs on the
+ * consensus thread.
  */
 public final class Joiner {
 
@@ -23,7 +24,7 @@ public final class Joiner {
     private final String ownAddress;
     private final long refusalNanos;
     private boolean asking = true;
-    private boolean answered; // by a node with data
+    private boolean answered; // whether a node with data has replied
     private boolean confirmed;
     private @Nullable GreetingReply refused;
 
@@ -38,8 +39,9 @@ public final class Joiner {
     }
 
     /**
-     * The log alone is not enough: a leader goes on replicating to a node that it has just removed, so a node that starts then replays
-     * memberships that still list it.
+     * Stops asking once a leader and this node's log both show that the node is a member. The log alone is not enough,
+     * because a leader goes on replicating to a node that it has just removed. If that node starts at that moment, it
+     * replays memberships that still list it.
      */
     public void update() {
         if (asking
@@ -55,7 +57,7 @@ public final class Joiner {
         return core.membership().contains(core.self());
     }
 
-    /** The answer must be to a greeting of this process. */
+    /** Records a reply. The caller must have checked that the reply answers a greeting of this process. */
     public void onAnswer(GreetingReply answer) {
         confirmed |= answer.confirms();
         answered |= answer.hasData();
@@ -64,12 +66,16 @@ public final class Joiner {
         }
     }
 
-    /** Whether the cluster has recently refused this node, which shows that it has a leader. */
+    /** Whether the cluster has recently refused this node. A refusal shows that the cluster has a leader. */
     public boolean isRefused(long nowNanos) {
         return asking && refused != null && nowNanos - refused.sentNanos() < refusalNanos;
     }
 
-    /** Why this node is outside the cluster or at another address, given whether a peer has reported its removal. */
+    /**
+     * The problem to report if this node is outside the cluster, or if the membership lists it at another address.
+     *
+     * @param reportedRemoved whether a peer has reported this node's removal
+     */
     public Optional<Problem> problem(boolean reportedRemoved, long nowNanos) {
         if (refused != null && isRefused(nowNanos)) {
             return Optional.of(new Problem(Kind.NO_MEMBER, "this server asks to join, but " + refused.refusal()));

@@ -7,9 +7,11 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * Recognizes a greeting that the network has delayed or repeated. Its sender may have joined and been removed since, and must then
- * stay out. The two clocks need not agree, because a greeting's delay is compared with that of the same process's previous one. A
- * node that still wants to join repeats its greeting. Consensus thread only.
+ * Recognizes a greeting that the network has delayed or repeated. The sender of such a greeting may since have joined
+ * and been removed, and must then stay out. A node that still wants to join repeats its greeting.
+ *
+ * <p>The clocks of sender and receiver need not agree, because a greeting's delay is compared with the delay of the
+ * same process's previous greeting. Consensus thread only.
  */
 public final class LateGreetings {
 

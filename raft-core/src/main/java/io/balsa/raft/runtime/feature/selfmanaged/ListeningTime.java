@@ -7,8 +7,9 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * The time for which a new process listens for later members with data, before it takes part in a bootstrap. The process cannot ask
- * them, because it knows only the initial members. Runs on the consensus thread.
+ * The time for which a new process listens for later members with data, before it takes part in a bootstrap. A
+ * <em>later member</em> is one that joined after the bootstrap. The process cannot ask those members, because it knows
+ * only the initial members. Runs on the consensus thread.
  */
 public final class ListeningTime {
 
@@ -20,7 +21,10 @@ public final class ListeningTime {
     private boolean started;
     private long startNanos;
 
-    /** A later member may call any initial member, so the slowest address decides. */
+    /**
+     * A later member may contact any initial member, so the address with the longest reconnect time sets the listening
+     * time.
+     */
     public ListeningTime(Transport transport, Member self, Membership initial, long timeoutNanos) {
         String slowest = self.address();
         Duration reconnect = transport.reconnectTime(slowest);
@@ -45,7 +49,7 @@ public final class ListeningTime {
         return millis % 1000 == 0 || millis > 10_000 ? millis / 1000 + " s" : millis + " ms";
     }
 
-    /** The time counts from the first call. No peer can connect before it, while the node is still starting. */
+    /** Starts the listening time on the first call. Until then the node is still starting, and no peer can connect. */
     public void onRunning(long nowNanos) {
         if (!started) {
             started = true;

@@ -9,10 +9,16 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Follows a leader's followers through one term: how long each has been silent, and which could vote. Consensus thread only. */
+/**
+ * Observes a leader's followers during one term: how long each has been silent, and which could become voters.
+ * Consensus thread only.
+ */
 public final class Observer {
 
-    /** A learner must keep up for this many election timeouts before it is a spare, so that a flapping one gets no vote. */
+    /**
+     * A learner becomes a <em>spare</em>, which the policy may promote, after it has kept up for this many election
+     * timeouts. The wait keeps a flapping learner from becoming a voter.
+     */
     private static final int STABLE_TIMEOUTS = 3;
 
     /** A spare must have replied within this many heartbeat intervals. A longer silence only delays its promotion. */
@@ -21,7 +27,9 @@ public final class Observer {
     private final RaftCore core;
     private final long timeoutNanos;
     private final Map<NodeId, Long> currentSinceNanos = new TreeMap<>();
-    private final Set<NodeId> demoted = new TreeSet<>(); // and not replaced yet
+    /** The former voters that an operator has demoted, and that are not replaced yet. */
+    private final Set<NodeId> demoted = new TreeSet<>();
+
     private Set<NodeId> voters = Set.of();
     private long term;
     private long sinceNanos;
@@ -36,8 +44,9 @@ public final class Observer {
     }
 
     /**
-     * Notes the voters that an operator demotes. They must keep up anew and for twice as long, so that any other spare comes first.
-     * Called in every role, because a demoted leader leaves the choice to its successor.
+     * Notes the voters that an operator demotes. To become a spare, a demoted voter must keep up again, and for twice
+     * the usual time, so that any other spare is promoted first. Called in every role, because after a leader is
+     * demoted, its successor chooses the spare.
      */
     public void trackDemotions() {
         Set<NodeId> current = core.membership().voters();
@@ -54,7 +63,8 @@ public final class Observer {
     /** Called about once per heartbeat interval while this node leads. */
     public Map<NodeId, Planner.Peer> observe(Set<NodeId> diverged, long nowNanos) {
         if (term != core.currentTerm() || nowNanos - lastNanos > timeoutNanos) {
-            restart(nowNanos); // a leader that was paused has heard nobody, through no fault of theirs
+            // A leader that was paused has heard from no follower, but that is not the followers' fault.
+            restart(nowNanos);
         }
         lastNanos = nowNanos;
         if (nowNanos - nextGoalNanos >= 0) {

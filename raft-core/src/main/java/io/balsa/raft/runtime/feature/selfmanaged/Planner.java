@@ -12,17 +12,19 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * One evaluation of a {@link MembershipPolicy}: a function from a membership and its members' condition to the next change.
+ * One evaluation of a {@link MembershipPolicy}: a function from a membership and its members' condition to the next
+ * change.
  *
- * <p>A learner with a store id is a voter that lost its disk. The core promotes it again by itself, so it counts as a voter here.
+ * <p>A learner with a store id is a voter that lost its disk. The core promotes that learner again automatically, so
+ * the planner counts it as a voter.
  */
 public final class Planner {
 
     /**
      * A member as its leader sees it.
      *
-     * @param responds whether it has replied within an election timeout
-     * @param stable whether it is healthy now, and has been for long enough to become a voter
+     * @param responds whether the member has replied within an election timeout
+     * @param stable whether the member is healthy now, and has been for long enough to become a voter
      */
     public record Peer(Duration silence, boolean responds, boolean stable) {}
 
@@ -86,7 +88,10 @@ public final class Planner {
                 .toList();
     }
 
-    /** A change that was appended without a quorum would take effect whenever the voters return. */
+    /**
+     * Whether a majority of the voters responds. Nothing is decided otherwise, because a change that was appended
+     * without a quorum would take effect whenever the voters return.
+     */
     private boolean hasQuorum() {
         long responding = membership.voters().stream()
                 .filter(id -> peers.getOrDefault(id, UNKNOWN).responds)
@@ -94,7 +99,10 @@ public final class Planner {
         return 2 * responding > membership.voters().size();
     }
 
-    /** A voter that lost its disk is a learner already, and would get its vote back if it stayed one. */
+    /**
+     * Promotes the spare, and demotes the voter. A voter that lost its disk is removed instead: it is already a
+     * learner, and the core would promote it again if it stayed.
+     */
     private List<Decision> replace(Member voter, Member spare) {
         Decision.Action action = membership.isVoter(voter.id()) ? Decision.Action.DEMOTE : Decision.Action.REMOVE;
         return List.of(
@@ -102,12 +110,19 @@ public final class Planner {
                 new Decision(action, voter, silent(voter) + ", and " + name(spare) + " replaces it"));
     }
 
-    /** An even number of voters tolerates no more failures than one voter fewer. */
+    /**
+     * How many voters to add in one step, so that their number becomes odd. An even number of voters tolerates no more
+     * failures than one voter fewer.
+     */
     private int growth() {
         return voters.size() % 2 == 0 ? 1 : 2;
     }
 
-    /** What the policy will do, or cannot do, in words for operators. It mentions a silence from {@code notable} on. */
+    /**
+     * What the policy will do, or cannot do, in words for operators.
+     *
+     * @param notable the shortest silence of a member that is mentioned
+     */
     public List<String> pending(Duration notable) {
         List<String> pending = new ArrayList<>(failures);
         int sparesLeft = spares.size();

@@ -64,7 +64,10 @@ final class PolicyRunner {
         return pending;
     }
 
-    /** Needs no timer, because a leader has a full cycle for each heartbeat. The core must have no Ready pending. */
+    /**
+     * Evaluates the policy if that is due. No timer is needed, because a leader runs a full cycle for each heartbeat.
+     * The core must have no Ready pending.
+     */
     void poll(Cycle cycle) {
         long nowNanos = cycle.nowNanos();
         observer.trackDemotions();
@@ -116,7 +119,10 @@ final class PolicyRunner {
                 && !core.membership().isJoint();
     }
 
-    /** The core appends such a change at once or refuses it. A refused one is planned again, and has no event. */
+    /**
+     * Submits the decisions as one change, which the core either appends at once or refuses. A refused change emits no
+     * event, and a later evaluation plans it again.
+     */
     private void carryOut(List<Decision> decisions, Cycle cycle) {
         if (decisions.isEmpty()) {
             return;

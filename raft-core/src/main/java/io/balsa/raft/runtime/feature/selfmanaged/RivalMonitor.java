@@ -13,8 +13,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Notices a second cluster of the same name. Its nodes need not be members of this one, so the two may exchange nothing but
- * greetings. Runs on the consensus thread.
+ * Notices a second cluster of the same name, called a rival. The rival's nodes need not be members of this cluster, so
+ * the two clusters may exchange nothing but greetings. Runs on the consensus thread.
  */
 public final class RivalMonitor {
 
@@ -31,7 +31,10 @@ public final class RivalMonitor {
         reportedNanos = REPORTED_TIMEOUTS * timeoutNanos;
     }
 
-    /** A node that asks to join is refused instead, and reports that itself. */
+    /**
+     * Checks whether the sender belongs to a rival. A sender that asks to join is skipped: its request is refused, and
+     * the sender reports that refusal itself.
+     */
     public void onGreeting(Greeting greeting, long nowNanos) {
         Stamp stamp = Stamp.of(greeting.stamp());
         History other = stamp.history();
@@ -42,7 +45,10 @@ public final class RivalMonitor {
         }
     }
 
-    /** An answer names no forks, so only a node that leads can tell that the other history is not the successor of its own. */
+    /**
+     * Checks whether a reply comes from a rival. Called only on a leader: a reply lists no forks, so no other node can
+     * rule out that the sender's history is a fork of its own.
+     */
     public void onAnswerToLeader(NodeId from, GreetingReply answer, long nowNanos) {
         compare(from, new History(answer.historyId(), false, List.of()), nowNanos);
     }

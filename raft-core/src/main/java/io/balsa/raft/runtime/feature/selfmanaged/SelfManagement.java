@@ -38,12 +38,13 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * A self-managed node's part of the upkeep (ADR 112): it greets the others until it is a member, answers their greetings, and runs the
- * policy. Runs on the consensus thread, except where noted.
+ * A self-managed node's part of the upkeep (ADR 112). It greets the other nodes until this node is a member, replies to
+ * their greetings, and runs the membership policy. A <em>greeting</em> announces the sender's address and history, and
+ * may ask to join. Runs on the consensus thread, except where noted.
  */
 public final class SelfManagement implements Duty, MessageFilter {
 
-    /** More messages are dropped, and their senders repeat them. */
+    /** Messages beyond this limit are dropped, and their senders repeat them. */
     private static final int MAX_QUEUED = 256;
 
     private static final int GREETINGS_PER_TIMEOUT = 4;
@@ -75,7 +76,7 @@ public final class SelfManagement implements Duty, MessageFilter {
     private long nextGreetingNanos;
     private volatile List<Problem> problems = List.of();
 
-    /** @param divergences the members that are known to have diverged, which the policy replaces */
+    /** @param divergences the members that are known to have diverged, which the policy does not promote */
     public SelfManagement(
             RaftCore core,
             NodeParts parts,
@@ -111,7 +112,7 @@ public final class SelfManagement implements Duty, MessageFilter {
     /**
      * Queues the message of a frame. Called by any thread, which must then ask the consensus agent for a full cycle.
      *
-     * @throws MalformedMessageException if the frame is invalid
+     * @throws io.balsa.raft.message.MalformedMessageException if the frame is invalid
      */
     public void onFrame(NodeId from, ByteBuffer payload) {
         ReleasedEncodings.decodeJoinMessage(payload).ifPresent(message -> receive(from, message));
@@ -168,8 +169,9 @@ public final class SelfManagement implements Duty, MessageFilter {
     }
 
     /**
-     * Empty initial members ask only each other, so they must be told of data elsewhere: by the leader if they are not members, and by
-     * the later members if there is no leader.
+     * Whether this node must greet the initial members to report that data exists. Empty initial members ask only each
+     * other, so they would not learn of data on other nodes. The leader greets the initial members that are no longer
+     * members. While there is no leader, the members that joined later greet the initial members.
      */
     private boolean callsInitialMembers() {
         Membership initial = parts.founding();
@@ -235,7 +237,10 @@ public final class SelfManagement implements Duty, MessageFilter {
         }
     }
 
-    /** A node without a leader refuses nothing, because its membership may be outdated. */
+    /**
+     * Replies to a greeting. A node without a leader refuses no request to join, because its membership may be
+     * outdated.
+     */
     private void answer(Greeting greeting) {
         boolean hasData = survey.hasData();
         long historyId = log.isEstablished() ? log.committed().history().id() : heardOf(greeting);
@@ -246,7 +251,8 @@ public final class SelfManagement implements Duty, MessageFilter {
                         .filter(any -> !hasData)
                         .orElse("");
         boolean confirms = core.role() == RaftRole.LEADER
-                && core.membershipIndex() <= core.commitIndex() // otherwise the next leader may overwrite it
+                // The next leader may overwrite an uncommitted membership.
+                && core.membershipIndex() <= core.commitIndex()
                 && core.membership().contains(greeting.sender().id());
         send(
                 greeting.sender().id(),
@@ -261,8 +267,9 @@ public final class SelfManagement implements Duty, MessageFilter {
     }
 
     /**
-     * A node with entries names the history that it copied them from. An empty node names a history only to a greeter that holds its
-     * first entry, because that greeter may not know that the entry is committed.
+     * The history id for a reply, while this node's own log has no committed id. A node with entries names the history
+     * from which it copied them. An empty node names a history only if the greeting's sender holds that history's first
+     * entry, because the sender may not know that the entry is committed.
      */
     private long heardOf(Greeting greeting) {
         long heardOf = gate.evidenceToShare();
@@ -272,7 +279,10 @@ public final class SelfManagement implements Duty, MessageFilter {
                 : 0;
     }
 
-    /** Earlier releases do not read the evidence in a stamp, but obey a refusal. */
+    /**
+     * This node's evidence of an existing cluster, worded as a refusal. Earlier releases do not read the evidence in a
+     * stamp, but they obey a refusal.
+     */
     private Optional<String> evidence() {
         long heardOf = gate.bootstrap().heardOf();
         return heardOf == 0
@@ -305,7 +315,8 @@ public final class SelfManagement implements Duty, MessageFilter {
 
     @Override
     public boolean isSteady() {
-        return !awaitsAnswers(); // a leader that calls has a full cycle for each heartbeat
+        // A leader that greets initial members can be steady, because it runs a full cycle for each heartbeat.
+        return !awaitsAnswers();
     }
 
     @Override

@@ -20,32 +20,35 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Appends a leader's time entries (ADR 108): before commands, at the state machine's deadline, and at growing intervals while that
- * is pending. Each holds the time since the previous one of its term, so a lost entry only makes log time late. Runs on the
- * consensus thread.
+ * Appends a leader's time entries (ADR 108). An entry is appended before commands, at the state machine's deadline, and
+ * at growing intervals while a deadline is pending. Each entry holds the time since the previous time entry of its
+ * term, so a lost entry only makes log time late. Runs on the consensus thread.
  */
 public final class Timekeeper implements Duty, ProposalFilter, ProposalHook {
 
     private static final long MILLI_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
-    /** How far a command's time may lag behind its append. */
+    /** How far a command's log time may lag behind the moment at which the command is appended. */
     private static final long RESOLUTION_NANOS = 10 * MILLI_NANOS;
 
     private static final long MIN_IDLE_MILLIS = 1000;
 
-    /** A term's first idle entries come sooner, so that time also passes while no leader lasts a second. */
+    /**
+     * The shortest interval between idle time entries at the start of a term. It is below {@link #MIN_IDLE_MILLIS}, so
+     * that log time also advances while no leader lasts a second.
+     */
     private static final long FIRST_IDLE_MILLIS = 125;
 
     private final RaftCore core;
     private final GroupLog log;
     private final LogTime time;
     private final Clock clock;
-    private volatile long term; // the last in which this node counted
-    private long countedMillis; // the sum of that term's entries
+    private volatile long term; // the last term in which this node counted time
+    private long countedMillis; // the sum of the time entries of the counted term
     private long countedUntilNanos;
-    private boolean stamped; // whether that term has a time entry
+    private boolean stamped; // whether the counted term has a time entry
     private long busyNanos; // when the last commands were appended
-    private long awaitedIndex; // the last entry that was appended for a deadline
+    private long awaitedIndex; // the index of the last time entry that was appended for a deadline
     private long retryNanos;
     private boolean scheduled;
     private long dueNanos;
@@ -63,7 +66,10 @@ public final class Timekeeper implements Duty, ProposalFilter, ProposalHook {
         });
     }
 
-    /** Commands wait for the first commit. Otherwise a sole voter would append them and their time entry before that commit. */
+    /**
+     * Holds commands until the log's first commit. Otherwise a sole voter would append the commands and their time
+     * entry before that commit.
+     */
     @Override
     public boolean holds(List<Proposal> proposals) {
         return awaitsFirstCommit();
@@ -73,7 +79,10 @@ public final class Timekeeper implements Duty, ProposalFilter, ProposalHook {
         return core.role() == RaftRole.LEADER && core.commitIndex() == 0;
     }
 
-    /** Starts to count once this node leads and the level is committed, so that an outage expires nothing. */
+    /**
+     * Whether this node counts time in the current term. Counting starts once the node leads and the level of log time
+     * is committed. The time without a leader is thus not counted, so an outage expires nothing.
+     */
     private boolean counts() {
         if (core.role() != RaftRole.LEADER) {
             return false;
@@ -90,18 +99,18 @@ public final class Timekeeper implements Duty, ProposalFilter, ProposalHook {
         return term == core.currentTerm();
     }
 
-    /** Brings the time up to date for commands that were taken, and that the core is about to be given. */
+    /** Appends a time entry if log time is out of date, just before the core is given a batch of commands. */
     @Override
     public void beforeProposals(Cycle cycle) {
         if (!counts()) {
             return;
         }
-        // Not the cycle's time, which was read before the commands were taken: a pause in between would shorten their
-        // leases.
+        // Read the clock again, because the cycle's time was read before the commands were taken. A pause in between
+        // would shorten the leases that these commands create.
         long nowNanos = clock.nanoTime();
         busyNanos = nowNanos;
         if (!stamped || nowNanos - countedUntilNanos >= RESOLUTION_NANOS) {
-            var unused = append(nowNanos, cycle); // a core that refuses it also refuses the commands
+            var unused = append(nowNanos, cycle); // if the core refuses the time entry, it also refuses the commands
         }
     }
 
@@ -125,7 +134,10 @@ public final class Timekeeper implements Duty, ProposalFilter, ProposalHook {
         cycle.dispatch();
     }
 
-    /** While an entry is outstanding nothing is scheduled: the apply thread wakes this one when it has applied it. */
+    /**
+     * Schedules the next time entry. Nothing is scheduled while an entry is outstanding: the apply thread wakes the
+     * consensus thread after applying that entry.
+     */
     private void schedule() {
         scheduled = false;
         if (!counts()) {
@@ -135,7 +147,8 @@ public final class Timekeeper implements Duty, ProposalFilter, ProposalHook {
         if (deadline.term() != term || !deadline.isPending() || deadline.timeIndex() < awaitedIndex) {
             return;
         }
-        // Doubling keeps an idle group quiet, and an election loses at most half of the idle time.
+        // The interval doubles while no commands arrive. This keeps an idle group quiet, and an election loses at most
+        // half of the idle time.
         long idleMillis = Math.max(minIdleMillis(), (countedUntilNanos - busyNanos) / MILLI_NANOS);
         long waitMillis = Math.max(1, Math.min(idleMillis, deadline.millis() - countedMillis));
         dueNanos = countedUntilNanos + waitMillis * MILLI_NANOS;
@@ -153,7 +166,8 @@ public final class Timekeeper implements Duty, ProposalFilter, ProposalHook {
             return false;
         }
         countedMillis += elapsedMillis;
-        countedUntilNanos += elapsedMillis * MILLI_NANOS; // the next entry counts the fraction
+        // The next entry counts the remaining fraction of a millisecond.
+        countedUntilNanos += elapsedMillis * MILLI_NANOS;
         stamped = true;
         return true;
     }

@@ -31,11 +31,16 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The watches whose read index is applied (ADR 109). Used by the apply thread, between transactions, unless a method says otherwise.
+ * The watches whose read index is applied (ADR 109). Used by the apply thread, between transactions, unless a method
+ * says otherwise.
  *
- * <p>Watches of equal queries form a topic, which remembers the digest of its answer and the index of its evaluation. A topic is
- * evaluated when a watch joins it or the applied index has moved. Applying an entry therefore costs nothing here, and no change is
- * missed however late the evaluation runs. Each step of a slice evaluates one query or settles one watch.
+ * <p>Watches of equal queries form a <em>topic</em>. A topic remembers the digest of the query's result, and the index
+ * at which the query was evaluated. The query is evaluated again when a watch joins the topic or the applied index has
+ * moved. Applying an entry therefore costs nothing here, and no change is missed however late the evaluation runs.
+ *
+ * <p>To <em>settle</em> a watch is to compare it with an evaluation: the watch completes if the result has changed, and
+ * is <em>parked</em> otherwise. The work runs in the time slices of {@link WatchPace}. Each step of a slice evaluates
+ * one query or settles one watch.
  */
 public final class ParkedReads implements Watches {
 
@@ -48,12 +53,12 @@ public final class ParkedReads implements Watches {
     private final Inbox<CompletableFuture<?>> cancelled = new Inbox<>();
     private final Map<CompletableFuture<?>, Waiter> waiters = Collections.synchronizedMap(new LinkedHashMap<>());
     private final Map<WatchedQuery, Topic> topics = new HashMap<>();
-    private final Set<Topic> joined = new LinkedHashSet<>(); // those with new watches
-    private final Set<Topic> evaluated = new LinkedHashSet<>(); // least recently first
-    private final Set<Topic> deferred = new LinkedHashSet<>(); // those whose query has met a corrupt database
-    private final NavigableSet<Waiter> deadlines = new TreeSet<>(); // of the parked and the deferred watches
-    private @Nullable MessageDigest digester; // loaded late, because it delays startup
-    private @Nullable Evaluation evaluation; // whose watches are being settled
+    private final Set<Topic> joined = new LinkedHashSet<>(); // the topics with new watches
+    private final Set<Topic> evaluated = new LinkedHashSet<>(); // the evaluated topics, least recently evaluated first
+    private final Set<Topic> deferred = new LinkedHashSet<>(); // the topics whose query failed on a corrupt database
+    private final NavigableSet<Waiter> deadlines = new TreeSet<>(); // the parked and the deferred watches, by deadline
+    private @Nullable MessageDigest digester; // created on first use, because creating a digester delays startup
+    private @Nullable Evaluation evaluation; // the evaluation whose watches are being settled
     private boolean joinedTurn;
     private ValueFormat format = ValueFormat.STABLE;
     private long sequence;
@@ -161,7 +166,7 @@ public final class ParkedReads implements Watches {
         return 1;
     }
 
-    /** Does a little of both kinds of work, so that neither starves the other. */
+    /** Takes one step of evaluation and expires at most one watch, so that neither kind of work starves the other. */
     private boolean step(long index, long nowNanos) {
         boolean advanced = !stopped && advance(index);
         boolean expired = !stopped && expire(nowNanos);
@@ -183,7 +188,9 @@ public final class ParkedReads implements Watches {
         return true;
     }
 
-    /** Alternates between topics with new watches and outdated ones. */
+    /**
+     * The next topic to evaluate. Alternates between topics with new watches and topics whose evaluation is outdated.
+     */
     private @Nullable Topic nextTopic(long index) {
         Topic outdated = outdated(index);
         joinedTurn = !joined.isEmpty() && (outdated == null || !joinedTurn);
@@ -195,7 +202,10 @@ public final class ParkedReads implements Watches {
         return oldest == null || oldest.index == index ? null : oldest;
     }
 
-    /** Returns null if no watch needs settling. Watches that join later wait for another evaluation: this one may precede their read index. */
+    /**
+     * Evaluates the topic's query, and returns null if no watch needs settling. Watches that join the topic later wait
+     * for another evaluation, because this evaluation may precede their read index.
+     */
     private @Nullable Evaluation evaluate(Topic topic, long index) {
         joined.remove(topic);
         evaluated.remove(topic);
@@ -214,7 +224,10 @@ public final class ParkedReads implements Watches {
         return result.isFinished() ? null : result;
     }
 
-    /** A new watch has not been compared with any answer, so it fails if its time is up first. */
+    /**
+     * Postpones the topic until the database is rebuilt. A new watch has not been compared with any result yet, so the
+     * watch fails if its deadline passes first.
+     */
     private void defer(Topic topic, Throwable failure) {
         deferred.add(topic);
         for (Waiter waiter : topic.newcomers) {
@@ -281,7 +294,10 @@ public final class ParkedReads implements Watches {
         return true;
     }
 
-    /** Called after the completion, so that another thread can still fail the watch if the callback executor hangs. */
+    /**
+     * Removes the watch. Called only after the watch's completion, so that another thread can still fail the watch if
+     * the callback executor hangs.
+     */
     private void remove(Waiter waiter) {
         waiter.removed = true;
         waiters.remove(waiter.watch);
@@ -323,11 +339,11 @@ public final class ParkedReads implements Watches {
         return new ArrayList<>(waiters.values()); // one call of toArray, under the map's lock
     }
 
-    /** The watches of one query. Those that an evaluation has taken are in neither set. */
+    /** The watches of one query. A watch that an evaluation has taken for settling is in neither of the two sets. */
     private static final class Topic {
         final WatchedQuery query;
         Set<Waiter> newcomers = new LinkedHashSet<>();
-        Set<Waiter> parked = new LinkedHashSet<>(); // all know the digest
+        Set<Waiter> parked = new LinkedHashSet<>(); // the watches whose known digest is the topic's digest
         byte[] digest = new byte[0];
         long index;
         int size;
@@ -337,7 +353,7 @@ public final class ParkedReads implements Watches {
         }
     }
 
-    /** A watch and its place, ordered by deadline. */
+    /** A watch and its topic. Waiters are ordered by deadline. */
     private static final class Waiter implements Comparable<Waiter> {
         final Watch<?> watch;
         final Topic topic;
@@ -346,7 +362,7 @@ public final class ParkedReads implements Watches {
         boolean removed;
 
         @Nullable
-        Throwable failure; // while it is deferred
+        Throwable failure; // the query's failure while the watch is deferred; otherwise null
 
         Waiter(Watch<?> watch, Topic topic, long number) {
             this.watch = watch;
@@ -362,7 +378,10 @@ public final class ParkedReads implements Watches {
         }
     }
 
-    /** An answer or a failure, and the watches that must still be compared with it. The only answer that is kept between slices. */
+    /**
+     * A query's result or failure, and the watches that must still be compared with it. No other result is kept between
+     * slices.
+     */
     private static final class Evaluation {
         final byte[] answer;
         final byte[] digest;
@@ -375,7 +394,7 @@ public final class ParkedReads implements Watches {
             this.failure = failure;
         }
 
-        /** Takes a set without copying it, and returns an empty one in its place. */
+        /** Takes over the set of watches without copying it, and returns an empty set to use in its place. */
         Set<Waiter> take(Set<Waiter> set) {
             if (set.isEmpty()) {
                 return set;

@@ -9,8 +9,8 @@ import java.util.Arrays;
 import java.util.function.Function;
 
 /**
- * The future of a read that waits while its answer is unchanged. It first travels as a linearizable read. Once its read index is
- * applied, the apply agent takes it over and keeps it until the answer changes or the wait ends.
+ * The future of a read that waits while its result is unchanged. A watch begins as a linearizable read. Once the read
+ * index is applied, the apply agent takes the watch over, and keeps it until the result changes or the wait ends.
  */
 public final class Watch<T> extends ReadSlots.Slot<T> {
 
@@ -25,7 +25,10 @@ public final class Watch<T> extends ReadSlots.Slot<T> {
         private final Function<byte[], T> changed;
         private final T unchanged;
 
-        /** @param changed forms the result from an answer that other watches share */
+        /**
+         * @param changed converts the query's new result into the caller's result. Other watches share the array that
+         *     it receives
+         */
         public Request(
                 WatchedQuery query, byte[] knownDigest, long deadlineNanos, Function<byte[], T> changed, T unchanged) {
             if (knownDigest.length != DIGEST_BYTES) {
@@ -78,7 +81,10 @@ public final class Watch<T> extends ReadSlots.Slot<T> {
         return parked;
     }
 
-    /** The read that precedes the first evaluation. The apply agent recognises its future, and does not run its query. */
+    /**
+     * The read that precedes the first evaluation. The apply agent recognises the read's future as a watch, and does
+     * not run the read's query.
+     */
     public PendingRead<T> asRead() {
         return new PendingRead<>(index -> request.unchanged, this, this::release, 0, false);
     }
@@ -99,7 +105,10 @@ public final class Watch<T> extends ReadSlots.Slot<T> {
 
     // --- for the apply agent ---
 
-    /** From now on the apply agent is notified of changes. It must check for earlier ones after this call. */
+    /**
+     * Marks the watch as taken over by the apply agent, which is notified of a cancellation from now on. After this
+     * call, the agent must check whether the watch was already cancelled.
+     */
     public void onTaken() {
         taken = true;
     }

@@ -5,7 +5,10 @@ import io.balsa.raft.runtime.agent.TimeBudget;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongPredicate;
 
-/** Runs the work for watches in short slices, with the rests that the budget demands. Used by the apply thread only. */
+/**
+ * Runs the work for watches in short time slices, and pauses between slices for as long as the time budget demands.
+ * Used by the apply thread only.
+ */
 public final class WatchPace {
 
     /** The longest that watches delay a command, apart from one evaluation. */

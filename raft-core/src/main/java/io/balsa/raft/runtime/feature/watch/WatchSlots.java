@@ -15,7 +15,7 @@ public final class WatchSlots {
     private volatile int count;
     private int queryBytes;
 
-    /** @param notifyApply receives a watch of the apply agent when its caller cancels it */
+    /** @param notifyApply is called when a caller cancels a watch that the apply agent has taken over */
     public WatchSlots(ReadSlots readSlots, Consumer<Watch<?>> notifyApply) {
         this.readSlots = readSlots;
         this.notifyApply = notifyApply;

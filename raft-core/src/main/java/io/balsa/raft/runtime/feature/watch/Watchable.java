@@ -5,15 +5,21 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** A node that parks reads for a caller who knows only the digest of an answer, as an endpoint does. */
+/**
+ * A node that serves watches for a caller that knows only the digest of the previous result. A remote endpoint is such
+ * a caller.
+ */
 public interface Watchable {
 
     /**
-     * Like {@link io.balsa.raft.RaftNode#awaitChange}. Unless the request is refused at once, the future is a {@link Watch}.
+     * Like {@link io.balsa.raft.RaftNode#awaitChange}. Unless the request is refused at once, the future is a
+     * {@link Watch}.
      *
-     * @param handler empty for the state machine. Equal queries share an evaluation if their handlers are equal
+     * @param handler the handler of the query; empty to use the state machine. Equal queries share an evaluation if
+     *     their handlers are equal
      * @param knownDigest the {@link Watch#digest} of the known answer
-     * @return the new answer, which equal watches share and must not modify; empty if it is unchanged
+     * @return the new answer, which equal watches share, so the caller must not modify it; empty if the answer is
+     *     unchanged
      */
     CompletableFuture<Optional<byte[]>> awaitDigestChange(
             Optional<QueryHandler> handler, byte[] query, byte[] knownDigest, Duration maxWait);

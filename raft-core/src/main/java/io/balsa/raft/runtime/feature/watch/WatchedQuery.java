@@ -4,7 +4,10 @@ import io.balsa.raft.QueryHandler;
 import java.util.Arrays;
 import java.util.Objects;
 
-/** An encoded query and its handler, as a key. It is comparable so that a hash map stays fast if clients choose colliding queries. */
+/**
+ * An encoded query and its handler, for use as a map key. The key is comparable so that a hash map stays fast if
+ * clients choose queries with colliding hashes.
+ */
 public final class WatchedQuery implements Comparable<WatchedQuery> {
 
     private final QueryHandler handler;
