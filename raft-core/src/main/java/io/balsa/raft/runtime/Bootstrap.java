@@ -19,16 +19,19 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What a node starts from: the recovered state, reconciled with the configured initial membership (ADR 14), and what the store
- * records about its own start (ADR 25).
+ * What a node starts from: the recovered state, reconciled with the configured initial membership (ADR 14), and what
+ * the store records about its own start (ADR 25).
  *
- * @param state its initial membership holds no {@link StoreMark}
+ * @param state the stored state, whose initial membership holds no {@link StoreMark}
  * @param marked see {@link io.balsa.raft.core.Bootstrapping#marked}
  * @param evidence the id of a history that the store has heard of while it was empty; 0 if there is none
  */
 record Bootstrap(StoredState state, boolean marked, long evidence) {
 
-    /** The initial membership for a new store. A node without history ids cannot name stores, so it marks none. */
+    /**
+     * The initial membership for a new store, with this node's {@link StoreMark}. A node that does not support history
+     * ids cannot name stores in its log, so it does not mark its store.
+     */
     static Membership forNewStore(NodeParts parts, NodeIdentity identity, SupportedLevels levels) {
         return StoreMark.with(parts.founding(), parts.self(), marksStores(levels) ? identity.storeId() : 0);
     }
@@ -38,8 +41,9 @@ record Bootstrap(StoredState state, boolean marked, long evidence) {
     }
 
     /**
-     * Until the log has a membership, the configured addresses apply. The voters and learners are fixed once the store has a term or
-     * an entry. A joining node may be given different seed members at each start.
+     * Reconciles the stored state with the configuration. The configured addresses apply until the log has a
+     * membership. The voters and learners are fixed once the store has a term or an entry. A joining node may be given
+     * different seed members at each start.
      *
      * @throws StorageException if the store was created for other members, and cannot take the configured ones
      * @throws IllegalArgumentException if a configured address applies and is unusable
@@ -78,7 +82,11 @@ record Bootstrap(StoredState state, boolean marked, long evidence) {
         return new Bootstrap(withInitial(stored, parts.founding()), marked, evidence);
     }
 
-    /** A full disk fails the start only for a corrected list. A missing mark is written at a later start. */
+    /**
+     * Stores the configured initial membership with this mark, and returns whether the storage replaced it. A full disk
+     * fails the start only if the write is required, because the list of members was corrected. If only the mark is
+     * missing, a later start writes the mark.
+     */
     private static boolean store(NodeParts parts, long mark, boolean required) {
         try {
             return parts.storage().replaceInitialMembership(StoreMark.with(parts.founding(), parts.self(), mark));
@@ -109,19 +117,22 @@ record Bootstrap(StoredState state, boolean marked, long evidence) {
                 stored.promised());
     }
 
-    /** The initial membership to store with this evidence; 0 stands for none. */
+    /** The initial membership to store, with this history id as the evidence. An id of 0 means no evidence. */
     Membership withEvidence(long historyId) {
         NodeIdentity self = state.identity();
         return StoreMark.with(state.initialMembership(), self.node(), historyId == 0 ? self.storeId() : historyId);
     }
 
-    /** A sole voter needs no votes, so only the core can keep it from bootstrapping against its evidence. */
+    /**
+     * The core's rules for a bootstrap. Evidence of an existing cluster normally stops a bootstrap because the votes
+     * are dropped. A sole voter needs no votes, so the core itself must keep that voter from campaigning.
+     */
     Bootstrapping rules(FirstEntries firstEntries, boolean explicit) {
         boolean isSoleVoter = state.initialMembership().voters().size() == 1;
         return new Bootstrapping(marked, !explicit && !(isSoleVoter && evidence != 0), firstEntries.naming(Map.of()));
     }
 
-    /** Only at bootstrap: a cluster that grows from three voters to five has to pass through four. */
+    /** Warns only at bootstrap, because a cluster that grows from three voters to five has to pass through four. */
     private static void warnOfEvenNumber(NodeParts parts, int voters) {
         if (voters % 2 == 0) {
             parts.log()

@@ -31,7 +31,10 @@ public final class ClientDirectory implements ClientAddresses {
     private final Map<NodeId, String> addresses = new ConcurrentSkipListMap<>();
     private final Map<String, List<String>> failingTasks = new ConcurrentSkipListMap<>();
 
-    /** The members must be empty while the transport is not running. */
+    /**
+     * @param members supplies the current members; it must return an empty collection while the transport is not
+     *     running
+     */
     public ClientDirectory(NodeId self, Transport transport, Supplier<Collection<NodeId>> members) {
         this.self = self;
         this.transport = transport;
@@ -67,7 +70,7 @@ public final class ClientDirectory implements ClientAddresses {
         }
     }
 
-    /** What the servers of this process's clients have reported. */
+    /** The failing tasks that this process's client-facing servers have reported, as health problems. */
     public List<RaftHealth.Problem> problems() {
         return failingTasks.values().stream()
                 .flatMap(List::stream)
@@ -75,7 +78,7 @@ public final class ClientDirectory implements ClientAddresses {
                 .toList();
     }
 
-    /** A receiver that takes the announcements, and passes on everything else. */
+    /** A receiver that handles address announcements, and passes everything else to {@code next}. */
     public Transport.Receiver inFrontOf(Transport.Receiver next) {
         return new Transport.Receiver() {
             @Override
@@ -102,7 +105,7 @@ public final class ClientDirectory implements ClientAddresses {
             ReleasedEncodings.decodeAnnouncement(payload).ifPresent(announcement -> learn(from, announcement));
             return true;
         } catch (MalformedMessageException e) {
-            return false; // the next receiver reports it
+            return false; // the next receiver reports the malformed frame
         }
     }
 

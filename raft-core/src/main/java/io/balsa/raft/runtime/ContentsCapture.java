@@ -6,7 +6,10 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.concurrent.CompletableFuture;
 
-/** One request for the state machine's contents at an index. It closes a view that its caller has stopped waiting for. */
+/**
+ * One request for the state machine's contents at an index. If the caller stops waiting, this object closes the
+ * captured contents.
+ */
 final class ContentsCapture {
 
     private final StateMachine machine;
@@ -18,7 +21,7 @@ final class ContentsCapture {
         this.index = index;
     }
 
-    /** The query of the read. Apply thread. */
+    /** Captures the contents. Runs on the apply thread, as the query of a read. */
     StateContents capture(long appliedIndex) {
         if (appliedIndex != index) {
             throw new IllegalStateException("this node has applied index " + appliedIndex + ", which is past " + index);
@@ -28,7 +31,9 @@ final class ContentsCapture {
             contents = machine.captureContents().orElse(null);
         } catch (IOException e) {
             throw new UncheckedIOException(e.getMessage(), e);
-        } catch (RuntimeException e) { // its type must not be taken for one of this request's refusals
+        } catch (RuntimeException e) {
+            // Wrapped, so that the caller cannot mistake the state machine's exception for one of this method's
+            // refusals.
             throw new UncheckedIOException(e.toString(), new IOException(e));
         }
         if (contents == null) {
@@ -38,7 +43,10 @@ final class ContentsCapture {
         return contents;
     }
 
-    /** A cancellation can arrive while the query runs, or before its result is delivered. */
+    /**
+     * Closes the captured contents if the read fails or is cancelled. A cancellation can arrive while the query runs,
+     * or before the query's result is delivered.
+     */
     void closeIfFailed(CompletableFuture<StateContents> read) {
         var unused = read.whenComplete((contents, failure) -> {
             if (failure != null) {

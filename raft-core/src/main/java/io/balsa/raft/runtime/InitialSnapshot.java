@@ -33,7 +33,10 @@ public final class InitialSnapshot {
 
     private static final LogPosition FIRST = new LogPosition(1, 1);
 
-    /** No real node is a member, so a seeded store can lead only after its membership is forced, which forks the history. */
+    /**
+     * A membership that contains no real node. A store that starts from this snapshot can therefore lead only after an
+     * operator has forced its membership, which forks the history.
+     */
     private static final Membership PLACEHOLDER =
             Membership.ofVoters(List.of(Member.of(Integer.MAX_VALUE, "imported")));
 

@@ -49,7 +49,7 @@ final class LeadershipNotifier implements Probe {
     @Override
     public void onDispatched(Ready ready) {
         long term = ready.role() == RaftRole.LEADER ? ready.term() : NO_TERM;
-        if (!ready.notices().isEmpty() && term != leadingTerm) { // a change of role has a notice
+        if (!ready.notices().isEmpty() && term != leadingTerm) { // every change of role comes with a notice
             leadingTerm = term;
             subscribers.forEach(Subscriber::schedule);
         }
@@ -67,7 +67,10 @@ final class LeadershipNotifier implements Probe {
         }
     }
 
-    /** A rebuild applies earlier terms again, which does not end a leadership. */
+    /**
+     * Notes that the state machine has reached this term. Earlier terms are ignored: a rebuild applies them again, but
+     * does not end the leadership.
+     */
     private void onReached(long term) {
         if (term > appliedTerm) {
             appliedTerm = term;
@@ -75,13 +78,16 @@ final class LeadershipNotifier implements Probe {
         }
     }
 
-    /** Reports the loss of any leadership, for good. */
+    /** Reports the loss of the current leadership, if there is one. No later leadership is reported. */
     void stop() {
         stopped = true;
         subscribers.forEach(Subscriber::schedule);
     }
 
-    /** Completes once no call is outstanding. Its callbacks run under the notifier's lock. */
+    /**
+     * Returns a future that completes once no call of a listener is outstanding. The future's callbacks run under the
+     * notifier's lock.
+     */
     synchronized CompletableFuture<Void> whenDelivered() {
         CompletableFuture<Void> future = delivered.add();
         onCallsEnded();
@@ -108,7 +114,7 @@ final class LeadershipNotifier implements Probe {
         }
     }
 
-    /** Its mutable fields are guarded by the notifier. */
+    /** One registered listener. The notifier's lock guards the mutable fields. */
     private final class Subscriber implements LeadershipListener.Registration {
 
         private final LeadershipListener listener;

@@ -34,7 +34,7 @@ record NodeMembership(
         LongFunction<CompletableFuture<String>> bootstrapper)
         implements MembershipAdmin {
 
-    /** The placeholder address of a non-member, whose change the core refuses. */
+    /** A placeholder for the address of a non-member. The core refuses to alter a non-member. */
     private static final String NOWHERE = "unknown";
 
     @Override
@@ -79,7 +79,10 @@ record NodeMembership(
         return alter(id, member -> member.withPriority(priority));
     }
 
-    /** Alters the member as the core then has it, which preserves concurrent changes to its other fields. */
+    /**
+     * Applies the alteration to the member as it is when the core receives the request. This preserves concurrent
+     * changes to the member's other fields.
+     */
     private CompletableFuture<Membership> alter(long id, UnaryOperator<Member> alteration) {
         NodeId node = NodeId.of(id);
         return changes.apply(AdminRequest.Change.once(membership -> MembershipChange.begin()

@@ -15,11 +15,12 @@ import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes each probe call to the parts of a node that want it. The calls are direct, so that the commit path reaches no object that
- * would ignore them.
+ * Passes each probe call to the parts of a node that want it. The calls are direct, so that the commit path reaches no
+ * object that would ignore them.
  *
  * @param outer the simulator's probe, if any
- * @param meter {@link Probe#NONE} if the node does not count, like {@code recorder}
+ * @param meter updates the metrics; {@link Probe#NONE} if counting is switched off
+ * @param recorder emits Flight Recorder events; {@link Probe#NONE} if counting is switched off
  * @param hostApplied counts the entries that all groups of a host have applied; null on a standalone node
  */
 record NodeProbe(

@@ -82,7 +82,7 @@ public final class NodeRuntime implements RaftNode, Watchable {
         ENDED
     }
 
-    /** The first agent that failed, and why; no agent if the host failed. */
+    /** The first agent that failed, and the cause. The agent is null if the host failed. */
     private record Failure(@Nullable Agent agent, Throwable cause) {}
 
     private final NodeParts parts;
@@ -99,7 +99,7 @@ public final class NodeRuntime implements RaftNode, Watchable {
     private final Termination terminated = new Termination();
     private final Startup startup = new Startup("node");
     private final Object lifecycle = new Object(); // held by start and close only, never by an agent
-    private long phaseSinceNanos; // of starting or stopping; guarded by lifecycle
+    private long phaseSinceNanos; // when the current start or stop began; guarded by lifecycle
     private volatile State state = State.NEW;
     private volatile boolean halted;
     private volatile @Nullable RunningNode running;
@@ -175,10 +175,11 @@ public final class NodeRuntime implements RaftNode, Watchable {
                 AddressReport.warnAtStart(parts, node.status());
                 running = node;
                 node.run(seams.scheduler(), this::onFailure, this::onEnd);
-                state = State.RUNNING; // before, there might be no agent yet to answer requests
+                // Set only after run, because until then there may be no agent to answer requests.
+                state = State.RUNNING;
                 events.emit(new NodeEvent.Started(events.origin(), phaseDuration(), Optional.empty()));
                 if (failure.get() != null) {
-                    node.stop(); // an agent failed before all had begun
+                    node.stop(); // an agent failed before all agents had started
                 }
             } catch (Throwable e) { // a part written in another JVM language may throw a checked exception
                 state = State.ENDED;
@@ -204,7 +205,8 @@ public final class NodeRuntime implements RaftNode, Watchable {
     private void onFailure(Agent agent, Throwable cause) {
         failure.compareAndSet(null, new Failure(agent, cause));
         try {
-            // Not only when it was just recorded: the scheduler calls again if reporting ran out of memory.
+            // Reports on every call for the first failed agent, not only on the call that recorded the failure. The
+            // scheduler calls again if reporting ran out of memory.
             if (agent.equals(Objects.requireNonNull(failure.get()).agent)) {
                 eventProbe.onStopped();
                 parts.log().error("has stopped because its {} agent failed{}", agent.name(), failureLocation(), cause);
@@ -223,7 +225,10 @@ public final class NodeRuntime implements RaftNode, Watchable {
         }
     }
 
-    /** The failed agent waits a bounded time for the others, then reports termination, unless close is doing so. */
+    /**
+     * Called when an agent has ended. The first agent that failed waits a bounded time for the other agents. It then
+     * reports the node's termination, unless {@link #close} is already doing so.
+     */
     private void onEnd(Agent agent) {
         if (placement.isShared()) {
             return; // a shared thread must not wait; the host closes the node
@@ -239,7 +244,7 @@ public final class NodeRuntime implements RaftNode, Watchable {
 
     @Override
     public void close() {
-        // First, so that leader-only work stops before a successor starts its own.
+        // Notify the listeners first, so that leader-only work stops here before the next leader starts its own.
         leadership.stop();
         awaitListeners(parts.config().closeTimeout().toNanos() / 2);
         closeAfterListeners();
@@ -285,7 +290,7 @@ public final class NodeRuntime implements RaftNode, Watchable {
         return Duration.ofNanos(seams.clock().nanoTime() - phaseSinceNanos);
     }
 
-    /** May use half of the close timeout. */
+    /** Transfers the leadership before closing, if so configured. Waits for at most half of the close timeout. */
     private void transferOnClose(RunningNode node) {
         if (!parts.config().transferOnClose() || !node.status().isLeader()) {
             return;
@@ -308,7 +313,10 @@ public final class NodeRuntime implements RaftNode, Watchable {
 
     // --- for a multi-group host ---
 
-    /** Reports the loss of any leadership, for good. Completes when the listeners have returned. */
+    /**
+     * Reports the loss of the current leadership, if there is one. No later leadership is reported. The future
+     * completes when the listeners have returned.
+     */
     public CompletableFuture<Void> stopListeners() {
         leadership.stop();
         return leadership.whenDelivered();
@@ -327,7 +335,7 @@ public final class NodeRuntime implements RaftNode, Watchable {
         started().ifPresent(RunningNode::stop);
     }
 
-    /** Asks the storage about corruption that the host has found. */
+    /** Resumes scrubbing, so that this replica learns from the storage of the corruption that the host has found. */
     public void scrub() {
         started().ifPresent(node -> node.replica.load.resumeScrubbing());
     }
@@ -556,7 +564,8 @@ public final class NodeRuntime implements RaftNode, Watchable {
 
     @Override
     public void batching(BatchConfig config) {
-        Duration longest = parts.config().electionTimeout(); // forwarded proposals must not time out
+        // Forwarded proposals must not time out, so the election timeout limits the delay.
+        Duration longest = parts.config().electionTimeout();
         if (config.maxDelay().compareTo(longest) > 0) {
             throw new IllegalArgumentException(
                     "maxDelay is " + config.maxDelay() + " but must be at most the election timeout, " + longest);

@@ -52,7 +52,10 @@ record NodeSnapshots(NodeRuntime runtime, NodeLog log) implements SnapshotAdmin 
                 runtime.ask(node -> new SnapshotCall(node.replica.snapshotService).backup(covering(index), file)));
     }
 
-    /** Without a leader, the entries beyond an export may be the only copy of acknowledged writes. */
+    /**
+     * Warns if this node has no leader and its log extends beyond the exported snapshot. Those entries may be the only
+     * copy of acknowledged writes.
+     */
     private CompletableFuture<SnapshotInfo> warnIfShort(CompletableFuture<SnapshotInfo> export) {
         var unused = export.thenAccept(exported -> {
             RaftStatus status = runtime.status();

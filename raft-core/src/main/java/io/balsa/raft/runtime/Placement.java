@@ -13,7 +13,11 @@ import java.util.Optional;
 /** Everything that differs between a standalone node and one of the many replicas of a host. Thread-safe. */
 sealed interface Placement {
 
-    /** @param clients the node's own directory, which only a standalone node uses */
+    /**
+     * The placement of a hosted replica if {@code hosting} is present, and otherwise that of a standalone node.
+     *
+     * @param clients the node's own directory, which only a standalone node uses
+     */
     static Placement of(NodeParts parts, Optional<Hosting> hosting, ClientDirectory clients) {
         return hosting.<Placement>map(Hosted::new).orElseGet(() -> new Standalone(parts.config(), clients));
     }
@@ -24,7 +28,7 @@ sealed interface Placement {
     /** The limits on queued bytes. Called once. */
     Hosting.Budgets budgets();
 
-    /** How often the replica checks its own files; empty if its host does that. */
+    /** How often the replica checks its own files; empty if the host checks them. */
     Optional<Duration> scrubInterval();
 
     /** Reacts to a full disk. */
@@ -33,13 +37,16 @@ sealed interface Placement {
     /** Whether another group has used the replica's state machine too. */
     boolean sharesStateMachine();
 
-    /** Whether the replica could lead, as far as its surroundings are concerned. */
+    /** Whether the host's condition would let the replica lead. A standalone node is always ready. */
     Readiness readiness();
 
     /** Why shared threads cannot serve requests; empty if they can. */
     Optional<String> stall();
 
-    /** For a peer that is quiescent with this replica, the time since its host was heard. */
+    /**
+     * The time since the last contact with the peer's host, if the peer and this replica are quiescent together;
+     * otherwise empty.
+     */
     Optional<Duration> quiescentContact(NodeId peer);
 
     ClientAddresses clientAddresses();

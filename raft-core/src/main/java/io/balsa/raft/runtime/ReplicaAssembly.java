@@ -96,10 +96,12 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * Builds the parts of one replica, and gives each part the others that it uses. This is the only class that knows every feature:
- * {@link #plugInFeatures} lists them. {@link RunningNode} and {@link NodeRuntime} pass requests to the finished parts.
+ * Builds the parts of one replica, and connects each part to the parts that it uses. This is the only class that knows
+ * every feature: {@link #plugInFeatures} lists them. {@link RunningNode} and {@link NodeRuntime} pass requests to the
+ * finished parts.
  *
- * <p>The agents call each other in circles. A part that needs a later one gets a lambda, which reads the field when it runs.
+ * <p>The agents depend on each other in cycles. If a part needs another that is built later, it gets a lambda that
+ * reads the other part's field when called.
  */
 final class ReplicaAssembly {
 
@@ -157,14 +159,15 @@ final class ReplicaAssembly {
     // These are set once, during the construction.
     private Optional<Rebuild> rebuild = Optional.empty(); // present if there is a database
     private List<Duty> duties = List.of();
-    private BiConsumer<NodeId, ByteBuffer> joinFrames = (from, payload) -> {}; // only a self-managed node reads them
+    /** Only a self-managed node reads join frames. */
+    private BiConsumer<NodeId, ByteBuffer> joinFrames = (from, payload) -> {};
 
     /**
      * Wires the parts. No agent runs yet.
      *
      * @param levels the levels that the node supports
      * @param lowest the lowest levels at which the group starts, if this node appends its first entry
-     * @throws StorageException if the stored state does not fit the node's configuration
+     * @throws io.balsa.raft.storage.StorageException if the stored state does not fit the node's configuration
      */
     ReplicaAssembly(
             NodeParts parts,
@@ -181,7 +184,8 @@ final class ReplicaAssembly {
         identity = stored.identity();
         budgets = placement.budgets();
         Bootstrap bootstrap = Bootstrap.of(stored, parts, levels);
-        quarantine = new Quarantine(seams.clock().nanoTime()); // the time differs from that of earlier incarnations
+        // The time serves as the first incarnation id, because it differs from the ids of earlier incarnations.
+        quarantine = new Quarantine(seams.clock().nanoTime());
         replicated = replicatedState(levels);
         BootstrapGuard.Setup setup = bootstrapSetup(bootstrap, levels, lowest);
         groupLog = groupLog(bootstrap.state(), StoreMark.evidence(stored));
@@ -249,7 +253,10 @@ final class ReplicaAssembly {
         features.proposalHooks().add(timekeeper);
     }
 
-    /** Every node accepts forwarded proposals, but only one with the setting forwards its own. */
+    /**
+     * Every node accepts forwarded proposals. A node forwards its own proposals only if {@code forwardProposals} is
+     * set.
+     */
     private void plugInForwarding(Features features) {
         ForwardedIntake intake = new ForwardedIntake(
                 core, quarantine, new CommandCheck(parts), budgets.pending(), sender, this::wakeConsensus);
@@ -270,7 +277,8 @@ final class ReplicaAssembly {
         HostTurns turns = new HostTurns(core, host, loader, removal::isObsolete, step);
         features.duties().addAll(List.of(removal.inquiries(), turns, quiescence));
         features.observers().add(quiescence);
-        features.proposalHooks().add(0, quiescence); // the timers restart before a time entry is appended
+        // First in the list, so that the timers restart before a time entry is appended.
+        features.proposalHooks().add(0, quiescence);
     }
 
     private void plugInSelfManagement(Features features) {
@@ -298,7 +306,8 @@ final class ReplicaAssembly {
     }
 
     private BootstrapGuard.Setup bootstrapSetup(Bootstrap bootstrap, SupportedLevels levels, Levels lowest) {
-        // No release without log time can run a timed state machine, so a new cluster need not survey its members.
+        // Only releases that support log time can run a timed state machine. A new cluster with such a state machine
+        // can therefore start at that level without surveying its members.
         int library = replicated.time().isUsed() ? Math.min(LibraryFeature.LOG_TIME.level(), levels.maxLibrary()) : 1;
         Levels initial = new Levels(Math.max(lowest.library(), library), lowest.application());
         StoredState state = bootstrap.state();
@@ -358,7 +367,7 @@ final class ReplicaAssembly {
                 this::wakeConsensus);
     }
 
-    /** Passes a frame of {@link ReleasedEncodings#JOIN_GROUP} to the feature that reads it. Called by any thread. */
+    /** Passes a frame of {@code ReleasedEncodings.JOIN_GROUP} to the feature that reads it. Called by any thread. */
     void onJoinFrame(NodeId from, ByteBuffer payload) {
         joinFrames.accept(from, payload);
     }
@@ -371,8 +380,9 @@ final class ReplicaAssembly {
         problems.addAll(members.problems(status.isUnderRepair(), identity.storeId()));
         problems.addAll(publisher.problems(status.read().commitIndex()));
         rebuild.flatMap(Rebuild::problem).ifPresent(problems::add);
-        if (!isSelfManaged()) { // self-management reports these itself, because a removed node may be asking to join
-            // again
+        // Self-management reports removal and bootstrap problems itself, because a removed node may be asking to join
+        // again.
+        if (!isSelfManaged()) {
             (removal.isObsolete() ? Optional.of(HealthCheck.OBSOLETE) : history.bootstrapProblem())
                     .ifPresent(problems::add);
         }
@@ -463,7 +473,7 @@ final class ReplicaAssembly {
 
     private LoadAgent loadAgent() {
         CorruptEntries corrupt = new CorruptEntries(publisher, () -> apply.appliedIndex(), this::compact);
-        // A refusal is harmless, because the scrubber asks again.
+        // A refused snapshot request is harmless, because the scrubber asks again.
         Runnable snapshot = () -> apply.snapshot(Optional.empty(), new CompletableFuture<>());
         return new LoadAgent(publisher, parts.storage(), seams.clock(), snapshot, corrupt, placement.scrubInterval());
     }
@@ -538,14 +548,15 @@ final class ReplicaAssembly {
     }
 
     private void loadForApply(long from, long to, int maxBytes) {
-        // What is committed is never dropped, unless a snapshot takes its place.
+        // Committed entries are never dropped unless a snapshot replaces them, so only compaction can make this load
+        // obsolete.
         int affordable = (int) Math.min(maxBytes, parts.config().memoryBudget() / PARTS_OF_A_LOAD);
         load.load(from, to, affordable, () -> from > loader.baseIndex(), apply::onLoaded);
     }
 
     private void wakeRestorer() {
         if (restorer.isPending() || rebuild.flatMap(Rebuild::problem).isPresent()) {
-            wakeApply(); // it may wait for just this snapshot
+            wakeApply(); // the apply agent may be waiting for this snapshot
         }
     }
 

@@ -47,7 +47,10 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 
-/** A started replica: admits requests and frames, passes them to the parts that {@link ReplicaAssembly} has built, and shuts those down. */
+/**
+ * A started replica. It admits requests and frames, and passes them to the parts that {@link ReplicaAssembly} has
+ * built. It also shuts those parts down.
+ */
 public final class RunningNode implements Transport.Receiver {
 
     final ReplicaAssembly replica;
@@ -104,7 +107,10 @@ public final class RunningNode implements Transport.Receiver {
         agentsStarted = true;
     }
 
-    /** Closing a native database that a thread still uses can crash the JVM, so the last of its users closes it. */
+    /**
+     * Closes the database once both of its users, the apply agent and the snapshot agent, have ended. Closing a native
+     * database that a thread still uses can crash the JVM.
+     */
     private void closeDatabaseAfter(Agent ended) {
         endedAgents.add(ended);
         if (endedAgents.contains(replica.apply) && endedAgents.contains(replica.snapshots)) {
@@ -112,7 +118,10 @@ public final class RunningNode implements Transport.Receiver {
         }
     }
 
-    /** A suffix for failure messages that names the index at which the state machine threw; empty if it did not. */
+    /**
+     * A suffix for failure messages that names the index at which the state machine threw; empty if the state machine
+     * has not thrown.
+     */
     String failureLocation() {
         return replica.replicated
                 .failure()
@@ -134,7 +143,10 @@ public final class RunningNode implements Transport.Receiver {
 
     // --- requests; called by any thread ---
 
-    /** Why a proposal is not queued: this node has diverged, or the apply thread that would deliver a non-leader's refusal is stalled. */
+    /**
+     * The reason to refuse a proposal without queueing it, if there is one. Either this node has diverged, or it is not
+     * the leader and its apply thread is stalled. That thread would normally deliver the refusal.
+     */
     Optional<RaftException> earlyRefusal() {
         Optional<Divergence> own = replica.quarantine.divergence();
         if (own.isPresent() && (parts.config().forwardProposals() || status().isLeader())) {
@@ -191,14 +203,20 @@ public final class RunningNode implements Transport.Receiver {
         };
     }
 
-    /** Queues a watch, which begins as a linearizable read. Throws the refusal if it would exceed a limit. */
+    /**
+     * Queues a watch, which begins as a linearizable read. Throws {@code ProposalRefusedException} if the watch would
+     * exceed a limit.
+     */
     <T> Watch<T> watch(Watch.Request<T> request) {
         Watch<T> watch = replica.watchSlots.acquire(request);
         replica.consensus.read(watch.asRead());
         return watch;
     }
 
-    /** Queues a local read before which no later entry is applied. The query receives the applied index, which may be higher. */
+    /**
+     * Queues a local read at this index. The apply agent applies no later entry until the read has run. The query
+     * receives the applied index, which is higher if the node had already passed the index.
+     */
     <T> Optional<CompletableFuture<T>> readExactly(long index, LongFunction<T> query) {
         Optional<ReadSlots.Slot<T>> slot = replica.readSlots.tryAcquire();
         slot.ifPresent(future -> replica.apply.readExactly(new PendingRead<>(
@@ -282,7 +300,10 @@ public final class RunningNode implements Transport.Receiver {
         replica.restorer.cancel();
     }
 
-    /** Stops the agents in order, and fails the requests of those that miss the close timeout. Returns those that still use the storage. */
+    /**
+     * Stops the agents in order, and fails the requests of any agent that misses the close timeout. Returns the late
+     * agents that still use the storage.
+     */
     List<AbstractAgent> stopInOrder() {
         cancelSnapshots();
         Duration timeout = parts.config().closeTimeout();
@@ -292,7 +313,7 @@ public final class RunningNode implements Transport.Receiver {
         }
         if (!late.isEmpty()) {
             replica.snapshotService.abandon();
-            replica.apply.abandon(); // last, because the others complete futures through it
+            replica.apply.abandon(); // last, because the other parts complete their futures through the apply agent
         }
         if (!agentsStarted && late.isEmpty()) {
             replica.database.ifPresent(Database::close);

@@ -10,7 +10,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 
-/** One call of {@link io.balsa.raft.SnapshotAdmin} that takes several steps. Each runs in the callback of the previous one. */
+/**
+ * One call of {@link io.balsa.raft.SnapshotAdmin} that takes several steps. Each step runs in the callback of the
+ * previous step.
+ */
 final class SnapshotCall {
 
     private final SnapshotService snapshots;
@@ -46,7 +49,10 @@ final class SnapshotCall {
         return result.isDone();
     }
 
-    /** Exports the covering snapshot or, if it could not be stored, writes the current state to the file. */
+    /**
+     * Exports the covering snapshot. If that snapshot could not be stored, writes the current state directly to the
+     * file.
+     */
     CompletableFuture<SnapshotInfo> backup(CompletableFuture<SnapshotInfo> covering, Path file) {
         after(covering, stored -> export(file), failure -> {
             if (isRefusal(failure, ChangeRefusal.SNAPSHOT_FAILED)) {
@@ -72,7 +78,10 @@ final class SnapshotCall {
         });
     }
 
-    /** Repeats a step that another snapshot was in the way of. Any other failure ends the call. */
+    /**
+     * Repeats a step that was refused because another snapshot was in progress, once that snapshot has ended. Any other
+     * failure ends the call.
+     */
     private void retryWhenIdle(Throwable failure, Runnable step) {
         if (isRefusal(failure, ChangeRefusal.SNAPSHOT_IN_PROGRESS)) {
             after(snapshots.awaitIdle(), idle -> step.run(), result::completeExceptionally);

@@ -52,7 +52,7 @@ final class SnapshotService {
         this.completer = completer;
     }
 
-    /** Takes a snapshot. One for a {@code backup} file is written there, and not to the storage. */
+    /** Takes a snapshot. If {@code backup} is present, the snapshot is written to that file instead of the storage. */
     CompletableFuture<SnapshotInfo> take(Optional<Path> backup) {
         CompletableFuture<SnapshotInfo> future = new CompletableFuture<>();
         apply.snapshot(backup, future);
@@ -72,7 +72,7 @@ final class SnapshotService {
         return publisher.newest();
     }
 
-    /** The apply agent then checks at once whether a snapshot is due. */
+    /** Changes the snapshot thresholds. The apply agent then checks at once whether a snapshot is due. */
     void thresholds(SnapshotConfig config) {
         apply.execute(() -> local.thresholds(config));
     }

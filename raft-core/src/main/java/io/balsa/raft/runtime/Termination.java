@@ -4,7 +4,7 @@ import io.balsa.raft.runtime.request.Waiters;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** How a node ended. Each caller gets a future of its own, which fails with the cause itself. Thread-safe. */
+/** How a node ended. Each caller gets a future of its own, which fails with the unwrapped cause. Thread-safe. */
 public final class Termination {
 
     private final CompletableFuture<Optional<Throwable>> outcome = new CompletableFuture<>();
@@ -18,7 +18,7 @@ public final class Termination {
         return future;
     }
 
-    /** The first outcome counts. */
+    /** Records how the node ended. Only the first call sets the outcome. */
     public void complete(Optional<Throwable> failure) {
         outcome.complete(failure);
         waiters.takeAll().forEach(this::deliver);

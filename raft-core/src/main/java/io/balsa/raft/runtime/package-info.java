@@ -4,8 +4,8 @@
  *
  * <p>Agents communicate through inboxes and never wait for each other. Pending requests stay visible to other threads,
  * so that the closing thread can fail them if an agent hangs. An uncaught exception in an agent stops the node; a
- * failed sync is never retried. The core does not track the applied index, because nothing in it waits for that: the apply
- * agent pulls committed entries by index and bounds its own queue.
+ * failed sync is never retried. The core does not track the applied index, because no part of the core waits for that
+ * index: the apply agent pulls committed entries by index and bounds its own queue.
  *
  * <table>
  *   <caption>Queue bounds, whose sum {@link io.balsa.raft.RaftConfig#memoryBudget} limits</caption>

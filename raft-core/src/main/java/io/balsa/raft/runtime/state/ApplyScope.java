@@ -9,13 +9,13 @@ public final class ApplyScope {
     /** The level of a thread that is not applying an entry. */
     public static final int OUTSIDE = 0;
 
-    /** In place of a level: the thread is capturing a snapshot. */
+    /** A marker in place of a library level: the thread is capturing a snapshot. */
     public static final int SNAPSHOT = -1;
 
-    /** In place of a level: the thread is running a captured snapshot's writer. */
+    /** A marker in place of a library level: the thread is running the writer of a captured snapshot. */
     public static final int SNAPSHOT_WRITER = -2;
 
-    // An array, so that a pool's thread keeps no class of this library loaded.
+    // The values are primitive arrays, so that a pooled thread keeps no class of this library loaded.
     private static final ThreadLocal<int[]> LEVEL = ThreadLocal.withInitial(() -> new int[] {OUTSIDE, 0, 0});
     private static final ThreadLocal<long[]> TIME_INDEX = ThreadLocal.withInitial(() -> new long[1]);
 
@@ -26,13 +26,17 @@ public final class ApplyScope {
         return LEVEL.get()[0];
     }
 
-    /** The format of the group whose entry, query, snapshot or restore this thread runs. Stable on any other thread. */
+    /**
+     * The value format of the group whose entry, query, snapshot or restore this thread is running. Any other thread
+     * gets {@link ValueFormat#STABLE}.
+     */
     public static ValueFormat valueFormat() {
         return LEVEL.get()[1] == 0 ? ValueFormat.STABLE : ValueFormat.ORIGINAL;
     }
 
     /**
-     * Called before the state machine is. Threads are shared between groups, so {@link #leave} must follow.
+     * Sets this thread's scope before a call of the state machine. Threads are shared between groups, so {@link #leave}
+     * must follow.
      *
      * @param libraryLevel {@link #OUTSIDE} for a query or a restore
      */
@@ -55,7 +59,10 @@ public final class ApplyScope {
         enter(libraryLevel, libraryLevel > OUTSIDE ? ValueFormat.at(libraryLevel) : ValueFormat.STABLE);
     }
 
-    /** The index of the time entry that this thread is applying. It tells apart two calls of {@code advance} at one time. */
+    /**
+     * The index of the time entry that this thread is applying. The index distinguishes two calls of {@code advance}
+     * with the same log time.
+     */
     public static long timeIndex() {
         return TIME_INDEX.get()[0];
     }

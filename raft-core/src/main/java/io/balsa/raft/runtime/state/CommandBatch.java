@@ -8,7 +8,10 @@ import java.util.OptionalLong;
 import java.util.RandomAccess;
 import java.util.function.Consumer;
 
-/** The argument of {@code applyAll}: a view of a run whose {@link #forEach} reports progress and locates failures. */
+/**
+ * The argument of {@code applyAll}: a list view of a run of commands. Its {@link #forEach} reports progress, and
+ * records the index at which the action throws.
+ */
 final class CommandBatch extends AbstractList<Command> implements RandomAccess {
 
     private final EntryRun run;

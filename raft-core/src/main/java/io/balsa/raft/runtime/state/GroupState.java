@@ -17,17 +17,19 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The feature levels and history as of a log index. The first no-op, activation entries and snapshots all carry the same
- * encoding of it, which {@code docs/upgrades.md} specifies.
+ * The feature levels and history as of a log index. The first no-op, activation entries and snapshots all carry this
+ * state in the same encoding, which {@code docs/upgrades.md} specifies.
  *
- * @param confirmed false between an activation and the entry that repeats it after its commit. The repetition lets a node that
- *     restarts without a commit index know that the activation is final
- * @param enrolled the members' store ids when library level 2 was activated: those stores may hold data without a history id.
- *     In the first entry, and until the log has a membership entry, it holds the initial stores instead (ADR 25)
- * @param initial whether this is the activation, not yet confirmed, by which a cluster's first leader raised it to
- *     the level of {@link LibraryFeature#NEW_CLUSTER_MARK} or above
- * @param policyPaused whether an operator has paused the membership policy; only with {@link LibraryFeature#POLICY_PAUSE}
- * @param pinnedFormat whether the group's {@link #valueFormat} is not the one of its library level
+ * @param confirmed false between an activation and the entry that repeats it after its commit. The repetition lets a
+ *     node that restarts without a commit index know that the activation is final
+ * @param enrolled the members' store ids when library level 2 was activated: those stores may hold data without a
+ *     history id. In the first entry, and until the log has a membership entry, the map holds the initial voters'
+ *     stores instead (ADR 25)
+ * @param initial whether this is the activation, not yet confirmed, by which a cluster's first leader raised the
+ *     cluster to the level of {@link LibraryFeature#NEW_CLUSTER_MARK} or above
+ * @param policyPaused whether an operator has paused the membership policy; only with
+ *     {@link LibraryFeature#POLICY_PAUSE}
+ * @param pinnedFormat whether the group's {@link #valueFormat} differs from the default format of its library level
  */
 public record GroupState(
         Levels levels,
@@ -42,8 +44,9 @@ public record GroupState(
             new GroupState(Levels.BASELINE, History.NONE, true, Collections.emptySortedMap());
 
     /**
-     * Stands for the flag {@link #PINNED} below level 3. A member of an earlier release may still join there, which would refuse an
-     * unknown flag but ignores an enrolled id that is not a member (ADR 96).
+     * A fake enrolled id that replaces the flag {@link #PINNED} below library level 3. At those levels a node of an
+     * earlier release may still join. That node would refuse an unknown flag, but ignores an enrolled id that is not a
+     * member (ADR 96).
      */
     private static final NodeId PINNED_MARK = NodeId.of(0x7F_43_4F_44_45_43_00_00L);
 
@@ -52,7 +55,10 @@ public record GroupState(
     private static final byte PAUSED = 4;
     private static final byte PINNED = 8;
 
-    /** Releases without feature levels stop at a session entry with this version. */
+    /**
+     * The first byte of the encoding. A release without feature levels stops when it meets a session entry with this
+     * version.
+     */
     private static final byte VERSION = 2;
 
     public GroupState(Levels levels, History history, boolean confirmed, SortedMap<NodeId, Long> enrolled) {
@@ -60,11 +66,12 @@ public record GroupState(
     }
 
     /**
-     * The state that this node's first entry would set; empty if the node supports no history ids. Releases without feature levels
-     * ignore that entry's payload, so it starts above the baseline only if no initial member can run such a release. Only a sole
-     * member knows that all members support its highest level.
+     * The state that this node's first entry would set; empty if the node supports no history ids. Releases without
+     * feature levels ignore that entry's payload, so the group starts above the baseline only if no initial member can
+     * run such a release. Only a sole member starts at its highest library level, because only that node knows that all
+     * members support the level.
      *
-     * @param lowest the levels to start at or above, which the caller knows that all initial members support
+     * @param lowest the lowest levels to start at. The caller must know that all initial members support them
      */
     public static Optional<GroupState> first(StoredState stored, SupportedLevels supported, Levels lowest) {
         if (!LibraryFeature.HISTORY_IDS.isActiveAt(supported.maxLibrary())) {
@@ -74,8 +81,9 @@ public record GroupState(
         int common = Math.max(lowest.library(), application > 1 ? LibraryFeature.HISTORY_IDS.level() : 1);
         int library = stored.initialMembership().members().size() == 1 ? supported.maxLibrary() : common;
         Levels levels = new Levels(library, application);
-        // A leader that crashes can lose a first entry that others have, but not its term, so its next entry gets
-        // another id. The id also differs from the store's own, which would hide it in the store's mark.
+        // The id depends on the term. A leader that crashes can lose a first entry that other nodes have, but it keeps
+        // its term, so its next first entry gets another id. The id also differs from the store id, because StoreMark
+        // could not otherwise tell the history id from a plain mark.
         History history = History.of(
                 (stored.identity().storeId() + 2 * (stored.hardState().currentTerm() + 1)) | 1);
         GroupState first = new GroupState(levels, history, true, Collections.emptySortedMap());
@@ -131,7 +139,8 @@ public record GroupState(
     }
 
     /**
-     * This state with the given format, unless a member of an earlier release would write another one.
+     * This state, pinned to the given value format if the level's default format differs. The format is not pinned if a
+     * member runs an earlier release, which would write the default format anyway.
      *
      * @param commonLibrary the highest library level that all members support, as far as is known
      */
@@ -141,7 +150,10 @@ public record GroupState(
         return new GroupState(levels, history, confirmed, enrolled, initial, policyPaused, pinned);
     }
 
-    /** This activation as the cluster's first leader appends it, on top of {@code current}. */
+    /**
+     * This activation, marked as {@link #initial} if it raises {@code current} to the level of
+     * {@link LibraryFeature#NEW_CLUSTER_MARK} or above. Only a cluster's first leader calls this.
+     */
     public GroupState byFirstLeader(GroupState current) {
         boolean crosses = !LibraryFeature.NEW_CLUSTER_MARK.isActiveAt(current.levels.library())
                 && LibraryFeature.NEW_CLUSTER_MARK.isActiveAt(levels.library());
@@ -156,7 +168,7 @@ public record GroupState(
     /**
      * The state after an entry, if the entry changes it.
      *
-     * @param previousTerm the term of the entry before it
+     * @param previousTerm the term of the preceding entry
      * @throws IllegalArgumentException if this release does not understand the entry
      */
     public Optional<GroupState> after(EntryRun run, long index, long previousTerm) {
@@ -205,7 +217,7 @@ public record GroupState(
             for (int left = in.getInt(); left > 0; left--) {
                 enrolled.put(NodeId.of(in.getLong()), in.getLong());
             }
-            // An earlier release's leader may carry the mark to level 3, where it means nothing.
+            // A leader of an earlier release may carry PINNED_MARK over to level 3, where the mark means nothing.
             boolean marked =
                     ValueFormat.at(levels.library()) == ValueFormat.ORIGINAL && enrolled.remove(PINNED_MARK) != null;
             GroupState state = new GroupState(

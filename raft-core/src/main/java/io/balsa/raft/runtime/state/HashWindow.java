@@ -9,8 +9,8 @@ import java.util.OptionalLong;
 
 /**
  * The rolling hashes of the entries that a server applied in the last two checkpoint intervals. When reports for a
- * checkpoint disagree, the server can thus supply every hash since the previous one. The window grows to at most two
- * intervals of 8-byte hashes.
+ * checkpoint disagree, the server can thus supply every hash since the previous checkpoint. The window grows to at most
+ * two intervals of 8-byte hashes.
  *
  * <p>Its snapshot section is big-endian: version {@value #VERSION} (u8), the last entry's index (u64) and hash (u64),
  * the number of hashes (u32), and the hashes (u64 each), oldest first.

@@ -11,8 +11,8 @@ import java.util.Optional;
  * The identity of a replicated history: which bootstrap a log descends from (ADR 57).
  *
  * @param id random for each bootstrap; 0 if the log has no identity
- * @param upgraded whether the id was assigned by an activation, so that the start of the log lacks it
- * @param forks the latest forced memberships, oldest first; each ended the history before it
+ * @param upgraded whether the id was assigned by an activation, so that the first entries of the log have no id
+ * @param forks the latest forced memberships, oldest first; each one ended the previous history
  */
 public record History(long id, boolean upgraded, List<Fork> forks) {
 
@@ -45,7 +45,9 @@ public record History(long id, boolean upgraded, List<Fork> forks) {
         return new History(hash | 1, upgraded, List.copyOf(latest));
     }
 
-    /** The last entry that this history shares with the other, if it branched off it. */
+    /**
+     * The last entry that this history shares with {@code other}; empty unless this history branched off {@code other}.
+     */
     public Optional<LogPosition> forkFrom(History other) {
         return forks.stream()
                 .filter(fork -> fork.parent == other.id)

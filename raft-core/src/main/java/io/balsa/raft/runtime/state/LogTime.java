@@ -11,14 +11,17 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** The replicated clock (ADR 108), and the deadline that the leader must serve. Owned by the apply thread unless noted. */
+/**
+ * The replicated clock (ADR 108), and the state machine's next deadline, at which the leader must append a time entry.
+ * Owned by the apply thread unless noted.
+ */
 public final class LogTime {
 
     /**
      * The state machine's next deadline, in a form that a leader can use without knowing the log time.
      *
-     * @param term that of the last applied entry
-     * @param millis the deadline, less the log time at the start of that term; or {@link TimedStateMachine#NO_DEADLINE}
+     * @param term the term of the last applied entry
+     * @param millis the deadline minus the log time at the start of that term; or {@link TimedStateMachine#NO_DEADLINE}
      * @param timeIndex the last applied time entry, or a later entry that a snapshot or a resume skipped to
      */
     public record Deadline(long term, long millis, long timeIndex) {
@@ -30,7 +33,10 @@ public final class LogTime {
         }
     }
 
-    /** How many calls in a row may leave a deadline due before a warning. They take at least as many milliseconds. */
+    /**
+     * A warning is logged when this many consecutive calls of {@code advance} leave a deadline due. The calls take at
+     * least one millisecond each.
+     */
     private static final int STUCK_CALLS = 5000;
 
     private final @Nullable TimedStateMachine machine; // null if the state machine does not use time
@@ -38,10 +44,12 @@ public final class LogTime {
     private LongConsumer listener = term -> {};
     private long now;
     private long term;
-    private long termStart; // too late if a snapshot or a resume skipped the start of the term
+    /** The log time at the start of the term. The value is too high if a snapshot or a resume skipped that start. */
+    private long termStart;
+
     private long timeIndex;
-    private long leftDueCalls; // of advance, in a row
-    private boolean changed = true; // since the deadline was published
+    private long leftDueCalls; // consecutive calls of advance that left a deadline due
+    private boolean changed = true; // whether the state may have changed since the deadline was published
     private volatile Deadline deadline = Deadline.NONE;
     private volatile boolean inactive;
 
@@ -54,7 +62,10 @@ public final class LogTime {
         return machine != null;
     }
 
-    /** Sets the listener that is told the term when its leader may have to append sooner. Called before the agents start. */
+    /**
+     * Sets the listener that is called when the leader may have to append a time entry sooner. The listener receives
+     * the term of the last applied entry. Called before the agents start.
+     */
     public void whenSooner(LongConsumer onSooner) {
         listener = onSooner;
     }
@@ -85,7 +96,8 @@ public final class LogTime {
     /** Adopts the time of a snapshot or a database. */
     void jump(long time, LogPosition last) {
         now = time;
-        timeIndex = last.index(); // a leader that rebuilds its database may be waiting for an entry that it skips
+        // A leader that rebuilds its database may be waiting for a time entry that this jump skips.
+        timeIndex = last.index();
         enter(last.term());
     }
 
@@ -102,7 +114,7 @@ public final class LogTime {
         return ByteBuffer.allocate(Long.BYTES).putLong(next).array();
     }
 
-    /** Only a warning, because a very long backlog of timers looks the same. */
+    /** Warns if a deadline stays due. This is not an error, because a very long backlog of timers looks the same. */
     private void warnIfStuck(long next) {
         leftDueCalls = next <= now ? leftDueCalls + 1 : 0;
         if (leftDueCalls == STUCK_CALLS) {

@@ -4,8 +4,9 @@ import io.balsa.raft.Divergence;
 import java.util.Optional;
 
 /**
- * Records that this node's state machine has diverged. It is then not updated, read or snapshotted until a leader's
- * snapshot, a restart or, if it is durable, a rebuild replaces it. The node still votes and replicates. Thread-safe.
+ * Records that this node's state machine has diverged. The state machine is then not updated, read or snapshotted until
+ * its state is replaced. A leader's snapshot or a restart replaces the state, as does a rebuild of a durable state
+ * machine. The node still votes and replicates. Thread-safe.
  */
 public final class Quarantine {
 
@@ -17,12 +18,12 @@ public final class Quarantine {
         standing = new Standing(firstLife, Optional.empty());
     }
 
-    /** The state's incarnation, so that findings about a replaced state are ignored. */
+    /** An id that changes whenever the state is replaced, so that findings about an earlier state can be ignored. */
     public long incarnation() {
         return standing.incarnation;
     }
 
-    /** Why it is in quarantine; empty if it is not. */
+    /** The divergence that caused the quarantine; empty if the state is not in quarantine. */
     public Optional<Divergence> divergence() {
         return standing.divergence;
     }
@@ -37,7 +38,9 @@ public final class Quarantine {
         return divergence.isEmpty() || index < divergence.get().firstIndex();
     }
 
-    /** Quarantines this incarnation. Returns false if it is outdated or already quarantined. */
+    /**
+     * Quarantines this incarnation of the state. Returns false if the incarnation is outdated or already quarantined.
+     */
     public synchronized boolean impose(long incarnation, Divergence divergence) {
         if (standing.incarnation != incarnation || isImposed()) {
             return false;
@@ -46,7 +49,7 @@ public final class Quarantine {
         return true;
     }
 
-    /** The state was replaced. Called by the apply agent. */
+    /** Ends any quarantine and starts a new incarnation, because the state was replaced. Called by the apply agent. */
     public synchronized void lift() {
         standing = new Standing(standing.incarnation + 1, Optional.empty());
     }

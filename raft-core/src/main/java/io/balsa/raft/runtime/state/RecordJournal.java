@@ -36,7 +36,10 @@ public final class RecordJournal {
     private static final int REPLICA = 1;
     private static final int SESSIONS = 2;
 
-    /** Record 0 is rewritten when the journal exceeds twice the session table plus this, or has {@link #MAX_RECORDS}. */
+    /**
+     * Record 0 is rewritten when the journal exceeds twice the size of the session table plus this many bytes. It is
+     * also rewritten when the journal has {@link #MAX_RECORDS} records.
+     */
     private static final int SLACK_BYTES = 64 << 10;
 
     private static final int MAX_RECORDS = 8192;
@@ -47,10 +50,10 @@ public final class RecordJournal {
     private long bytesBeforeNextKey;
 
     /**
-     * Decodes at least one stored record, and continues their journal.
+     * Decodes the stored records, of which there must be at least one. Later updates continue the same journal.
      *
-     * @throws IOException if a record is missing, corrupt or of a later version. Its cause is a {@link CorruptStateException} in the
-     *     first two cases
+     * @throws IOException if a record is missing, corrupt or of a later version. For a missing or corrupt record, the
+     *     cause is a {@link CorruptStateException}
      */
     public SavedState read(Map<Long, byte[]> records) throws IOException {
         SessionTable sessions = new SessionTable();
@@ -161,7 +164,7 @@ public final class RecordJournal {
         return (int) crc.getValue();
     }
 
-    /** A canonical encoding of what the records of all replicas must agree on at one index. */
+    /** A canonical encoding of the parts of the records that must be equal on all replicas at the same index. */
     public static byte[] replicatedBytes(Map<Long, byte[]> records) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (DataOutputStream out = new DataOutputStream(bytes)) {

@@ -263,7 +263,10 @@ public final class ReplicatedState {
         return result;
     }
 
-    /** Does not wrap the exception, because applications expect their own from {@code terminated()}. */
+    /**
+     * Records the indexes at which the state machine threw. The exception is not wrapped, because applications expect
+     * their own exception from {@code terminated()}.
+     */
     private void locate(Throwable thrown, long first, long last) {
         if (thrown instanceof ApplyFailedException located) {
             failure = Optional.of(located);
@@ -326,7 +329,8 @@ public final class ReplicatedState {
         }
         hashes.capture().ifPresent(bytes -> sections.add(SnapshotContent.Captured.of(HASHES, bytes)));
         long now = time.now();
-        if (now > 0) { // so at library level 3, which releases without this section do not support
+        // Log time runs only from library level 3 on, and releases that lack this section do not support that level.
+        if (now > 0) {
             sections.add(new SnapshotContent.Captured(TIME, Long.BYTES, out -> out.writeLong(now)));
         }
         return List.copyOf(sections);

@@ -22,9 +22,9 @@ public final class ResultHashes {
     private final int interval;
     private final Quarantine quarantine;
     private final Consumer<Checkpoint> checkpoints;
-    private @Nullable HashWindow window; // null if switched off
-    private @Nullable EntryRun run; // the last one that was hashed,
-    private ByteBuffer payloads = NO_PAYLOADS; // and the one view of it that shows each payload in turn
+    private @Nullable HashWindow window; // null if hashing is switched off
+    private @Nullable EntryRun run; // the run that is being hashed
+    private ByteBuffer payloads = NO_PAYLOADS; // a reusable view of the current run, positioned on each payload in turn
     private long lastCheckpoint;
     private long lastCheckpointHash;
 
@@ -53,14 +53,15 @@ public final class ResultHashes {
         if (hashes.isAtCheckpoint()) {
             report(hashes, index);
         }
-        if (index == run.lastIndex() && this.run != null) { // an idle node must not keep its last run
+        // Release the run, so that an idle node does not keep it in memory.
+        if (index == run.lastIndex() && this.run != null) {
             this.run = null;
             payloads = NO_PAYLOADS;
         }
     }
 
     /** Reuses one view per run, to avoid an allocation per entry. */
-    @SuppressWarnings("ReferenceEquality") // whether it is the very same run, as nearly always
+    @SuppressWarnings("ReferenceEquality") // consecutive entries nearly always come from the same run object
     private ByteBuffer payload(EntryRun run, long index) {
         if (run.count() == 1) {
             return run.showPayload(index, run.encoded().order(RollingHash.ORDER));
@@ -93,7 +94,10 @@ public final class ResultHashes {
                 : Optional.of(new Saved(hash.getAsLong(), lastCheckpoint, lastCheckpointHash));
     }
 
-    /** Continues from a database. Restores its quarantine and reports its checkpoint, so that a restart hides no divergence. */
+    /**
+     * Continues from the state that a database has stored. Restores the stored quarantine and reports the stored
+     * checkpoint, so that a restart hides no divergence.
+     */
     public void resume(Optional<Saved> saved, long lastIndex, Optional<Divergence> divergence) {
         if (interval == 0) {
             return;

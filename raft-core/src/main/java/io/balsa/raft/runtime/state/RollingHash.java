@@ -22,7 +22,7 @@ public final class RollingHash {
     /** The byte order of words. A payload in this order is hashed without allocating a view. */
     public static final ByteOrder ORDER = ByteOrder.LITTLE_ENDIAN;
 
-    private static final long PRIME_1 = 0x9e3779b185ebca87L; // of xxHash
+    private static final long PRIME_1 = 0x9e3779b185ebca87L; // both primes are from xxHash
     private static final long PRIME_2 = 0xc2b2ae3d27d4eb4fL;
     private static final int ROTATION_BITS = 31;
     private static final int STRIPE_BYTES = 4 * Long.BYTES;

@@ -21,7 +21,7 @@ public record SavedState(Progress progress, Replica replica, SessionTable sessio
      *
      * @param last the last applied entry
      * @param commitTerm a term in which that entry was known to be committed
-     * @param meanEntryBytes lets the snapshot trigger estimate the log's growth before a restart
+     * @param meanEntryBytes lets the snapshot trigger estimate how much the log had grown before a restart
      * @param time the log time; stored only if it is not 0
      */
     public record Progress(

@@ -9,7 +9,7 @@ import java.nio.ByteBuffer;
  *
  * <pre>
  *   u8   version, 3
- *   i64  the milliseconds since the previous time entry of this term, or since its leader began to count
+ *   i64  the milliseconds since the previous time entry of this term, or since the term's leader began to count
  * </pre>
  */
 public final class TimeEntry {

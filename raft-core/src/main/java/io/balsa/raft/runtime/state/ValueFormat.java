@@ -2,11 +2,11 @@ package io.balsa.raft.runtime.state;
 
 import io.balsa.raft.level.LibraryFeature;
 
-/** The bytes that the JSON codec gives the keys and values that a group's application stores (ADR 96). */
+/** The encoding that the JSON codec uses for the keys and values that a group's application stores (ADR 96). */
 public enum ValueFormat {
-    /** Those of the first codec, which earlier releases write below library level 3. */
+    /** The encoding of the first codec, which earlier releases write below library level 3. */
     ORIGINAL,
-    /** The same on every JDK, with records as map keys. */
+    /** An encoding that is the same on every JDK, and supports records as map keys. */
     STABLE;
 
     /** The format that earlier releases use at this library level. */
