@@ -93,6 +93,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -155,10 +156,10 @@ final class ReplicaAssembly {
     private final FollowerLoader loader;
     private final Requests requests;
     private final Leadership leadership;
+    private final Runnable wakeConsensus = this::requestUpkeep; // shared, because a host has thousands of replicas
 
     // These are set once, during the construction.
     private Optional<Rebuild> rebuild = Optional.empty(); // present if there is a database
-    private List<Duty> duties = List.of();
     /** Only a self-managed node reads join frames. */
     private BiConsumer<NodeId, ByteBuffer> joinFrames = (from, payload) -> {};
 
@@ -247,7 +248,7 @@ final class ReplicaAssembly {
     }
 
     private void plugInTime(Features features) {
-        Timekeeper timekeeper = new Timekeeper(core, groupLog, replicated.time(), seams.clock(), this::wakeConsensus);
+        Timekeeper timekeeper = new Timekeeper(core, groupLog, replicated.time(), seams.clock(), wakeConsensus);
         features.duties().add(timekeeper);
         features.proposalFilters().add(timekeeper);
         features.proposalHooks().add(timekeeper);
@@ -259,7 +260,7 @@ final class ReplicaAssembly {
      */
     private void plugInForwarding(Features features) {
         ForwardedIntake intake = new ForwardedIntake(
-                core, quarantine, new CommandCheck(parts), budgets.pending(), sender, this::wakeConsensus);
+                core, quarantine, new CommandCheck(parts), budgets.pending(), sender, wakeConsensus);
         features.duties().add(intake);
         features.messageFilters().add(intake);
         if (parts.config().forwardProposals()) {
@@ -273,8 +274,9 @@ final class ReplicaAssembly {
     }
 
     private void plugInQuiescence(Features features, Hosting host, List<Duty> periodic, Consumer<Input> step) {
-        Quiescence quiescence = new Quiescence(core, host, parts.config(), removal::isObsolete, periodic, step);
-        HostTurns turns = new HostTurns(core, host, loader, removal::isObsolete, step);
+        BooleanSupplier obsolete = removal::isObsolete;
+        Quiescence quiescence = new Quiescence(core, host, parts.config(), obsolete, periodic, step);
+        HostTurns turns = new HostTurns(core, host, loader, obsolete, step);
         features.duties().addAll(List.of(removal.inquiries(), turns, quiescence));
         features.observers().add(quiescence);
         // First in the list, so that the timers restart before a time entry is appended.
@@ -297,7 +299,7 @@ final class ReplicaAssembly {
         features.messageFilters().add(management);
         joinFrames = (from, payload) -> {
             management.onFrame(from, payload);
-            wakeConsensus();
+            wakeConsensus.run();
         };
     }
 
@@ -347,12 +349,12 @@ final class ReplicaAssembly {
 
     private void onCheckpoint(Checkpoint checkpoint) {
         divergence.put(checkpoint);
-        wakeConsensus();
+        wakeConsensus.run();
     }
 
     private SnapshotFetcher snapshotFetcher() {
         return new SnapshotFetcher(
-                core, parts.config(), publisher, snapshots, sender, restorer::isPending, this::wakeConsensus);
+                core, parts.config(), publisher, snapshots, sender, restorer::isPending, wakeConsensus);
     }
 
     private SnapshotDonor snapshotDonor() {
@@ -364,7 +366,7 @@ final class ReplicaAssembly {
                 sender,
                 () -> snapshotService.take(Optional.empty()),
                 chunkBytes,
-                this::wakeConsensus);
+                wakeConsensus);
     }
 
     /** Passes a frame of {@code ReleasedEncodings.JOIN_GROUP} to the feature that reads it. Called by any thread. */
@@ -374,8 +376,7 @@ final class ReplicaAssembly {
 
     /** The problems of the features, the sessions, the store and the snapshots. Called by any thread. */
     List<RaftHealth.Problem> problems() {
-        List<RaftHealth.Problem> problems = new ArrayList<>();
-        duties.forEach(duty -> problems.addAll(duty.problems()));
+        List<RaftHealth.Problem> problems = new ArrayList<>(consensus.problems());
         problems.addAll(replicated.problems());
         problems.addAll(members.problems(status.isUnderRepair(), identity.storeId()));
         problems.addAll(publisher.problems(status.read().commitIndex()));
@@ -422,7 +423,6 @@ final class ReplicaAssembly {
                 requests,
                 monitor);
         Features features = plugInFeatures(dispatcher::step);
-        duties = List.copyOf(features.duties());
         MessageGate gate =
                 new MessageGate(core, features.messageFilters(), history::sharesHistory, catchUp, droppedFrames);
         Cycle cycle = new Cycle(core, dispatcher, requests, features.observers());
@@ -452,7 +452,7 @@ final class ReplicaAssembly {
         consensus.put(input);
     }
 
-    private void wakeConsensus() {
+    private void requestUpkeep() {
         consensus.requestUpkeep();
     }
 

@@ -1,6 +1,7 @@
 package io.balsa.raft.runtime.consensus;
 
 import io.balsa.raft.BatchConfig;
+import io.balsa.raft.RaftHealth;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.RaftRole;
 import io.balsa.raft.core.Input;
@@ -86,6 +87,11 @@ public final class ConsensusAgent extends AbstractAgent {
         callbacks = requests.callbacks();
         batching = new ProposalBatcher(batchConfig, callbacks);
         callbacks.whenDue(this::afterCallbacks);
+    }
+
+    /** The problems that the features report. Called by any thread. */
+    public List<RaftHealth.Problem> problems() {
+        return upkeep.problems();
     }
 
     // --- inputs; called by any thread ---

@@ -20,8 +20,8 @@ import java.util.function.Predicate;
  *
  * <ol>
  *   <li>{@code GroupStateCoordinator} notes the replies to its level surveys. It admits every message.
- *   <li>{@code HistoryGate} drops the messages of another history (H1), and those of a leader whose levels this node cannot run
- *       (H2). It also drops a vote that was meant for a store which this node has lost (H4).
+ *   <li>{@code HistoryGate} drops the messages of another history (H1), and those of a leader whose levels this node cannot run.
+ *       It also drops a vote that was meant for a store which this node has lost (H4).
  *   <li>{@code RemovalMonitor} notes reports of this replica's removal. It drops every message once the replica has agreed to be
  *       deleted, so that no leader counts on the replica.
  *   <li>{@link #knownSenders} drops the {@link NodeMessage}s of non-members. Forwarding, divergence checks and snapshot replacement

@@ -1,5 +1,6 @@
 package io.balsa.raft.runtime.consensus;
 
+import io.balsa.raft.RaftHealth;
 import io.balsa.raft.cluster.ChangeRefusal;
 import io.balsa.raft.core.Input;
 import io.balsa.raft.core.RaftCore;
@@ -236,6 +237,10 @@ public final class Upkeep {
             earliest = hook.earlierEntry(earliest);
         }
         return earliest;
+    }
+
+    List<RaftHealth.Problem> problems() {
+        return Arrays.stream(duties).flatMap(duty -> duty.problems().stream()).toList();
     }
 
     void expectCycleBy(long deadlineNanos) {

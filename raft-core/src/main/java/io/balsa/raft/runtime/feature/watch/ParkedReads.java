@@ -42,6 +42,7 @@ import org.jspecify.annotations.Nullable;
  * is <em>parked</em> otherwise. The work runs in the time slices of {@link WatchPace}. Each step of a slice evaluates
  * one query or settles one watch.
  */
+@SuppressWarnings("CollectionUndefinedEquality") // the futures of watches are compared by identity
 public final class ParkedReads implements Watches {
 
     private final WatchPace pace;
