@@ -55,7 +55,10 @@ final class HistoryRules {
             source = Stamp.ABSENT;
         }
         if (isCopying() && (other.exists() || source.isStrict())) {
-            return other.id() == source.history().id() ? Verdict.TRUSTED : judgeAgainst(source.history(), peer);
+            // A forced membership may have ended the history that this node began to copy.
+            boolean continuesSource = other.id() == source.history().id()
+                    || other.forkFrom(source.history()).filter(this::endsWithin).isPresent();
+            return continuesSource ? Verdict.TRUSTED : judgeAgainst(source.history(), peer);
         }
         if (own.id() == other.id()) {
             return Verdict.TRUSTED;
