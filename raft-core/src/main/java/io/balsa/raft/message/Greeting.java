@@ -1,7 +1,9 @@
 package io.balsa.raft.message;
 
 import io.balsa.raft.cluster.Member;
+import io.balsa.raft.storage.LogPosition;
 import java.nio.ByteBuffer;
+import java.util.Optional;
 
 /**
  * Asks whether the receiver has data, and may ask to join its cluster. A follower relays a request to join to its leader.
@@ -12,6 +14,7 @@ import java.nio.ByteBuffer;
  * @param initialHash a hash of the ids and roles of the sender's initial members
  * @param commitIndex the sender's commit index
  * @param stamp the sender's encoded stamp; its position must not be moved
+ * @param heard the most up-to-date log position that a reply has reported to the sender; empty from an earlier release
  */
 public record Greeting(
         Member sender,
@@ -20,5 +23,6 @@ public record Greeting(
         boolean joins,
         long initialHash,
         long commitIndex,
-        ByteBuffer stamp)
+        ByteBuffer stamp,
+        Optional<LogPosition> heard)
         implements JoinMessage {}

@@ -3,7 +3,9 @@ package io.balsa.raft.message;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.balsa.raft.cluster.Member;
+import io.balsa.raft.storage.LogPosition;
 import java.nio.ByteBuffer;
+import java.util.Optional;
 
 /** Encodes the content of a {@link JoinMessage}. Later releases may append fields, which this codec ignores. */
 final class JoinMessageCodec {
@@ -18,12 +20,14 @@ final class JoinMessageCodec {
                 greeting.sender().id().value(),
                 greeting.sender().address());
         ByteBuffer stamp = greeting.stamp().duplicate();
-        return ByteBuffer.allocate(start.length + 2 * Long.BYTES + stamp.remaining())
+        int longs = greeting.heard().isPresent() ? 4 : 2;
+        ByteBuffer out = ByteBuffer.allocate(start.length + longs * Long.BYTES + stamp.remaining())
                 .put(start)
                 .putLong(greeting.initialHash())
                 .putLong(greeting.commitIndex())
-                .put(stamp)
-                .array();
+                .put(stamp);
+        greeting.heard().ifPresent(heard -> out.putLong(heard.index()).putLong(heard.term()));
+        return out.array();
     }
 
     static byte[] encode(GreetingReply reply) {
@@ -61,8 +65,11 @@ final class JoinMessageCodec {
         if (stampBytes == 0) {
             throw new IllegalArgumentException("a greeting without a stamp");
         }
-        return new Greeting(
-                sender, incarnation, sentNanos, joins, initialHash, commitIndex, in.slice(in.position(), stampBytes));
+        ByteBuffer stamp = in.slice(in.position(), stampBytes);
+        in.position(in.position() + stampBytes);
+        Optional<LogPosition> heard =
+                in.remaining() < 2 * Long.BYTES ? Optional.empty() : Optional.of(MessageCodec.position(in));
+        return new Greeting(sender, incarnation, sentNanos, joins, initialHash, commitIndex, stamp, heard);
     }
 
     static GreetingReply decodeReply(ByteBuffer in) {

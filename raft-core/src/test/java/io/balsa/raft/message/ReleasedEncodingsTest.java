@@ -10,9 +10,10 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** The frames in this test were written by the jars of the release 145d76c5. */
+/** The frames in this test were written by the jars of the release 145d76c5, apart from the fields that were appended since. */
 final class ReleasedEncodingsTest {
 
     private static final NodeId ONE = NodeId.of(1);
@@ -22,7 +23,8 @@ final class ReleasedEncodingsTest {
     private static final String STAMP =
             "532f0000000000000000000000000000010000000100000003000000010000000100000000000000070000000000000000";
     private static final String HASH_REPLY = "0146" + ZERO + FROM_ONE_TO_TWO;
-    private static final JoinMessage GREETING = new Greeting(Member.of(4, "a:1"), 5, 6, true, 8, 3, bytes(STAMP));
+    private static final JoinMessage GREETING =
+            new Greeting(Member.of(4, "a:1"), 5, 6, true, 8, 3, bytes(STAMP), Optional.empty());
     private static final JoinMessage REPLY = new GreetingReply(5, 6, true, 9, "no", true, new LogPosition(8, 2));
 
     @Test
@@ -76,6 +78,18 @@ final class ReleasedEncodingsTest {
         assertThat(hex(ReleasedEncodings.encode(ONE, TWO, REPLY))).isEqualTo(reply);
         assertThat(ReleasedEncodings.decodeJoinMessage(bytes(greeting))).contains(GREETING);
         assertThat(ReleasedEncodings.decodeJoinMessage(bytes(reply))).contains(REPLY);
+    }
+
+    @Test
+    void aGreetingAppendsTheLogPositionThatItsSenderHasHeardOf() {
+        JoinMessage greeting =
+                new Greeting(Member.of(4, "a:1"), 5, 6, true, 8, 3, bytes(STAMP), Optional.of(new LogPosition(9, 2)));
+        String released = hex(ReleasedEncodings.encode(ONE, TWO, GREETING));
+
+        String frame = hex(ReleasedEncodings.encode(ONE, TWO, greeting));
+
+        assertThat(frame).isEqualTo(released.replace("00000061", "00000071") + "0000000000000009" + "0000000000000002");
+        assertThat(ReleasedEncodings.decodeJoinMessage(bytes(frame))).contains(greeting);
     }
 
     @Test

@@ -20,9 +20,6 @@ import java.util.OptionalLong;
  */
 public final class HashWindow {
 
-    /** The default number of entries between checkpoints. All servers must use the same interval. */
-    public static final int DEFAULT_INTERVAL = 1024;
-
     /** Version of the format. */
     static final int VERSION = 1;
 

@@ -12,6 +12,7 @@ import io.balsa.raft.runtime.feature.history.GroupLog;
 import io.balsa.raft.runtime.health.AddressReport;
 import io.balsa.raft.runtime.health.TransportChecks;
 import io.balsa.raft.runtime.state.History;
+import io.balsa.raft.storage.LogPosition;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -96,7 +97,17 @@ public final class Admission {
     public boolean accepts(Greeting greeting) {
         return greeting.joins()
                 && !core.membership().contains(greeting.sender().id())
+                && greeting.heard().map(this::includesLatestMembership).orElse(true)
                 && refusal(greeting).isEmpty();
+    }
+
+    /**
+     * A request that was sent before the latest membership was appended may predate its sender's removal, and may come from a process
+     * that has ended since. A node that still wants to join hears of the new entry in the reply, and asks again.
+     */
+    private boolean includesLatestMembership(LogPosition heard) {
+        long index = core.membershipIndex();
+        return heard.isAtLeastAsUpToDateAs(new LogPosition(index, core.termAt(Math.max(index, core.baseIndex()))));
     }
 
     public void add(Greeting greeting, long nowNanos) {

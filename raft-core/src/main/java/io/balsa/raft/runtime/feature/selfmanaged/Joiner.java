@@ -7,6 +7,7 @@ import io.balsa.raft.cluster.RaftRole;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.message.GreetingReply;
 import io.balsa.raft.runtime.health.AddressReport;
+import io.balsa.raft.storage.LogPosition;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +27,7 @@ public final class Joiner {
     private boolean asking = true;
     private boolean answered; // whether a node with data has replied
     private boolean confirmed;
+    private LogPosition heard = LogPosition.ZERO;
     private @Nullable GreetingReply refused;
 
     public Joiner(RaftCore core, String ownAddress, long timeoutNanos) {
@@ -53,6 +55,11 @@ public final class Joiner {
         }
     }
 
+    /** The most up-to-date log position that a reply has reported to this process. */
+    public LogPosition heard() {
+        return heard;
+    }
+
     private boolean isMember() {
         return core.membership().contains(core.self());
     }
@@ -61,6 +68,7 @@ public final class Joiner {
     public void onAnswer(GreetingReply answer) {
         confirmed |= answer.confirms();
         answered |= answer.hasData();
+        heard = heard.isAtLeastAsUpToDateAs(answer.last()) ? heard : answer.last();
         if (answer.hasData() && !answer.refusal().isEmpty()) {
             refused = answer;
         }

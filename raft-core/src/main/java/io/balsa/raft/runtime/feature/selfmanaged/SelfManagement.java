@@ -203,7 +203,8 @@ public final class SelfManagement implements Duty, MessageFilter {
                             joiner.isAsking(),
                             survey.initialHash(),
                             core.commitIndex(),
-                            gate.stamp(peer).encode()));
+                            gate.stamp(peer).encode(),
+                            Optional.of(joiner.heard())));
         }
     }
 

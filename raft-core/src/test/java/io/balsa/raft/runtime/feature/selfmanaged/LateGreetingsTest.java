@@ -9,6 +9,7 @@ import io.balsa.raft.core.Readiness;
 import io.balsa.raft.message.Greeting;
 import io.balsa.raft.runtime.consensus.Stamp;
 import io.balsa.raft.runtime.state.History;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 final class LateGreetingsTest {
@@ -46,6 +47,8 @@ final class LateGreetingsTest {
     private boolean isLate(long incarnation, long sentNanos, long nowNanos) {
         Stamp stamp = new Stamp(History.NONE, false, Levels.BASELINE, SupportedLevels.DEFAULT, 5, 0, Readiness.READY);
         return late.isLate(
-                new Greeting(Member.of(4, "local:4"), incarnation, sentNanos, true, 0, 0, stamp.encode()), nowNanos);
+                new Greeting(
+                        Member.of(4, "local:4"), incarnation, sentNanos, true, 0, 0, stamp.encode(), Optional.empty()),
+                nowNanos);
     }
 }
