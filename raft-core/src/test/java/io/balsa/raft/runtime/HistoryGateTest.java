@@ -59,6 +59,19 @@ final class HistoryGateTest {
     }
 
     @Test
+    void followsAForkOfTheHistoryThatAnEmptyNodeBeganToCopy() {
+        try (SteppedNode empty = new SteppedNode(3).start()) {
+            History first = new History(7, false, List.of());
+            receive(empty, first, new Heartbeat(2, TWO, ONE, 0, 1));
+
+            receive(empty, first.forkAt(at(5, 3), 2, new byte[0]), new Heartbeat(4, SteppedNode.THREE, ONE, 0, 1));
+
+            assertThat(empty.status().term()).isEqualTo(4);
+            assertThat(empty.node.health().has(RaftHealth.Kind.FOREIGN_HISTORY)).isFalse();
+        }
+    }
+
+    @Test
     void holdsCommandsUntilTheIdIsCommitted() {
         CompletableFuture<Applied> early = node.propose("x");
         node.agents.runAll();
@@ -84,6 +97,10 @@ final class HistoryGateTest {
     }
 
     private void receive(History history, Message message) {
+        receive(node, history, message);
+    }
+
+    private static void receive(SteppedNode node, History history, Message message) {
         Stamp stamp = new Stamp(history, true, new Levels(2, 1), SupportedLevels.DEFAULT, 5, 0, Readiness.READY);
         Frame frame = new Frame(
                 Sender.GROUP, Lane.URGENT, MessageCodec.encode(stamp.encode().array(), message));

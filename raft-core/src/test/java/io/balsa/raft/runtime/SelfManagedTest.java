@@ -525,6 +525,27 @@ final class SelfManagedTest {
     }
 
     @Test
+    void aDelayedGreetingOfAnEarlierProcessDoesNotUndoARemoval() {
+        long leader = start();
+        cluster.loses = message -> message.from().value() == 4;
+        cluster.start(4);
+        cluster.stop(4);
+        cluster.loses = message -> false;
+        cluster.start(4);
+        cluster.advance(A_WHILE);
+        CompletableFuture<Membership> removal =
+                cluster.node(leader).membership().remove(4);
+        cluster.advance(A_WHILE);
+
+        cluster.lost.forEach(cluster::deliver);
+        cluster.advance(A_WHILE);
+
+        assertThat(cluster.lost).isNotEmpty();
+        assertThat(removal).isCompleted();
+        assertThat(membership(leader).learners()).isEmpty();
+    }
+
+    @Test
     void aNodeThatRestartsJustAfterItsRemovalJoinsAgain() {
         long leader = start(4);
         cluster.stop(4);
