@@ -42,7 +42,7 @@ final class JraftServer implements Server {
 
     private static final String LOOPBACK = "127.0.0.1";
 
-    /** Far more than the replicators of a process can have waiting. */
+    /** Far more tasks than the replicators of one process can queue. */
     private static final int MAX_QUEUED_TASKS = 65_536;
 
     private final ServerSetup setup;
@@ -52,7 +52,7 @@ final class JraftServer implements Server {
     private final List<Node> groups = new ArrayList<>();
 
     /**
-     * Replaces the library's pool for many groups. That one has no queue, so it rejects a task when its 64 threads are busy,
+     * Replaces the library's pool for many groups. That pool has no queue, so it rejects a task when its 64 threads are busy,
      * and a replicator whose wake-up is rejected never sends again.
      */
     private final ThreadPoolExecutor groupTasks = new ThreadPoolExecutor(
@@ -89,7 +89,7 @@ final class JraftServer implements Server {
         options.setRaftMetaUri(dir.resolve("meta").toString());
         options.setInitialConf(new Configuration(voters));
         options.setFsm(new Acknowledger());
-        // A node's own timers tick every millisecond, also during the other subjects' rounds.
+        // A node's own timers tick every millisecond, even while the benchmark measures another system.
         options.setSharedTimerPool(true);
         options.setSharedElectionTimer(true);
         options.setSharedVoteTimer(true);
@@ -105,7 +105,8 @@ final class JraftServer implements Server {
     private void addOneOfMany(String group) throws IOException {
         NodeOptions options = new NodeOptions();
         options.setRpcProcessorThreadPoolSize(6);
-        // Keeps the leaders balanced under load, and heartbeats out of the other subjects' rounds.
+        // A long timeout keeps the leaders balanced under load. It also makes heartbeats rare, so that they do not
+        // disturb the measurements of other systems.
         options.setElectionTimeoutMs(60_000);
         ThreadPoolsFactory.registerThreadPool(group, groupTasks);
         add(group, options);
