@@ -19,7 +19,7 @@ public final class CorruptStateException extends IllegalStateException {
         super(message);
     }
 
-    /** The same, with the database's own exception as the cause. */
+    /** Reports corruption, with the database's own exception as the cause. */
     public CorruptStateException(String message, Throwable cause) {
         super(message, cause);
     }

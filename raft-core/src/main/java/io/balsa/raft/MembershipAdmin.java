@@ -94,7 +94,7 @@ public interface MembershipAdmin {
      * Like {@link #bootstrap}, but also if empty members have heard of this history. Use it only if that cluster's data is lost
      * or unwanted. It still fails if an initial member holds data.
      *
-     * @param lostHistoryId as the members' health reports it
+     * @param lostHistoryId the history id that the members' health reports
      * @throws IllegalArgumentException unless the id has 16 hexadecimal digits
      * @throws UnsupportedOperationException only from the default implementation, which a node does not use
      */

@@ -3,29 +3,29 @@ package io.balsa.raft;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A command of a session whose outcome is not known to its client.
+ * A session's command whose outcome the client does not know yet.
  *
- * @param sequence its number
- * @param command its bytes, which nobody changes
- * @param answer who waits for it
- * @param isUnderWay whether it is being proposed, or was given up for now
+ * @param sequence its sequence number
+ * @param command its bytes, which are never modified
+ * @param answer the caller's future
+ * @param isUnderWay true while it is being proposed; false once the retries have ended
  * @param mayBeApplied whether it was proposed before and may be in a log
  */
-@SuppressWarnings("ArrayRecordComponent") // nobody compares them
+@SuppressWarnings("ArrayRecordComponent") // instances are never compared
 record OpenCommand(
         long sequence, byte[] command, CompletableFuture<Applied> answer, boolean isUnderWay, boolean mayBeApplied) {
 
-    /** One that is proposed for the first time. */
+    /** A command that is proposed for the first time. */
     static OpenCommand first(long sequence, byte[] command) {
         return new OpenCommand(sequence, command, new CompletableFuture<>(), true, false);
     }
 
-    /** One that somebody may have proposed. */
+    /** A command that may have been proposed before, and is not in flight. */
     static OpenCommand leftBehind(long sequence, byte[] command) {
         return new OpenCommand(sequence, command, new CompletableFuture<>(), false, true);
     }
 
-    /** The same, proposed again, for somebody new who waits. */
+    /** This command, in flight again, with a future for the new caller. */
     OpenCommand again() {
         return new OpenCommand(sequence, command, new CompletableFuture<>(), true, mayBeApplied);
     }

@@ -51,7 +51,7 @@ final class OpenCommands {
         return found;
     }
 
-    /** Has a command proposed again; empty if it is under way already. */
+    /** Marks a command as in flight again, and returns it; empty if it is in flight already. */
     synchronized Optional<OpenCommand> again(long sequence) {
         OpenCommand found = get(sequence);
         if (found.isUnderWay()) {

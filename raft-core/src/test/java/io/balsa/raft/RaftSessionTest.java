@@ -32,7 +32,7 @@ class RaftSessionTest {
     private final RaftSession session = open(SessionRetry.times(3));
 
     @Test
-    @DisplayName("has the index of the entry that opened it as id, and numbers its commands from 1 on")
+    @DisplayName("uses the index of its opening entry as its id, and numbers its commands from 1")
     void isOpened() {
         assertThat(session.id()).isEqualTo(1);
         assertThat(session.nextSequence()).isEqualTo(1);
@@ -40,7 +40,7 @@ class RaftSessionTest {
     }
 
     @Test
-    @DisplayName("answers a command with where it was applied, and what came out")
+    @DisplayName("returns a command's index, term and result")
     void proposes() {
         Applied applied = session.propose(bytes("a")).join();
 
@@ -62,7 +62,7 @@ class RaftSessionTest {
     }
 
     @Test
-    @DisplayName("acknowledges what it knows with the next request, so that the cluster keeps no more than it must")
+    @DisplayName("acknowledges received results with the next request, so that the cluster can discard them")
     void acknowledges() {
         for (int i = 0; i < 10; i++) {
             session.propose(bytes("x" + i)).join();
@@ -75,19 +75,19 @@ class RaftSessionTest {
     }
 
     @Test
-    @DisplayName("acknowledges nothing beyond a command that is still under way")
+    @DisplayName("acknowledges nothing beyond a command that is still in flight")
     void acknowledgesInOrder() {
         Runnable first = cluster.hold();
         CompletableFuture<Applied> held = session.propose(bytes("a"));
         session.propose(bytes("b")).join();
         session.propose(bytes("c")).join();
-        assertThat(acknowledgedByTheLast()).isZero();
+        assertThat(acknowledgedByLastRequest()).isZero();
 
         first.run();
         assertThat(held).isCompleted();
         session.propose(bytes("d")).join();
 
-        assertThat(acknowledgedByTheLast()).isEqualTo(3);
+        assertThat(acknowledgedByLastRequest()).isEqualTo(3);
     }
 
     @Nested
@@ -107,7 +107,7 @@ class RaftSessionTest {
         }
 
         @Test
-        @DisplayName("and has it applied if it was lost")
+        @DisplayName("and gets it applied if the first attempt was lost")
         void hasItApplied() {
             cluster.lose(unknown()).lose(new TimeoutException("no answer"));
 
@@ -116,13 +116,13 @@ class RaftSessionTest {
         }
 
         @Test
-        @DisplayName("where the caller's policy says, and stays there")
-        void goesElsewhere() {
+        @DisplayName("on the channel that the retry policy chooses, and keeps using that channel")
+        void switchesChannel() {
             SessionCluster gone = new SessionCluster();
             gone.lose(unknown());
             List<Integer> attempts = new ArrayList<>();
-            RaftSession moving = RaftSession.resume(gone::propose, session.id(), 1, (channel, made, failure) -> {
-                attempts.add(made);
+            RaftSession moving = RaftSession.resume(gone::propose, session.id(), 1, (channel, attempt, failure) -> {
+                attempts.add(attempt);
                 return Optional.of(CompletableFuture.completedFuture(cluster::propose));
             });
 
@@ -135,12 +135,12 @@ class RaftSessionTest {
         }
 
         @Test
-        @DisplayName("when the caller's policy says, without a thread of its own")
+        @DisplayName("at the time that the retry policy chooses, without a thread of its own")
         void waits() {
             CompletableFuture<SessionChannel> later = new CompletableFuture<>();
-            RaftSession patient = open((channel, made, failure) -> Optional.of(later));
+            RaftSession delayed = open((channel, attempt, failure) -> Optional.of(later));
             cluster.lose(unknown());
-            CompletableFuture<Applied> answer = patient.propose(bytes("a"));
+            CompletableFuture<Applied> answer = delayed.propose(bytes("a"));
             assertThat(answer).isNotDone();
 
             later.complete(cluster::propose);
@@ -149,13 +149,13 @@ class RaftSessionTest {
         }
 
         @Test
-        @DisplayName("where the session was moved meanwhile, whatever the policy has said before")
+        @DisplayName("on the channel that the session has moved to meanwhile, not on the policy's earlier choice")
         void followsTheMove() {
             SessionCluster gone = new SessionCluster();
             CompletableFuture<SessionChannel> later = new CompletableFuture<>();
             gone.lose(unknown());
-            RaftSession moved =
-                    RaftSession.resume(gone::propose, session.id(), 1, (channel, made, failure) -> Optional.of(later));
+            RaftSession moved = RaftSession.resume(
+                    gone::propose, session.id(), 1, (channel, attempt, failure) -> Optional.of(later));
             CompletableFuture<Applied> answer = moved.propose(bytes("a"));
 
             moved.moveTo(cluster::propose);
@@ -166,15 +166,14 @@ class RaftSessionTest {
         }
 
         @Test
-        @DisplayName(
-                "but not a command that was certainly not applied and that the policy gives up: that fails as it did")
+        @DisplayName("but reports the last failure if the command was certainly not applied and the policy gives up")
         void givesUpWhatWasNotApplied() {
             cluster.lose(notLeader()).lose(notLeader()).lose(notLeader());
 
             assertFails(session.propose(bytes("a")), NotLeaderException.class);
             assertThat(session.unresolved()).isEmpty();
             session.propose(bytes("b")).join();
-            assertThat(acknowledgedByTheLast()).isEqualTo(1);
+            assertThat(acknowledgedByLastRequest()).isEqualTo(1);
             assertThat(cluster.ran).containsExactly("b");
         }
     }
@@ -225,18 +224,18 @@ class RaftSessionTest {
         @Test
         @DisplayName("resolving it may fail as well, and be tried again")
         void isTriedAgain() {
-            RaftSession hasty = open(SessionRetry.never());
+            RaftSession withoutRetries = open(SessionRetry.never());
             cluster.loseTheAnswer(unknown()).lose(notLeader());
-            assertFails(hasty.propose(bytes("a")), UnresolvedCommandException.class);
+            assertFails(withoutRetries.propose(bytes("a")), UnresolvedCommandException.class);
 
-            assertFails(hasty.resolve(1), UnresolvedCommandException.class);
-            assertThat(hasty.resolve(1).join().result()).isEqualTo(bytes("a"));
+            assertFails(withoutRetries.resolve(1), UnresolvedCommandException.class);
+            assertThat(withoutRetries.resolve(1).join().result()).isEqualTo(bytes("a"));
             assertThat(cluster.ran).containsExactly("a");
         }
 
         @Test
-        @DisplayName("while it is under way, who asks for it gets the same answer, and nothing is proposed twice")
-        void isAskedForOnce() {
+        @DisplayName("resolving it while it is in flight returns the same future, and it cannot be abandoned")
+        void sharesTheFutureInFlight() {
             Runnable held = cluster.hold();
             CompletableFuture<Applied> first = session.propose(bytes("a"));
 
@@ -250,7 +249,7 @@ class RaftSessionTest {
         @DisplayName("it can be abandoned: after the next request it is not applied any more")
         void isAbandoned() {
             List<byte[]> late = new ArrayList<>();
-            RaftSession hasty = RaftSession.resume(
+            RaftSession withoutRetries = RaftSession.resume(
                     request -> {
                         late.add(request);
                         return CompletableFuture.failedFuture(unknown());
@@ -258,10 +257,10 @@ class RaftSessionTest {
                     session.id(),
                     1,
                     SessionRetry.never());
-            assertFails(hasty.propose(bytes("a")), UnresolvedCommandException.class);
-            hasty.moveTo(cluster::propose);
-            hasty.abandon(1);
-            hasty.keepAlive().join();
+            assertFails(withoutRetries.propose(bytes("a")), UnresolvedCommandException.class);
+            withoutRetries.moveTo(cluster::propose);
+            withoutRetries.abandon(1);
+            withoutRetries.keepAlive().join();
 
             assertThat(cluster.apply(late.get(0)))
                     .isEqualTo(new SessionAnswer.Refused(SessionRefusal.ALREADY_ACKNOWLEDGED).encode());
@@ -269,8 +268,8 @@ class RaftSessionTest {
         }
 
         @Test
-        @DisplayName("what is known, or never was, cannot be resolved")
-        void knowsWhatIsKnown() {
+        @DisplayName("a command that has completed, or was never proposed, cannot be resolved")
+        void resolvesOnlyUnresolvedCommands() {
             session.propose(bytes("a")).join();
 
             assertThatIllegalArgumentException().isThrownBy(() -> session.resolve(1));
@@ -300,9 +299,9 @@ class RaftSessionTest {
         @DisplayName("expired, with an unknown outcome, if the command may have been applied before")
         void expiredMeanwhile() {
             CompletableFuture<SessionChannel> later = new CompletableFuture<>();
-            RaftSession patient = open((channel, made, failure) -> Optional.of(later));
+            RaftSession delayed = open((channel, attempt, failure) -> Optional.of(later));
             cluster.loseTheAnswer(unknown());
-            CompletableFuture<Applied> answer = patient.propose(bytes("a"));
+            CompletableFuture<Applied> answer = delayed.propose(bytes("a"));
             cluster.skip(1_000);
             later.complete(cluster::propose);
 
@@ -311,15 +310,15 @@ class RaftSessionTest {
         }
 
         @Test
-        @DisplayName("keep alive of an expired session")
-        void cannotKeepTheDeadAlive() {
+        @DisplayName("a keep-alive of an expired session")
+        void keepAliveAfterExpiry() {
             cluster.skip(1_000);
 
             assertFails(session.keepAlive(), SessionExpiredException.class);
         }
 
         @Test
-        @DisplayName("keep alive in time is a use")
+        @DisplayName("but does not expire while keep-alives arrive in time")
         void keepsAlive() {
             for (int i = 0; i < 10; i++) {
                 cluster.skip(90);
@@ -333,9 +332,9 @@ class RaftSessionTest {
         @DisplayName("the number was used for another command")
         void reused() {
             session.propose(bytes("a")).join();
-            RaftSession forgetful = RaftSession.resume(cluster::propose, session.id(), 1, SessionRetry.never());
+            RaftSession restarted = RaftSession.resume(cluster::propose, session.id(), 1, SessionRetry.never());
 
-            assertFails(forgetful.propose(bytes("b")), SequenceReusedException.class)
+            assertFails(restarted.propose(bytes("b")), SequenceReusedException.class)
                     .satisfies(e -> assertThat(e.outcome()).isEqualTo(Outcome.NOT_APPLIED));
             assertThat(cluster.ran).containsExactly("a");
         }
@@ -345,9 +344,9 @@ class RaftSessionTest {
         void acknowledged() {
             session.propose(bytes("a")).join();
             session.keepAlive().join();
-            RaftSession forgetful = RaftSession.resume(cluster::propose, session.id(), 1, SessionRetry.never());
+            RaftSession restarted = RaftSession.resume(cluster::propose, session.id(), 1, SessionRetry.never());
 
-            assertFails(forgetful.propose(bytes("b")), SequenceReusedException.class)
+            assertFails(restarted.propose(bytes("b")), SequenceReusedException.class)
                     .satisfies(e -> assertThat(e.sequence()).isEqualTo(1))
                     .satisfies(e -> assertThat(e.outcome()).isEqualTo(Outcome.NOT_APPLIED));
         }
@@ -365,7 +364,7 @@ class RaftSessionTest {
         }
 
         @Test
-        @DisplayName("too many commands are under way; the oldest makes room")
+        @DisplayName("too many commands are unacknowledged, until the oldest completes")
         void overloaded() {
             Runnable oldest = cluster.hold();
             var unused = session.propose(bytes("first"));
@@ -381,7 +380,7 @@ class RaftSessionTest {
 
         @Test
         @DisplayName("the cluster remembers too many commands: refused, or unresolved if it was proposed before")
-        void overloadedInAll() {
+        void clusterOverloaded() {
             byte[] full = new SessionAnswer.Refused(SessionRefusal.TOO_MANY_UNACKNOWLEDGED).encode();
             cluster.answer(full);
             assertFails(session.propose(bytes("a")), ProposalRefusedException.class);
@@ -393,29 +392,29 @@ class RaftSessionTest {
         }
 
         @Test
-        @DisplayName("the channel throws, or answers nonsense, or answers something else: nobody knows")
+        @DisplayName("unresolved, if the channel throws or returns a malformed or unexpected reply")
         void brokenChannel() {
-            RaftSession hasty = open(SessionRetry.never());
+            RaftSession withoutRetries = open(SessionRetry.never());
             cluster.refuse(new IllegalStateException("broken"));
-            assertFails(hasty.propose(bytes("a")), UnresolvedCommandException.class);
+            assertFails(withoutRetries.propose(bytes("a")), UnresolvedCommandException.class);
             cluster.answer(new byte[] {9, 9});
-            assertFails(hasty.propose(bytes("b")), UnresolvedCommandException.class);
+            assertFails(withoutRetries.propose(bytes("b")), UnresolvedCommandException.class);
             cluster.answer(new SessionAnswer.KeptAlive().encode());
-            assertFails(hasty.propose(bytes("c")), UnresolvedCommandException.class);
+            assertFails(withoutRetries.propose(bytes("c")), UnresolvedCommandException.class);
 
-            assertThat(hasty.unresolved()).containsOnlyKeys(1L, 2L, 3L);
-            assertThat(hasty.resolve(3).join().result()).isEqualTo(bytes("c"));
+            assertThat(withoutRetries.unresolved()).containsOnlyKeys(1L, 2L, 3L);
+            assertThat(withoutRetries.resolve(3).join().result()).isEqualTo(bytes("c"));
         }
 
         @Test
-        @DisplayName("the policy throws, or the stage that it gave fails: as the last attempt did")
+        @DisplayName("with the last attempt's failure, if the retry policy throws or its future fails")
         void brokenPolicy() {
-            RaftSession broken = open((channel, made, failure) -> {
+            RaftSession broken = open((channel, attempt, failure) -> {
                 throw new IllegalStateException("policy");
             });
             cluster.lose(notLeader());
             assertFails(broken.propose(bytes("a")), NotLeaderException.class);
-            RaftSession closing = open((channel, made, failure) ->
+            RaftSession closing = open((channel, attempt, failure) ->
                     Optional.of(CompletableFuture.failedFuture(new IllegalStateException("closing"))));
             cluster.lose(notLeader());
             assertFails(closing.propose(bytes("a")), NotLeaderException.class);
@@ -449,7 +448,7 @@ class RaftSessionTest {
     }
 
     @Test
-    @DisplayName("ends, also if it was gone already, and takes no more commands then")
+    @DisplayName("can be ended twice, and refuses commands afterwards")
     void ends() {
         session.end().join();
         session.end().join();
@@ -470,29 +469,29 @@ class RaftSessionTest {
             CompletableFuture<byte[]> answer = cluster.propose(request);
             return call % 5 == 0 ? CompletableFuture.failedFuture(unknown()) : answer;
         };
-        RaftSession stubborn = RaftSession.resume(lossy, session.id(), 1, SessionRetry.times(100));
+        RaftSession retrying = RaftSession.resume(lossy, session.id(), 1, SessionRetry.times(100));
         List<CompletableFuture<Void>> threads = new ArrayList<>();
         for (int thread = 0; thread < 4; thread++) {
             String name = "t" + thread + ".";
             threads.add(CompletableFuture.runAsync(() -> {
                 for (int i = 0; i < 200; i++) {
                     byte[] command = bytes(name + i);
-                    assertThat(stubborn.propose(command).join().result()).isEqualTo(command);
+                    assertThat(retrying.propose(command).join().result()).isEqualTo(command);
                 }
             }));
         }
         threads.forEach(CompletableFuture::join);
 
         assertThat(cluster.ran).hasSize(800).doesNotHaveDuplicates();
-        assertThat(stubborn.unresolved()).isEmpty();
-        assertThat(stubborn.nextSequence()).isEqualTo(801);
+        assertThat(retrying.unresolved()).isEmpty();
+        assertThat(retrying.nextSequence()).isEqualTo(801);
     }
 
     private RaftSession open(SessionRetry retry) {
         return RaftSession.open(cluster::propose, 100, retry).join();
     }
 
-    private long acknowledgedByTheLast() {
+    private long acknowledgedByLastRequest() {
         return ((SessionRequest.Command) cluster.requests.get(cluster.requests.size() - 1)).acknowledgedUpTo();
     }
 

@@ -38,7 +38,7 @@ import org.openjdk.jmh.annotations.Warmup;
 @Fork(1)
 public class EventBenchmark {
 
-    /** The least level that the logger wants; the event has DEBUG. */
+    /** The logger's minimum level. The event's level is DEBUG, so INFO disables the event. */
     @Param({"INFO", "DEBUG"})
     private EventLevel level = EventLevel.INFO;
 
@@ -67,9 +67,9 @@ public class EventBenchmark {
         emitter.add(EventLoggers.lines(level, EventFormat.json(), new Counter()));
     }
 
-    /** Waits until all has been written. */
+    /** Waits until the logger has written every emitted event. */
     @Setup(Level.Invocation)
-    public void rest() {
+    public void awaitWritten() {
         while (level == EventLevel.DEBUG && written.get() < index) {
             LockSupport.parkNanos(TimeUnit.MICROSECONDS.toNanos(20));
         }
@@ -81,7 +81,7 @@ public class EventBenchmark {
         emitter.close();
     }
 
-    /** As the node does it. */
+    /** Emits events as a node does: it creates an event only if a logger wants that type. */
     @Benchmark
     @OperationsPerInvocation(AT_A_TIME)
     public long event() {

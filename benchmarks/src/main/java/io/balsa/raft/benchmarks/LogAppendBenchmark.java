@@ -51,7 +51,7 @@ public class LogAppendBenchmark {
         private long entries;
         private long bytes;
 
-        /** Begins anew with each iteration. */
+        /** Resets the counters before each iteration. */
         @Setup(Level.Iteration)
         public void reset() {
             entries = 0;

@@ -13,12 +13,12 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** Makes each service when it is first asked for, and remembers the order: whoever was needed stands before whoever needed it. */
+/** Creates each service on first use, and records the order: a service comes after the services that it needs. */
 final class Container implements Services {
 
     private final Map<Class<?>, Function<Services, ?>> makers;
     private final Map<Class<?>, Object> made = new LinkedHashMap<>();
-    private final Deque<Class<?>> underWay = new ArrayDeque<>();
+    private final Deque<Class<?>> beingCreated = new ArrayDeque<>();
 
     Container(Map<Class<?>, Function<Services, ?>> makers) {
         this.makers = new LinkedHashMap<>(makers);
@@ -34,10 +34,10 @@ final class Container implements Services {
         if (maker == null) {
             throw new AssemblyException("no provider for " + type.getSimpleName() + whoNeedsIt());
         }
-        if (underWay.contains(type)) {
+        if (beingCreated.contains(type)) {
             throw new AssemblyException("circular dependency on " + type.getSimpleName() + whoNeedsIt());
         }
-        underWay.push(type);
+        beingCreated.push(type);
         try {
             T service = type.cast(maker.apply(this));
             if (service == null) {
@@ -51,15 +51,15 @@ final class Container implements Services {
         } catch (RuntimeException e) {
             throw new AssemblyException("cannot create " + type.getSimpleName() + ": " + e.getMessage(), e);
         } finally {
-            underWay.pop();
+            beingCreated.pop();
         }
     }
 
     private String whoNeedsIt() {
-        return underWay.isEmpty()
+        return beingCreated.isEmpty()
                 ? ""
                 : ", which is needed by "
-                        + underWay.stream().map(Class::getSimpleName).collect(Collectors.joining(", needed by "));
+                        + beingCreated.stream().map(Class::getSimpleName).collect(Collectors.joining(", needed by "));
     }
 
     @Override
@@ -71,13 +71,13 @@ final class Container implements Services {
         List.copyOf(makers.keySet()).forEach(this::get);
     }
 
-    /** In the order in which they were made; each once, whatever it is provided as. */
+    /** The services in creation order. A service that is provided as several types appears once. */
     synchronized List<Object> services() {
         Set<Object> services = Collections.newSetFromMap(new IdentityHashMap<>());
         return made.values().stream().filter(services::add).collect(Collectors.toCollection(ArrayList::new));
     }
 
-    /** What of these was made. */
+    /** The services of these types that have been created. */
     synchronized Set<Object> madeOf(Class<?>... types) {
         Set<Object> services = Collections.newSetFromMap(new IdentityHashMap<>());
         for (Class<?> type : types) {

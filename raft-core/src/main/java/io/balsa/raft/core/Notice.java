@@ -67,7 +67,7 @@ public sealed interface Notice {
      * finishes before {@code untilNanos}; otherwise the runtime repeats the read without the lease.
      *
      * @param read the {@link Input.ReadRequested#read}
-     * @param untilNanos on the clock of {@link Input.TimePassed#nowNanos}
+     * @param untilNanos the lease's expiry, on the clock of {@link Input.TimePassed#nowNanos}
      */
     record LeaseReady(long read, long index, long untilNanos) implements Notice {
         @Override

@@ -28,7 +28,7 @@ import java.util.Optional;
  * @param number the sequence number, from 1
  * @param committed the newly committed runs that are still cached. The last may extend past {@code commitIndex}.
  *     Earlier entries that are missing must be read from the storage
- * @param notices in the order of the events
+ * @param notices the notices, in the order of the events
  * @param status the server's state after this batch
  */
 public record Ready(

@@ -38,7 +38,7 @@ final class AsyncLogger implements EventLogger, RetryingLogger {
         try {
             queue.put(event);
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt(); // whoever logs is in a hurry; the event is lost
+            Thread.currentThread().interrupt(); // the caller was interrupted, so the event is dropped
         }
     }
 

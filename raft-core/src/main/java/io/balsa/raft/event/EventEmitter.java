@@ -24,7 +24,7 @@ public final class EventEmitter implements AutoCloseable {
 
     private final NodeId node;
     private volatile EventQueue[] queues = NO_QUEUES; // replaced as a whole, under the lock
-    private volatile boolean tellsSource; // once somebody has asked for it
+    private volatile boolean recordsSource; // true once any logger has asked for source lines
     private int number;
     private boolean closed;
 
@@ -55,7 +55,7 @@ public final class EventEmitter implements AutoCloseable {
 
     /** An origin with this node and the current time. */
     public Origin origin() {
-        return new Origin(Instant.now(), node, tellsSource ? caller() : Optional.empty());
+        return new Origin(Instant.now(), node, recordsSource ? caller() : Optional.empty());
     }
 
     private static Optional<String> caller() {
@@ -109,7 +109,7 @@ public final class EventEmitter implements AutoCloseable {
                 throw new IllegalStateException("the event emitter is closed");
             }
             EventQueue queue = new EventQueue("raft-" + node.value() + "-events-" + ++number, logger, capacity);
-            tellsSource |= logger.wantsSource();
+            recordsSource |= logger.wantsSource();
             queue.start();
             queues = Stream.concat(Arrays.stream(queues), Stream.of(queue)).toArray(EventQueue[]::new);
             return new Subscription(this, queue);

@@ -21,7 +21,7 @@ final class EventLogConfigReader {
 
     private static final long MIB = 1 << 20;
 
-    /** Where we are, for complaints, and what is said there. */
+    /** One section of the configuration: its path, for error messages, and its values. */
     private record Section(String path, Map<?, ?> values) {
 
         Section allowOnly(String... names) {

@@ -173,14 +173,14 @@ final class EventQueue {
         attempt(() -> target.log(event));
     }
 
-    /** Whatever a logger does wrong is its own loss. */
+    /** Catches a logger's failure, so that only this logger's events are lost. */
     private void attempt(Runnable call) {
         try {
             call.run();
         } catch (RuntimeException | Error e) {
             batchFailure = e;
             if (!hasFailed) {
-                hasFailed = true; // said once, for it may fail each time
+                hasFailed = true; // warn once, because the logger may fail on every event
                 LOG.warn("Event logger failed, and its events are lost: {}", target, e);
             }
         }

@@ -67,7 +67,7 @@ final class FileLines implements LineLogger.Lines {
         size += bytes.length;
     }
 
-    /** Whatever goes wrong with old files, the lines go on. */
+    /** Rotates the file. Logging continues even if an old file cannot be moved, compressed or deleted. */
     private void rotate() throws IOException {
         Path aside = freeName();
         IOException failure = null;
@@ -79,7 +79,7 @@ final class FileLines implements LineLogger.Lines {
             failure = e;
         }
         out = open();
-        size = 0; // if it is still the old one, then that is tried again after as many lines
+        size = 0; // if the move failed, the rotation is retried after another full file
         try {
             if (rotation.compress() && Files.exists(aside)) {
                 compress(aside);
@@ -120,7 +120,7 @@ final class FileLines implements LineLogger.Lines {
         return file.resolveSibling(file.getFileName() + "." + STAMP.format(time));
     }
 
-    /** By way of another name, so that a process that ends leaves nothing half done that looks whole. */
+    /** Writes to a temporary name first, so that a crash leaves no partial file that looks complete. */
     private static void compress(Path aside) throws IOException {
         Path part = aside.resolveSibling(aside.getFileName() + PART);
         try (OutputStream zipped = new GZIPOutputStream(Files.newOutputStream(part))) {

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 
-/** Hands events to several loggers, to each what it wants. One that throws does not keep them from the others. */
+/** Passes each event to the loggers that want it. If a logger throws, the others still get the event. */
 final class MultiLogger implements LeveledLogger, RetryingLogger {
 
     private final List<EventLogger> loggers;
@@ -65,7 +65,7 @@ final class MultiLogger implements LeveledLogger, RetryingLogger {
         forEach(EventLogger::close);
     }
 
-    /** For all of them; what the first has thrown that failed is thrown in the end. */
+    /** Runs the action for every logger, and then throws the first failure, if there was one. */
     private void forEach(Consumer<EventLogger> action) {
         RuntimeException failure = null;
         for (EventLogger logger : loggers) {

@@ -2,7 +2,7 @@ package io.balsa.raft.event;
 
 import java.util.List;
 
-/** A logger that goes on after failures which its caller does not see. */
+/** A logger that continues after a failure, without throwing to its caller. */
 interface RetryingLogger {
 
     /** One sentence for each failure that has repeated and still lasts. Called by any thread. */

@@ -5,9 +5,9 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Lines to a stream that others may write to as well: each in one piece, and not closed in the end.
+ * Writes lines to a stream that other code may use too. It writes each line in one call, and never closes the stream.
  *
- * @param stream as bytes, in UTF-8
+ * @param stream receives the lines in UTF-8
  */
 record StreamLines(OutputStream stream) implements LineLogger.Lines {
 

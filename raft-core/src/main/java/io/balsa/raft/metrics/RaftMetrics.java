@@ -12,7 +12,7 @@ import java.util.TreeMap;
 /**
  * A node's metrics since it started. Immutable, but not sampled atomically.
  *
- * @param uptime since the node was started
+ * @param uptime the time since the node was started
  * @param commands command counts and latencies
  * @param reads read counts by policy
  * @param log log writes
@@ -36,12 +36,12 @@ public record RaftMetrics(
     /**
      * Command and entry metrics.
      *
-     * @param committedEntries committed since the start
-     * @param appliedEntries applied to the state machine since the start
-     * @param committedPerSecond on average over about the last ten seconds
+     * @param committedEntries the entries committed since the start
+     * @param appliedEntries the entries applied to the state machine since the start
+     * @param committedPerSecond the mean commit rate over about the last ten seconds
      * @param commitRatio the committed fraction of appended entries; the rest are in flight or were overwritten
-     * @param commitLatency from the local append until the entry is known to be committed
-     * @param applyLatency from the local append until the entry is applied
+     * @param commitLatency the time from the local append until the entry is known to be committed
+     * @param applyLatency the time from the local append until the entry is applied
      * @param refused refused requests, by reason
      */
     public record Commands(
@@ -67,7 +67,7 @@ public record RaftMetrics(
      *
      * @param writes the number of writes, each with at most one sync
      * @param meanBatch the mean number of entries per non-empty write
-     * @param writeTime from submission until durable, including queueing
+     * @param writeTime the time from submitting a write until it is durable, including queueing
      */
     public record Log(long writtenEntries, long writtenBytes, long writes, double meanBatch, Latencies writeTime) {}
 
@@ -83,10 +83,10 @@ public record RaftMetrics(
     /**
      * Snapshots.
      *
-     * @param taken of this node's own state machine
-     * @param received from a leader
-     * @param takeTime from capturing the state until it was durable
-     * @param restoreTime of the state machine
+     * @param taken the number of snapshots taken of this node's own state machine
+     * @param received the number of snapshots received from a leader
+     * @param takeTime the time from capturing the state until it was durable
+     * @param restoreTime the time to restore the state machine
      */
     public record Snapshots(long taken, long received, Latencies takeTime, Latencies restoreTime) {}
 
@@ -98,7 +98,7 @@ public record RaftMetrics(
      *
      * @param commandBytes bytes of pending commands
      * @param reads pending reads, including watches
-     * @param entriesToApply committed, and not applied
+     * @param entriesToApply the entries that are committed but not yet applied
      * @param oldestWrite the age of the oldest pending disk write; zero if none
      */
     public record Queues(long commandBytes, long reads, long entriesToApply, Duration oldestWrite) {}

@@ -16,7 +16,7 @@ sealed interface Placement {
     /**
      * The placement of a hosted replica if {@code hosting} is present, and otherwise that of a standalone node.
      *
-     * @param clients the node's own directory, which only a standalone node uses
+     * @param clients the node's own directory of client addresses, which only a standalone node uses
      */
     static Placement of(NodeParts parts, Optional<Hosting> hosting, ClientDirectory clients) {
         return hosting.<Placement>map(Hosted::new).orElseGet(() -> new Standalone(parts.config(), clients));
@@ -28,8 +28,8 @@ sealed interface Placement {
     /** The limits on queued bytes. Called once. */
     Hosting.Budgets budgets();
 
-    /** How often the replica checks its own files; empty if the host checks them. */
-    Optional<Duration> scrubInterval();
+    /** The longest that a deleted store may go unnoticed; empty if the host checks the store. */
+    Optional<Duration> maxStoreCheckInterval();
 
     /** Reacts to a full disk. */
     void onDiskFull(Runnable compact);
@@ -68,7 +68,7 @@ sealed interface Placement {
         }
 
         @Override
-        public Optional<Duration> scrubInterval() {
+        public Optional<Duration> maxStoreCheckInterval() {
             return Optional.of(config.silenceThreshold());
         }
 
@@ -117,7 +117,7 @@ sealed interface Placement {
         }
 
         @Override
-        public Optional<Duration> scrubInterval() {
+        public Optional<Duration> maxStoreCheckInterval() {
             return Optional.empty();
         }
 

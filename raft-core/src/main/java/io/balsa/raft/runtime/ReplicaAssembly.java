@@ -475,7 +475,8 @@ final class ReplicaAssembly {
         CorruptEntries corrupt = new CorruptEntries(publisher, () -> apply.appliedIndex(), this::compact);
         // A refused snapshot request is harmless, because the scrubber asks again.
         Runnable snapshot = () -> apply.snapshot(Optional.empty(), new CompletableFuture<>());
-        return new LoadAgent(publisher, parts.storage(), seams.clock(), snapshot, corrupt, placement.scrubInterval());
+        return new LoadAgent(
+                publisher, parts.storage(), seams.clock(), snapshot, corrupt, placement.maxStoreCheckInterval());
     }
 
     private SnapshotAgent snapshotAgent() {

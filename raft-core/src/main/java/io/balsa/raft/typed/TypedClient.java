@@ -68,8 +68,8 @@ public final class TypedClient<C, R, Q, A> {
      *       client has stopped or diverged.
      * </ul>
      *
-     * <p>Subscribers run on eight threads shared by the process. One that blocks delays neither the node nor, while threads remain, other
-     * subscribers. Give subscribers that block for long their own executor.
+     * <p>Subscribers run on eight threads shared by the process. A subscriber that blocks delays neither the node nor, while threads
+     * remain, other subscribers. Give subscribers that block for long their own executor.
      */
     public Flow.Publisher<A> watch(Q query) {
         return watch(query, SharedThreads.WATCHES, SharedThreads::after);

@@ -18,12 +18,12 @@ record ClusterUsage(Counters leader, List<Counters> followers) {
     static final String P50 = "p50 us";
     static final String P99 = "p99 us";
 
-    /** What a report lays side by side. */
+    /** The names of the values that a report compares. */
     static List<String> compared(Operation operation) {
         return List.of(throughput(operation), P50, P99, cpu(operation), allocated(operation));
     }
 
-    /** The same for commits where the loaded processes are not just one leader. */
+    /** Like {@link #compared}, for commits when the load runs on more processes than one leader. */
     static List<String> comparedWithoutRoles() {
         return comparedWithoutRoles(Operation.COMMIT);
     }

@@ -15,7 +15,7 @@ record Contender(String label, Subject subject, Optional<String> build) {
         return new Contender(subject.label(), subject, Optional.empty());
     }
 
-    /** The same under another name, keeping the build's suffix. */
+    /** This contender under another name, keeping the build's suffix. */
     Contender named(String name) {
         return new Contender(name + label.substring(subject.label().length()), subject, build);
     }

@@ -8,10 +8,10 @@ import java.util.Set;
 /**
  * The workload to run on a cluster.
  *
- * @param setting by which the report knows it
- * @param operation what users wait for
- * @param words what the leader's process is told
- * @param nodeOptions what all processes need for it
+ * @param setting the workload's parameters in the report
+ * @param operation the operation that is timed
+ * @param words the command to send to the leader's process
+ * @param nodeOptions the options that every process needs for this workload
  */
 record LoadOrder(Setting setting, Operation operation, String words, Set<NodeOption> nodeOptions) {
 

@@ -213,7 +213,7 @@ final class ProcessGroup implements AutoCloseable {
     }
 
     /**
-     * Kills the leader under load, and starts it again in the end, when it has caught up.
+     * Kills the leader under load. After the failover, restarts that process and waits until it has caught up.
      *
      * @return the time from the kill to the first commit after it
      */
@@ -269,7 +269,7 @@ final class ProcessGroup implements AutoCloseable {
         return first;
     }
 
-    /** Has a follower stand still, without a word to anybody; the group goes on without it. */
+    /** Pauses a follower with SIGSTOP. Its peers are not notified, and continue without it. */
     void stallFollower() throws IOException, InterruptedException {
         ChildProcess leader = awaitLeader();
         ChildProcess follower = processes.values().stream()
@@ -282,7 +282,7 @@ final class ProcessGroup implements AutoCloseable {
         stalled.put(id, follower);
     }
 
-    /** Lets whoever stands still go on. */
+    /** Resumes the paused followers. */
     void resumeFollower() throws IOException, InterruptedException {
         for (ChildProcess process : stalled.values()) {
             process.signal("CONT");

@@ -26,8 +26,12 @@ public final class MassExpiry {
     private static final int LEASES_PER_HOLDER = 1000;
     private static final int SAMPLES = 100;
     private static final long POLL_MILLIS = 5;
-    private static final long LEAD_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
-    private static final long CALM_MILLIS = 1000;
+
+    /** How long before the deadline the measurement of the expiry begins. */
+    private static final long MARGIN_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
+    /** How long the writes are measured before that margin, for comparison. */
+    private static final long BASELINE_MILLIS = 1000;
 
     /** Leaves time to start the writes. */
     private static final long MIN_TIME_TO_LIVE_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -42,9 +46,9 @@ public final class MassExpiry {
     /**
      * One expiry, in milliseconds.
      *
-     * @param allGoneMillis from the deadline until a read finds no leased key
-     * @param slowestWriteMillis from just before the deadline until then
-     * @param slowestWriteBeforeMillis in the second before that
+     * @param allGoneMillis the time from the deadline until a read finds no leased key
+     * @param slowestWriteMillis the slowest write from just before the deadline until all leases are gone
+     * @param slowestWriteBeforeMillis the slowest write in the preceding second
      */
     public record Result(
             double allGoneMillis, double slowestWriteMillis, double slowestWriteBeforeMillis, double grantingMillis) {
@@ -58,7 +62,7 @@ public final class MassExpiry {
             return new Result(numbers[0], numbers[1], numbers[2], numbers[3]);
         }
 
-        /** By the names that the report uses. */
+        /** The results, by their names in the report. */
         public Map<String, Double> values() {
             Map<String, Double> values = new LinkedHashMap<>();
             values.put("all gone ms", allGoneMillis);
@@ -86,10 +90,10 @@ public final class MassExpiry {
         double grantingMillis = (System.nanoTime() - start) / 1e6;
         try (Coordinator observer = Coordinator.of(node)) {
             Load writes = LoadKind.OPEN.create(WRITES_PER_SECOND, () -> observer.put("other", Values.numbered(0)));
-            sleepUntil(deadline - LEAD_NANOS - TimeUnit.MILLISECONDS.toNanos(CALM_MILLIS));
+            sleepUntil(deadline - MARGIN_NANOS - TimeUnit.MILLISECONDS.toNanos(BASELINE_MILLIS));
             writes.start();
             try {
-                sleepUntil(deadline - LEAD_NANOS);
+                sleepUntil(deadline - MARGIN_NANOS);
                 LoadResult before = writes.end();
                 checkAlive(observer, deadline);
                 awaitGone(observer, deadline);
@@ -130,7 +134,7 @@ public final class MassExpiry {
 
     private void checkAlive(Coordinator observer, long deadline) {
         boolean alive = exists(observer, 0) && exists(observer, leases - 1);
-        if (!alive && System.nanoTime() - deadline < -LEAD_NANOS / 2) {
+        if (!alive && System.nanoTime() - deadline < -MARGIN_NANOS / 2) {
             throw new AssertionError("a lease ended before its deadline");
         }
     }

@@ -15,8 +15,8 @@ public enum Watches {
     /**
      * What the watchers saw.
      *
-     * @param answersPerSecond of all watches together, during the measurement
-     * @param catchUpMillis from the last write's acknowledgement until every watch had its key's last value
+     * @param answersPerSecond the reply rate of all watches together, during the measurement
+     * @param catchUpMillis the time from the last write's acknowledgement until every watch had its key's last value
      */
     public record Result(double answersPerSecond, double catchUpMillis) {
 

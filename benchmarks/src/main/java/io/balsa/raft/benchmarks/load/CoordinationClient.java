@@ -9,7 +9,7 @@ public interface CoordinationClient extends AutoCloseable {
      * A lock that is held.
      *
      * @param token grows from one holder to the next
-     * @param release to be run on the thread that acquired the lock
+     * @param release the action to run on the thread that acquired the lock
      */
     record Held(long token, Runnable release) {}
 

@@ -13,7 +13,7 @@ final class Latencies {
     private final Histogram nanos = new Histogram(LONGEST_NANOS, 3);
     private volatile long beganNanos = System.nanoTime();
 
-    /** Allocates all histograms now, so that they do not count as the subject's allocation. */
+    /** Allocates all histograms now, so that they do not count as allocation by the system under test. */
     Latencies() {
         recorder.reset();
     }
@@ -22,13 +22,13 @@ final class Latencies {
         recorder.recordValue(Math.min(nanos, LONGEST_NANOS));
     }
 
-    /** Forgets what came so far. */
+    /** Starts a measurement, and discards the latencies recorded so far. */
     void begin() {
         recorder.reset();
         beganNanos = System.nanoTime();
     }
 
-    /** What came since {@link #begin}. */
+    /** The count and percentiles of the latencies recorded since {@link #begin}. */
     synchronized LoadResult end() {
         double seconds = (System.nanoTime() - beganNanos) / 1e9;
         recorder.getIntervalHistogramInto(nanos);

@@ -5,14 +5,14 @@ public interface Load {
 
     void start();
 
-    /** Forgets what came so far. */
+    /** Starts a measurement, and discards the latencies recorded so far. */
     void begin();
 
-    /** What came since {@link #begin}. */
+    /** The count and percentiles of the latencies recorded since {@link #begin}. */
     LoadResult end();
 
     /**
-     * Lets every user wait for the last answer only.
+     * Starts no further requests, and waits for the outstanding ones.
      *
      * @throws IllegalStateException if anything went wrong
      */

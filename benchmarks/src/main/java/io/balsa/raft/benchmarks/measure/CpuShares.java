@@ -10,9 +10,9 @@ import java.util.Map;
 /**
  * The CPU time that the benchmark itself causes.
  *
- * @param familySeconds of this process and its children, including those that have ended
- * @param secondsByProcess of each of them that still runs
- * @param ioSecondsByThread of the kernel threads that write files and carry packets
+ * @param familySeconds the CPU time of this process and its children, including those that have ended
+ * @param secondsByProcess the CPU time of each of those processes that still runs
+ * @param ioSecondsByThread the CPU time of the kernel threads that write files and carry packets
  */
 record CpuShares(double familySeconds, Map<Long, Double> secondsByProcess, Map<Long, Double> ioSecondsByThread) {
 

@@ -20,7 +20,7 @@ final class RaftServer implements Server {
     private final RaftNode node;
     private @Nullable RaftEndpoint endpoint;
 
-    /** With these settings. */
+    /** Starts a node, after {@code settings} has adjusted its builder. */
     RaftServer(ServerSetup setup, UnaryOperator<RaftNode.Builder> settings) {
         List<Integer> ports = setup.ports();
         RaftNode.Builder builder = RaftNode.builder()
@@ -43,7 +43,7 @@ final class RaftServer implements Server {
         return node;
     }
 
-    /** Not before the entry that opens its term is applied: until then it may still lose its office at once. */
+    /** False until the first entry of the term is applied, because a new leader may lose its leadership at once. */
     @Override
     public boolean leads() {
         RaftStatus status = node.status();

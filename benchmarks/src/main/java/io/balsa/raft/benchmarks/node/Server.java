@@ -19,7 +19,7 @@ public interface Server extends AutoCloseable {
         return CompletableFuture.failedFuture(new IllegalStateException("this subject does not support commands"));
     }
 
-    /** Reads what has come of the commands, as fresh as is asked for. */
+    /** Reads the replicated state with this policy. */
     default CompletableFuture<?> read(ReadPolicy policy) {
         return CompletableFuture.failedFuture(new IllegalStateException("this subject does not support reads"));
     }

@@ -9,11 +9,11 @@ import java.util.Set;
 /**
  * The configuration of a process under test.
  *
- * @param id from 1 on
- * @param ports where each process listens on loopback, this one included
- * @param dir of its own
- * @param config for whoever is a node of the library
- * @param meter for its syncs
+ * @param id the process's id, counted from 1
+ * @param ports the loopback port of each process, including this process
+ * @param dir the process's own directory
+ * @param config the settings of a Balsa node or host
+ * @param meter measures the process's syncs
  */
 public record ServerSetup(
         int id, List<Integer> ports, Path dir, RaftConfig config, SyncMeter meter, Set<NodeOption> options) {}

@@ -4,19 +4,19 @@ import io.balsa.raft.benchmarks.support.Labels;
 
 /** The systems and configurations to compare. */
 public enum Subject {
-    /** The library with its defaults. */
+    /** Balsa with its defaults. The variants below differ only as described. */
     BALSA(3),
-    /** The same, with a log of events from INFO on. */
+    /** Balsa with an event log at level INFO. */
     BALSA_LOGGING(3),
-    /** The same without that, and without metrics. */
+    /** Balsa without an event log and without metrics. */
     BALSA_SILENT(3),
-    /** With its defaults, but that commands wait until there are 10, or 1 KiB, or for 10 ms. */
+    /** Balsa with batches that wait for 10 commands, 1 KiB or 10 ms. */
     BALSA_DELAYED(3),
-    /** With its defaults, but that one message is on its way to each follower at a time. */
+    /** Balsa with one message in flight per follower. */
     BALSA_ONE_BY_ONE(3),
-    /** With its defaults, but without snapshots: the log grows, and no segment is recycled. */
+    /** Balsa without snapshots: the log grows, and no segment is recycled. */
     BALSA_GROWING(3),
-    /** With its defaults, and a state machine that uses log time and always has a deadline. */
+    /** Balsa with a state machine that uses log time and always has a deadline. */
     BALSA_TIMED(3),
     /** A multi-group host with its defaults and one group. */
     HOST(3),
@@ -28,9 +28,9 @@ public enum Subject {
     RATIS(3),
     /** Apache ZooKeeper, which runs only the coordination loads. */
     ZOOKEEPER(3),
-    /** Null replication, the speed of light: replication and sync without Raft. */
+    /** Null replication, the baseline: replication and sync without Raft. */
     NULL(3),
-    /** One process that writes and syncs: tells whether null replication itself is any good. */
+    /** One process that writes and syncs. It shows how much null replication adds to the cost of a sync. */
     SYNC_ONLY(1);
 
     private final int processes;

@@ -6,7 +6,7 @@ import java.util.Map;
 /**
  * One round's result for a subject and setting.
  *
- * @param values by the names that the report uses, in its order
+ * @param values the results, by their names in the report and in the report's order
  * @param disturbances what failed or disturbed each try, including those that were discarded
  */
 record Measurement(String subject, Setting setting, Map<String, Double> values, List<String> disturbances) {

@@ -19,10 +19,10 @@ import tools.jackson.databind.json.JsonMapper;
 /**
  * Reports medians across rounds and each subject's ratio to the baseline and to its other builds.
  *
- * @param subjects a column for each
+ * @param subjects the systems that are compared, one per column
  * @param baseline the subject that the others are divided by, if there is one
- * @param compared the values of which a ratio says something
- * @param measurements of all rounds
+ * @param compared the values for which a ratio is meaningful
+ * @param measurements the measurements of all rounds
  */
 public record Report(
         List<String> subjects, Optional<String> baseline, Collection<String> compared, List<Measurement> measurements) {
@@ -38,7 +38,7 @@ public record Report(
     /**
      * Prints the table, and writes the file if one is wanted.
      *
-     * @param facts under which it was measured
+     * @param facts the conditions of the measurement
      */
     public void publish(Optional<Path> json, Map<String, Object> facts) throws IOException {
         System.out.println();
@@ -61,7 +61,7 @@ public record Report(
         }
     }
 
-    /** For people. */
+    /** The report as a text table. */
     String table() {
         StringBuilder out = new StringBuilder();
         for (Setting setting : settings()) {
@@ -92,7 +92,7 @@ public record Report(
         out.append('\n');
     }
 
-    /** For programs: the facts, every round, the medians and the ratios. */
+    /** The report as JSON: the facts, every round, the medians and the ratios. */
     byte[] json(Map<String, Object> facts) {
         List<Map<String, Object>> medians = new ArrayList<>();
         List<Map<String, Object>> ratios = new ArrayList<>();

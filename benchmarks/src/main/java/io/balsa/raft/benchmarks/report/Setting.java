@@ -21,7 +21,7 @@ public record Setting(Map<String, Object> values) {
         return new Setting(Map.of(name, value));
     }
 
-    /** The same, and this besides. */
+    /** A copy with one more value. */
     public Setting and(String name, Object value) {
         Map<String, Object> more = new LinkedHashMap<>(values);
         more.put(name, value);

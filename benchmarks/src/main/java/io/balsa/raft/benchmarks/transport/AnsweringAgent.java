@@ -26,7 +26,7 @@ final class AnsweringAgent implements AutoCloseable {
         agent.start();
     }
 
-    /** A message has come. Called by any thread. */
+    /** Counts a message that must be acknowledged. Called by any thread. */
     void arrived() {
         unanswered.incrementAndGet();
         bell.ring();

@@ -11,14 +11,14 @@ final class Doorbell {
     private final BooleanSupplier hasWork;
     private final AtomicReference<@Nullable Thread> sleeper = new AtomicReference<>();
 
-    /** For a thread that has work whenever this says so. */
+    /** @param hasWork whether the thread has work, and so must not park */
     Doorbell(BooleanSupplier hasWork) {
         this.hasWork = hasWork;
     }
 
-    /** There is work: called by any thread, after it has put the work down. */
+    /** Wakes the thread. Called by any thread, after it has queued the work. */
     void ring() {
-        // Only the first to ring pays for it: waking is dear, and the sleeper may take long to get a processor.
+        // Only the first caller unparks the thread: unparking is costly, and the thread may wait long for a CPU.
         if (sleeper.get() != null) {
             Thread woken = sleeper.getAndSet(null);
             if (woken != null) {

@@ -29,7 +29,7 @@ final class HttpPath implements MessagePath {
     private final HttpTransport far;
     private final AnsweringAgent agent;
 
-    /** With the library's defaults, but for these settings. */
+    /** Uses the library's defaults, except where {@code settings} changes them. */
     HttpPath(UnaryOperator<HttpTransport.Builder> settings, Runnable acknowledged) throws IOException {
         near = settings.apply(HttpTransport.builder().listen("127.0.0.1:0")).build();
         far = settings.apply(HttpTransport.builder().listen("127.0.0.1:0")).build();

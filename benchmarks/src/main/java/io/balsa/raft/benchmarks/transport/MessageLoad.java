@@ -29,7 +29,7 @@ final class MessageLoad implements AutoCloseable {
         });
     }
 
-    /** One message at a time: tells how many nanoseconds each took until its acknowledgement was here. */
+    /** Sends one message at a time, and returns the round-trip times in nanoseconds. */
     Histogram pingPong(int seconds) {
         Histogram nanos = new Histogram(LONGEST_NANOS, 3);
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
@@ -43,7 +43,10 @@ final class MessageLoad implements AutoCloseable {
         return nanos;
     }
 
-    /** As many as can be, with up to {@code window} unacknowledged: tells how many acknowledgements came. */
+    /**
+     * Sends as fast as possible, with up to {@code window} messages unacknowledged. Returns the number of
+     * acknowledgements.
+     */
     long pipeline(int window, int seconds) {
         long before = acknowledged.get();
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);

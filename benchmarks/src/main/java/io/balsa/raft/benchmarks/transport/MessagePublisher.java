@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /** A streaming request body that publishes all queued messages as one buffer. The flushing thread writes. */
 final class MessagePublisher implements Flow.Publisher<ByteBuffer>, Flow.Subscription {
 
-    /** As many as the library's transport sends at once. */
+    /** The number of bytes that the library's transport sends at once. */
     static final int BUFFER_BYTES = 64 << 10;
 
     private final Queue<ByteBuffer> waiting = new ConcurrentLinkedQueue<>();

@@ -14,7 +14,7 @@ enum TransportSubject {
     BARE_HTTP,
     /** The library's transport with its defaults. */
     HTTP,
-    /** The same, encrypted, with both ends proving who they are. */
+    /** The library's transport with mutual TLS. */
     HTTP_TLS;
 
     private static final String SECRET = "known to everybody, and good for this benchmark only";

@@ -154,8 +154,8 @@ public final class CoordinationStateMachine implements TimedStateMachine, QueryH
     private Reply acquire(Operation.Acquire acquire, long index) {
         LeaseRow lease = tables.lease(acquire.lease());
         if (lease == null || acquire.number() <= lease.highestNumber()) {
-            // A repeated request gets its current status. One that its release or a later request overtook is not
-            // queued.
+            // A repeated request gets its current status. A request that its release or a later request overtook
+            // is not queued.
             return statusOf(acquire.lease(), acquire.number());
         }
         int bytes = Text.LOCK_NAME.sizeOf(acquire.name()) + Text.VALUE.sizeOf(acquire.value());

@@ -21,7 +21,7 @@ final class KeyReaders extends JacksonModule implements KeyDeserializers {
 
     /** A reader's attribute: which keys it also reads from their {@code toString}. Without the attribute, none. */
     enum OriginalKeys {
-        /** Those that have no other reading. */
+        /** Keys whose text can be read in only one way. */
         UNAMBIGUOUS,
         /** Also records of one string, whose text the stable format would take for that string. */
         ALL

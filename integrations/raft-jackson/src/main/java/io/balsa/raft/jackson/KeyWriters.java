@@ -31,7 +31,7 @@ final class KeyWriters extends ValueSerializerModifier {
     enum Style {
         /** None, as in the first codec. */
         ORIGINAL,
-        /** Those whose {@code toString} could not be read back. */
+        /** Keys whose {@code toString} could not be read back. */
         READABLE,
         /** All but numbers. */
         RECORDS,

@@ -12,7 +12,7 @@ import java.util.List;
  */
 record PrivateCopy(Path directory) implements AutoCloseable {
 
-    /** @param live as {@code getLiveFiles} names them */
+    /** @param live the live files, as {@code getLiveFiles} names them */
     void fill(Path source, List<String> live, List<Path> logs) throws IOException {
         Files.createDirectories(directory);
         for (String file : live) {

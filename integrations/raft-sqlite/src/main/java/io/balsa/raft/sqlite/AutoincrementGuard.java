@@ -55,7 +55,9 @@ final class AutoincrementGuard extends Function {
     private final Map<Integer, Long> highIds = new HashMap<>(); // SQLite stores its counters when the statement ends
     private List<Table> tables = List.of();
     private boolean defined;
-    private boolean fired; // in the current statement, like the next three
+
+    // The state of the current statement.
+    private boolean fired;
     private boolean staysLow;
     private long previousRowId;
     private @Nullable SQLException readFailure;

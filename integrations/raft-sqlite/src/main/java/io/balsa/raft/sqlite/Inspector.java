@@ -42,7 +42,7 @@ final class Inspector {
     }
 
     enum Trait {
-        /** Also by a setting that changes what statements compile to. */
+        /** The statement changes the schema, or a setting that affects what statements compile to. */
         CHANGES_SCHEMA,
         /** The statement itself writes to the schema. */
         DEFINES,

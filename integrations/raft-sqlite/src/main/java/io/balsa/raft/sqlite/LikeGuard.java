@@ -29,7 +29,9 @@ final class LikeGuard {
     private final Connection db;
     private final boolean configured;
     private boolean replaced;
-    private boolean defined; // by the current work, like the next two
+
+    // What the current work has done.
+    private boolean defined;
     private boolean mayRestoreUse;
     private boolean setSavepoint;
 

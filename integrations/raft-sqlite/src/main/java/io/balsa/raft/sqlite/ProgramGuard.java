@@ -25,8 +25,8 @@ final class ProgramGuard {
     private long schemaChanges;
     private boolean spent;
     private boolean idsAreStale = true;
-    private boolean changedSchema; // by the current work, like the next
-    private boolean wroteTemp;
+    private boolean changedSchema; // by the current work
+    private boolean wroteTemp; // by the current work
     private boolean undid;
     private boolean analyzed; // by the last statement
 

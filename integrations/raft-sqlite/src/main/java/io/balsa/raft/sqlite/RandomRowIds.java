@@ -42,12 +42,14 @@ final class RandomRowIds implements SQLiteUpdateListener {
     private final GuardedConnection db;
     private final BooleanSupplier changedSchema;
     private final Set<String> fullTables = new HashSet<>(); // may include tables that no longer hold the largest id
-    private final Set<String> filledTables = new HashSet<>(); // by the current run, like the next two
-    private boolean suspect;
-    private long fingerprint;
+    private final Set<String> filledTables = new HashSet<>(); // by the current run
+    private boolean suspect; // of the current run
+    private long fingerprint; // of the current run's suspect row ids
     private boolean mayPause; // no table is near the largest id, and an insert writes only the ids that it is given
     private boolean scanned;
-    private boolean needed; // the hook, like the next two
+
+    // The state of the hook.
+    private boolean needed;
     private boolean paused;
     private boolean installed;
 

@@ -6,8 +6,9 @@ import java.security.NoSuchAlgorithmException;
 import java.util.function.Supplier;
 
 /**
- * The bytes behind {@code random()} and {@code randomblob()}: SHA-256 in counter mode, with a key that is the SHA-256 of what all
- * replicas know about the running work. Replays depend on every byte of it. Not thread-safe.
+ * The bytes behind {@code random()} and {@code randomblob()}: SHA-256 in counter mode. The key is the SHA-256 of the
+ * database's seed and the <em>origin</em> of the running {@link CheckedConnection.Work}, both of which are equal on all replicas. Replays
+ * depend on every byte of the stream. Not thread-safe.
  */
 final class ReplicatedRandom {
 
@@ -26,7 +27,7 @@ final class ReplicatedRandom {
         }
     }
 
-    /** Starts a new stream. Its origin is read only if the stream is. */
+    /** Starts a new stream. {@code newOrigin} is called only when the first byte is needed. */
     void restart(long databaseSeed, Supplier<ByteBuffer> newOrigin) {
         seed = databaseSeed;
         origin = newOrigin;

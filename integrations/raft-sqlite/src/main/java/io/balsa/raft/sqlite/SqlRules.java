@@ -21,7 +21,7 @@ record SqlRules(Set<String> ownFunctions, boolean foreignKeys) {
     static final Set<String> DATE_FUNCTIONS =
             Set.of("DATE", "TIME", "DATETIME", "JULIANDAY", "UNIXEPOCH", "STRFTIME", "TIMEDIFF");
 
-    /** With the number of their arguments. */
+    /** The number of arguments of each function, by the function's name. */
     static final Map<String, Integer> LOCAL_FUNCTIONS = Map.of(
             "TOTAL_CHANGES", 0,
             "SQLITE_VERSION", 0,

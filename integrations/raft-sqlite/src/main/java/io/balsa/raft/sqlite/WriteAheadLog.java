@@ -41,7 +41,8 @@ final class WriteAheadLog {
     }
 
     /**
-     * Verifies those frames, unless SQLite has restarted the log meanwhile. Called once, by any thread.
+     * Verifies the frames that were committed when this object was created, unless SQLite has restarted the log since.
+     * Called once, by any thread.
      *
      * @throws SQLException with the code {@code SQLITE_CORRUPT} if a frame is corrupt or missing
      */
@@ -63,8 +64,8 @@ final class WriteAheadLog {
         if (header.length < HEADER_BYTES) {
             return false;
         }
-        add(header, 0, HEADER_BYTES - Long.BYTES);
-        if (!sumsAreAt(header, HEADER_BYTES - Long.BYTES)) {
+        updateChecksum(header, 0, HEADER_BYTES - Long.BYTES);
+        if (!checksumMatches(header, HEADER_BYTES - Long.BYTES)) {
             return false;
         }
         byte[] frame = new byte[FRAME_HEADER_BYTES + ByteBuffer.wrap(header).getInt(8)];
@@ -72,16 +73,16 @@ final class WriteAheadLog {
             boolean valid = in.readNBytes(HEADER_BYTES).length == HEADER_BYTES;
             for (long i = 0; valid && i < frames; i++) {
                 valid = in.readNBytes(frame, 0, frame.length) == frame.length;
-                add(frame, 0, Long.BYTES); // the page number and the database's size
-                add(frame, FRAME_HEADER_BYTES, frame.length);
-                valid &= sumsAreAt(frame, FRAME_HEADER_BYTES - Long.BYTES);
+                updateChecksum(frame, 0, Long.BYTES); // the page number and the database's size
+                updateChecksum(frame, FRAME_HEADER_BYTES, frame.length);
+                valid &= checksumMatches(frame, FRAME_HEADER_BYTES - Long.BYTES);
             }
             return valid;
         }
     }
 
     /** The last bit of the magic number selects the byte order of the summed words. */
-    private void add(byte[] bytes, int from, int to) {
+    private void updateChecksum(byte[] bytes, int from, int to) {
         ByteBuffer words =
                 ByteBuffer.wrap(bytes).order((header[3] & 1) == 1 ? ByteOrder.BIG_ENDIAN : ByteOrder.LITTLE_ENDIAN);
         for (int at = from; at < to; at += Long.BYTES) {
@@ -90,7 +91,7 @@ final class WriteAheadLog {
         }
     }
 
-    private boolean sumsAreAt(byte[] bytes, int offset) {
+    private boolean checksumMatches(byte[] bytes, int offset) {
         ByteBuffer stored = ByteBuffer.wrap(bytes);
         return stored.getInt(offset) == firstSum && stored.getInt(offset + Integer.BYTES) == secondSum;
     }

@@ -58,7 +58,7 @@ public final class ClusterRestore {
     /**
      * Restores all groups with {@code self} as their only member.
      *
-     * @param cluster where the backup must come from; empty if that may be any
+     * @param cluster the cluster that the backup must come from; empty to accept any cluster
      */
     public void run(Path data, Member self, Optional<String> cluster) throws CommandFailure {
         try {

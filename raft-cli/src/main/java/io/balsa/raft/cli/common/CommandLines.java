@@ -44,7 +44,7 @@ public final class CommandLines {
         CommandLine command =
                 line.asCommandLineList().get(line.asCommandLineList().size() - 1);
         boolean asksACluster = hasClusterOptions(command.getCommandSpec());
-        Optional<StillWorking> working = asksACluster && StillWorking.isWatched()
+        Optional<StillWorking> working = asksACluster && StillWorking.hasTerminal()
                 ? Optional.of(StillWorking.on(line.commandSpec().name(), command.getErr()))
                 : Optional.empty();
         try {

@@ -18,6 +18,6 @@ public final class ProgressOption {
     }
 
     boolean isWanted() {
-        return forced || StillWorking.isWatched();
+        return forced || StillWorking.hasTerminal();
     }
 }

@@ -41,9 +41,9 @@ public final class StillWorking implements AutoCloseable {
                 TimeUnit.SECONDS);
     }
 
-    /** Whether somebody looks on: progress is for people, not for files. */
-    @SuppressWarnings("SystemConsoleNull") // what JDK 22 has changed is looked at below
-    public static boolean isWatched() {
+    /** Whether the process runs in a terminal. Progress reports are for people, not for files. */
+    @SuppressWarnings("SystemConsoleNull") // the code below handles the change in JDK 22
+    public static boolean hasTerminal() {
         Console console = System.console();
         if (console == null) {
             return false;

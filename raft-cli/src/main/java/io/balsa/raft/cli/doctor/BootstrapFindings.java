@@ -64,7 +64,7 @@ record BootstrapFindings(GroupFindings groups, int silent, boolean selfManaged) 
         List<Replica> survivors = group.holders().stream()
                 .filter(replica -> !replica.hasOtherHistoryThan(current))
                 .toList();
-        if (!current.hasLived() || !voters.stream().allMatch(id -> isEmpty(group, id))) {
+        if (!current.groupHasCommitted() || !voters.stream().allMatch(id -> isEmpty(group, id))) {
             return Optional.empty();
         }
         Replica best = Collections.max(
@@ -129,7 +129,7 @@ record BootstrapFindings(GroupFindings groups, int silent, boolean selfManaged) 
 
     private static List<Long> remembering(GroupView group) {
         return group.replicas().values().stream()
-                .filter(Replica::hasEvidence)
+                .filter(Replica::isEmptyInExistingGroup)
                 .map(Replica::host)
                 .toList();
     }

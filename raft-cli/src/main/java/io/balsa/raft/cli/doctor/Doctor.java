@@ -87,7 +87,7 @@ public final class Doctor {
     private final Optional<PolicyFindings> policy;
     private final BootstrapFindings bootstrap;
 
-    /** From the reports of all servers that answer, and how many were asked and do not. */
+    /** Takes the reports of the servers that replied. {@code silent} is the number of servers that did not reply. */
     Doctor(Collection<ServerReport> reports, int silent, Census census, Optional<PolicyFindings> policy) {
         this.policy = policy;
         this.reports = reports;
@@ -216,7 +216,7 @@ public final class Doctor {
         return missing;
     }
 
-    /** Whether somebody follows a server that may well lead: not one that was asked and is silent. */
+    /** Whether any server reports a plausible leader. A leader that was asked and did not reply does not count. */
     private boolean hasLeader() {
         return reports.stream()
                 .flatMapToLong(report -> report.leader().stream())

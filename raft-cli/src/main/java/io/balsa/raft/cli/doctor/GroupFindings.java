@@ -50,7 +50,7 @@ record GroupFindings(Census census, Set<Long> answering, boolean hosted) {
                                 hosted && answering.contains(id) && group.on(id).isEmpty())
                         .findFirst()
                         .map(id -> "host " + id + " is a member of group " + group.group() + " but has no replica: "
-                                + (group.current().hasLived()
+                                + (group.current().groupHasCommitted()
                                         ? "run 'host rejoin " + id + "'"
                                         : "repeat 'group create'")));
     }
@@ -90,11 +90,11 @@ record GroupFindings(Census census, Set<Long> answering, boolean hosted) {
         }
         if (!hosted) {
             return "server " + replica.host() + " is not a member: "
-                    + (replica.hasLived() ? "it was removed, so stop it" : "'add' it, or stop it");
+                    + (replica.groupHasCommitted() ? "it was removed, so stop it" : "'add' it, or stop it");
         }
-        return "host " + replica.host() + (replica.hasLived() ? " has an obsolete" : " has an empty")
+        return "host " + replica.host() + (replica.groupHasCommitted() ? " has an obsolete" : " has an empty")
                 + " replica of group "
                 + replica.group() + ", of which it is not a member: "
-                + (replica.hasLived() ? "" : "'add' it, or ") + "remove it with 'group delete'";
+                + (replica.groupHasCommitted() ? "" : "'add' it, or ") + "remove it with 'group delete'";
     }
 }

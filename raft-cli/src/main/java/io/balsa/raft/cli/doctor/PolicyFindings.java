@@ -204,7 +204,7 @@ final class PolicyFindings {
                         + PolicyReport.text(policy.replaceAfter()) + " of silence, provided that spares run";
     }
 
-    /** An empty server asks to join. One that was a member asks again only when it restarts. */
+    /** An empty server asks to join. A former member asks again only when it restarts. */
     Optional<Diagnosis> outsider() {
         return group.outsiders().stream()
                 .filter(replica -> !replica.hasOtherHistoryThan(group.current()))
@@ -215,7 +215,7 @@ final class PolicyFindings {
                 .flatMap(replica -> found(
                         Finding.UNHEALTHY,
                         "server " + replica.host() + " is not a member: "
-                                + (replica.hasLived()
+                                + (replica.groupHasCommitted()
                                         ? "it was removed, so stop it, or restart it to have it join again"
                                         : "it asks to join by itself")
                                 + (policy.paused() ? ", but is admitted only after 'policy resume'" : "")));

@@ -101,9 +101,9 @@ final class CreateGroupCommand extends GroupCommands.EachGroup {
     }
 
     private static boolean waits(GroupView group) {
-        return !group.current().hasLived()
+        return !group.current().groupHasCommitted()
                 && group.replicas().values().stream()
-                        .anyMatch(replica -> replica.awaitsBootstrap() || replica.hasEvidence());
+                        .anyMatch(replica -> replica.awaitsBootstrap() || replica.isEmptyInExistingGroup());
     }
 
     /** Does what an interrupted command left out. The missing replicas of a group that has lived only join it. */
@@ -119,7 +119,7 @@ final class CreateGroupCommand extends GroupCommands.EachGroup {
                 .toList();
         boolean asRequested = current.members().equals(voters) && !hasTombstone;
         if (!asRequested || (missing.isEmpty() && !waits(group))) {
-            boolean acceptable = asRequested || current.hasLived();
+            boolean acceptable = asRequested || current.groupHasCommitted();
             if (ifNotExists && acceptable) {
                 return;
             }
@@ -127,13 +127,13 @@ final class CreateGroupCommand extends GroupCommands.EachGroup {
                     + (acceptable ? "; --if-not-exists accepts that" : ", but not as requested"));
         }
         for (long id : missing) {
-            if (current.hasLived()) {
+            if (current.groupHasCommitted()) {
                 hosts.require(id).join(group.group(), group.seedsFor(id));
             } else {
                 levels.create(id, group.group(), voters);
             }
         }
-        if (!current.hasLived()) {
+        if (!current.groupHasCommitted()) {
             bootstrapIfWaiting(hosts, group.group());
         }
     }

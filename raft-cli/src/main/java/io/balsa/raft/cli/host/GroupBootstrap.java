@@ -75,7 +75,7 @@ public final class GroupBootstrap {
                 return start(reports);
             }
             // A first entry alone may belong to a bootstrap that is under way.
-            if (group.holders().stream().anyMatch(Replica::hasLived)
+            if (group.holders().stream().anyMatch(Replica::groupHasCommitted)
                     || System.nanoTime() - beganNanos
                             > options.timeout(ELECTION_PATIENCE).toNanos()) {
                 throw new CommandFailure("refused: servers " + holders + " have data, but no leader; a bootstrap would"
@@ -91,7 +91,7 @@ public final class GroupBootstrap {
         long intact = group.holders().stream()
                 .filter(replica -> current.hasVoter(replica.host()) && !replica.cannotVote())
                 .count();
-        return current.hasLived()
+        return current.groupHasCommitted()
                 && (2 * intact > current.voters().size() || current.leads() || followsUnaskedLeader(group));
     }
 

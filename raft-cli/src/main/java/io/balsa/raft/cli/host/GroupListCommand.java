@@ -67,23 +67,26 @@ final class GroupListCommand extends Subcommand {
         List<GroupView> page = groups.stream().limit(limit).toList();
         Optional<Integer> next = groups.stream().skip(limit).findFirst().map(GroupView::group);
         Map<Integer, GroupView> unfiltered = unfiltered(hosts, page);
-        UnaryOperator<GroupView> whole = listed -> unfiltered.getOrDefault(listed.group(), listed);
+        UnaryOperator<GroupView> withAllReplicas = listed -> unfiltered.getOrDefault(listed.group(), listed);
         PrintWriter out = out();
         if (json) {
             List<JsonNode> rows = page.stream()
-                    .map(listed -> row(listed, whole.apply(listed)))
+                    .map(listed -> row(listed, withAllReplicas.apply(listed)))
                     .toList();
             out.println(StrictJson.line(Map.of("groups", rows, "next", next)));
         } else {
             out.println(String.format(FORMAT, "group", "leader", "term", "committed", "levels", "hosts", "problem"));
-            page.forEach(listed -> out.println(line(listed, whole.apply(listed))));
+            page.forEach(listed -> out.println(line(listed, withAllReplicas.apply(listed))));
             next.ifPresent(id -> out.println("more groups follow: use --from " + id + ", --limit or --problems"));
         }
         hosts.errors().forEach(this::warn);
         return host != null || hosts.errors().isEmpty() ? ExitCode.OK : ExitCode.FAILED;
     }
 
-    /** The page's groups with the replicas that a filter hid. Only a comparison of all shows an obsolete one or a second history. */
+    /**
+     * The page's groups, including the replicas that a filter hid. An obsolete replica or a second history shows only
+     * when all replicas of a group are compared.
+     */
     private Map<Integer, GroupView> unfiltered(Hosts hosts, List<GroupView> page) {
         if (page.isEmpty() || (host == null && !problems)) {
             return Map.of();
@@ -122,7 +125,8 @@ final class GroupListCommand extends Subcommand {
             return line(listed.current(), "");
         }
         Replica first = Collections.min(troubled, Comparator.comparing(group::isOutsider));
-        String problem = group.isOutsider(first) && first.hasLived() ? "its replica is obsolete" : first.problem();
+        String problem =
+                group.isOutsider(first) && first.groupHasCommitted() ? "its replica is obsolete" : first.problem();
         return line(group.current(), "host " + first.host() + ": " + problem);
     }
 

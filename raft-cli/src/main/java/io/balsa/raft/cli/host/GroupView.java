@@ -14,7 +14,7 @@ import java.util.TreeMap;
  * The stored replicas of one group on the hosts that reported.
  *
  * @param current the replica whose membership counts
- * @param replicas by host
+ * @param replicas all replicas, by host id
  */
 public record GroupView(Replica current, SortedMap<Long, Replica> replicas) {
 
@@ -169,7 +169,7 @@ public record GroupView(Replica current, SortedMap<Long, Replica> replicas) {
     /** The voters among these running hosts that have lost the group's data. */
     public List<Long> wiped(Set<Long> running) {
         return current.voters().stream()
-                .filter(id -> current.hasLived() && running.contains(id))
+                .filter(id -> current.groupHasCommitted() && running.contains(id))
                 .filter(id -> on(id).map(replica -> replica.lastIndex() == 0 || replica.cannotVote())
                         .orElse(true))
                 .toList();

@@ -17,8 +17,9 @@ import tools.jackson.databind.node.ObjectNode;
 public record Replica(JsonNode json) {
 
     /**
-     * The greatest replica has the most recent membership. One that missed its removal may have the highest commit index after the
-     * others restarted, but it follows no leader and has an older membership. An empty one that joins knows only its seeds.
+     * Orders replicas so that the greatest has the most recent membership. The commit index alone would mislead: a
+     * replica that missed its removal may have the highest commit index after the others restarted. Such a replica
+     * follows no leader and has an older membership. An empty replica that is joining knows only its seeds.
      */
     public static final Comparator<Replica> FRESHNESS = Comparator.<Replica>comparingLong(
                     replica -> replica.leaderId().isPresent() ? replica.term() : -1)
@@ -101,7 +102,7 @@ public record Replica(JsonNode json) {
         return json.path("term").asLong(-1);
     }
 
-    /** -1 if the replica could not be opened, like the other indexes. */
+    /** The commit index. Every index is -1 if the replica could not be opened. */
     public long commitIndex() {
         return json.path("commitIndex").asLong(-1);
     }
@@ -132,7 +133,7 @@ public record Replica(JsonNode json) {
     }
 
     /** Whether the group has committed anything. A first leader appends a second entry only after its first is committed. */
-    public boolean hasLived() {
+    public boolean groupHasCommitted() {
         return commitIndex() > 0 || lastIndex() > 1;
     }
 
@@ -161,8 +162,8 @@ public record Replica(JsonNode json) {
         return hasProblem("AWAITS_BOOTSTRAP");
     }
 
-    /** Whether it is empty, but has heard that the group has had data. */
-    public boolean hasEvidence() {
+    /** Whether this replica is empty, but has heard that the group has had data. */
+    public boolean isEmptyInExistingGroup() {
         return lastIndex() == 0 && cannotVote();
     }
 
@@ -178,7 +179,7 @@ public record Replica(JsonNode json) {
                 && DISABLING.stream().noneMatch(this::hasProblem);
     }
 
-    /** In the order of their ids; empty if the replica could not be opened. */
+    /** The members, ordered by id; empty if the replica could not be opened. */
     public List<Member> members() {
         return membersIn(json);
     }
@@ -199,7 +200,7 @@ public record Replica(JsonNode json) {
         return voters().contains(id);
     }
 
-    /** In a joint membership, those of both sides. */
+    /** The ids of the voters. A joint membership has both the old and the new voters. */
     public List<Long> voters() {
         return ids(Replica::isVoter);
     }

@@ -185,7 +185,7 @@ public final class LogCommand extends Subcommand {
             return complain(report);
         }
 
-        /** In pieces, as whoever reads this may have enough. */
+        /** Prints in batches, and stops early if the reader closes the output. */
         private void print(StoreInspection store, long first, long last) {
             Function<LogEntry, String> format =
                     output().json() ? entry -> StrictJson.line(LogJson.entry(entry)) : LogText::entry;

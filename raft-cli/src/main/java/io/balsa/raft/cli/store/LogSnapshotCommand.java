@@ -242,12 +242,12 @@ final class LogSnapshotCommand extends Subcommand {
                             ExitCode.USAGE, "--group needs --cluster-name, the name of the host's cluster");
                 }
                 String hostCluster = cluster;
-                ExportedSnapshot source = Seed.plant(
+                ExportedSnapshot source = Seed.createStore(
                         exported -> hostCluster, NodeId.of(id), file, group.store(data), progress.start(spec));
                 return new ExportedSnapshot(
                         NodeIdentity.groupName(hostCluster, group.id().get()), source.info());
             }
-            return Seed.plant(
+            return Seed.createStore(
                     Optional.ofNullable(cluster), NodeId.of(id), file, new NioDisk(data), progress.start(spec));
         }
 

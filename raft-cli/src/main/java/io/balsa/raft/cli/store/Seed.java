@@ -22,41 +22,41 @@ final class Seed {
     private Seed() {}
 
     /**
-     * Begins an empty directory with what is in {@code file}.
+     * Creates a store in an empty directory from the snapshot in {@code file}.
      *
-     * @param cluster where it must come from; empty if that may be any
-     * @param node whose store it becomes
-     * @return what it begins with
+     * @param cluster the cluster that the snapshot must come from; empty to accept any cluster
+     * @param node the node that will own the store
+     * @return the snapshot's metadata
      * @throws CommandFailure if the file cannot be read, or comes from another cluster
      * @throws io.balsa.raft.storage.StorageException if there is a store already, or the file is damaged
      */
-    static ExportedSnapshot plant(
+    static ExportedSnapshot createStore(
             Optional<String> cluster, NodeId node, Path file, Disk disk, StoreInspection.Progress progress)
             throws CommandFailure {
-        Naming same = exported -> {
+        ClusterChooser sameCluster = exported -> {
             if (cluster.isPresent() && !exported.cluster().equals(cluster.get())) {
                 throw new CommandFailure("the snapshot in " + file + " comes from cluster '" + exported.cluster()
                         + "', not from '" + cluster.get() + "'");
             }
             return exported.cluster();
         };
-        return plant(same, node, file, OfflineStore.on(disk), progress);
+        return createStore(sameCluster, node, file, OfflineStore.on(disk), progress);
     }
 
     /** Chooses the cluster of the new store, or refuses the snapshot. */
-    interface Naming {
+    interface ClusterChooser {
         String clusterOf(ExportedSnapshot exported) throws CommandFailure;
     }
 
-    static ExportedSnapshot plant(
-            Naming naming, NodeId node, Path file, OfflineStore store, StoreInspection.Progress progress)
+    static ExportedSnapshot createStore(
+            ClusterChooser chooser, NodeId node, Path file, OfflineStore store, StoreInspection.Progress progress)
             throws CommandFailure {
         try (InputStream in =
                 new BufferedInputStream(new Reporting(Files.size(file), Files.newInputStream(file), progress))) {
             ExportedSnapshot exported = ExportedSnapshot.read(in);
 
             long storeId = new SecureRandom().nextLong(1, Long.MAX_VALUE);
-            store.seed(new NodeIdentity(naming.clusterOf(exported), node, storeId), exported.info(), in);
+            store.seed(new NodeIdentity(chooser.clusterOf(exported), node, storeId), exported.info(), in);
             return exported;
         } catch (IOException e) {
             String reason = e.getMessage() == null ? e.getClass().getSimpleName() : e.getMessage();

@@ -81,7 +81,7 @@ public final class VerifyCommand extends Subcommand {
         }
     }
 
-    /** Of many groups, only those with a finding are listed. */
+    /** Prints the verdict. If there are several groups, lists only the groups with a finding. */
     private static void print(Verdict verdict, List<GroupReport> groups, PrintWriter out) {
         String colour = verdict == Verdict.EQUAL ? "green" : "red";
         out.println(Ansi.AUTO.string("@|" + colour + " " + verdict + "|@") + ": " + verdict.sentence());

@@ -12,7 +12,7 @@ public final class AgentGroup {
     private final List<AbstractAgent> agents;
     private final List<AgentScheduler.Handle> handles = new CopyOnWriteArrayList<>();
 
-    /** @param agents in stop order */
+    /** @param agents the agents, in the order in which they are stopped */
     public AgentGroup(Clock clock, List<AbstractAgent> agents) {
         this.clock = clock;
         this.agents = agents;

@@ -40,7 +40,7 @@ public record NodeParts(
      *
      * @param counts whether the node counts and times what it does
      * @param addressOverrides addresses that this node uses instead of those in the membership
-     * @param validators in addition to a state machine that is one
+     * @param validators the command validators, besides the state machine if that is a validator too
      * @param rebuildState whether to discard the state machine's stored data at startup
      * @param sessionLimits equal on all members; only simulations and tests change them
      * @param selfManaged present if the node manages its membership

@@ -21,7 +21,7 @@ public interface Probe {
     enum SnapshotStage {
         /** A local snapshot is durable and visible; the core does not know yet. */
         TAKEN,
-        /** The same for a leader's snapshot. */
+        /** A leader's snapshot is durable and visible; the core does not know yet. */
         RECEIVED,
         /** The state machine is about to be restored from it. */
         RESTORING,

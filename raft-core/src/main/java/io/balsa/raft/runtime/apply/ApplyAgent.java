@@ -158,7 +158,10 @@ public final class ApplyAgent extends AbstractAgent {
         readAt(index, List.of(read), Optional.empty());
     }
 
-    /** The same for a batch. A lease, if given, must still hold after each query. */
+    /**
+     * Serves each read of a batch once both {@code index} and its own minimum index are applied. A lease, if given,
+     * must still hold after each query.
+     */
     public void readAt(long index, List<PendingRead<?>> batch, Optional<Leadership.Lease> lease) {
         reads.put(index, batch, lease);
         afterRequest();
@@ -219,11 +222,12 @@ public final class ApplyAgent extends AbstractAgent {
         afterRequest();
     }
 
-    /** Completes a future from this agent's thread, like the next. */
+    /** Completes a future on this agent's thread. */
     public <T> void completeLater(CompletableFuture<T> future, T value) {
         execute(() -> completer.complete(future, value));
     }
 
+    /** Fails a future on this agent's thread. */
     public void failLater(CompletableFuture<?> future, RaftException failure) {
         execute(() -> completer.fail(future, failure));
     }
@@ -379,7 +383,10 @@ public final class ApplyAgent extends AbstractAgent {
         return work + watches.clear() + reads.reject(divergence);
     }
 
-    /** Entries beyond the limit are dropped, and loaded again. Those that the turn leaves over are kept. */
+    /**
+     * Applies loaded entries. Entries beyond the limit are dropped and loaded again later. Entries that remain when the
+     * turn ends are kept.
+     */
     private int applyLoaded(long limit) {
         int work = 0;
         List<EntryRun> runs = loads.take();

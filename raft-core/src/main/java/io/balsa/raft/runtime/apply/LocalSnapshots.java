@@ -41,7 +41,8 @@ public final class LocalSnapshots {
     private volatile boolean awaitsState; // a request was refused for a restore, which has not ended
     private boolean unsupported; // the state machine does not support snapshots
     private volatile boolean stopped;
-    private volatile Optional<CompletableFuture<SnapshotInfo>> waiting = Optional.empty(); // for the one under way
+    private volatile Optional<CompletableFuture<SnapshotInfo>> waiting =
+            Optional.empty(); // the future of the snapshot in progress
 
     public LocalSnapshots(
             StateMachine stateMachine,
@@ -119,7 +120,7 @@ public final class LocalSnapshots {
         return publisher.isReplacementWanted() && position.index() > 0 && position.index() == publisher.newestIndex();
     }
 
-    /** Takes a snapshot on request. One for a {@code backup} file is written there, and not to the storage. */
+    /** Takes a snapshot on request. If {@code backup} names a file, the snapshot is written there instead of the storage. */
     void request(
             AppliedPosition position,
             boolean restoring,

@@ -178,11 +178,12 @@ final class PendingReads {
         stopped = true;
     }
 
-    /** Called by any thread, like the next. */
+    /** Called by any thread. */
     void failArrived() {
         arrived.takeAll().forEach(this::fail);
     }
 
+    /** Called by any thread. */
     void failWaiting() {
         waiting.forEach(this::fail);
     }

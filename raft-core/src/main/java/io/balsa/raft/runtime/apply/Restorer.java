@@ -31,7 +31,7 @@ public final class Restorer {
         FOLLOW_LOG,
         /** The state is unusable, and any snapshot from the wanted one on can replace it. */
         REPLACE,
-        /** The same, but the state stays in use if the snapshot is corrupt. */
+        /** Like {@link #REPLACE}, but the state stays in use if the snapshot is corrupt. */
         TRY_TO_REPLACE
     }
 

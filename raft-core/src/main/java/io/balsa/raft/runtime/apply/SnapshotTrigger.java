@@ -17,7 +17,7 @@ public final class SnapshotTrigger {
     private final Clock clock;
     private final LongSupplier copiedBytes;
     private SnapshotConfig config;
-    private long entriesBefore; // as many were applied when the last snapshot was captured
+    private long entriesBefore; // the number of applied entries when the last snapshot was captured
     private long bytesBefore;
     private int failures;
     private long pauseUntilNanos;
@@ -29,12 +29,12 @@ public final class SnapshotTrigger {
         this.clock = clock;
     }
 
-    /** What was applied since the last snapshot counts for these thresholds, too. */
+    /** Changes the thresholds. The entries applied since the last snapshot count towards the new thresholds. */
     void change(SnapshotConfig next) {
         config = next;
     }
 
-    /** How many entries that a snapshot covers are kept. */
+    /** How many entries stay in the log although a snapshot covers them. */
     long trailingEntries() {
         return config.trailingEntries();
     }

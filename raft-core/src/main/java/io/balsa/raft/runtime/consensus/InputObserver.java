@@ -2,7 +2,10 @@ package io.balsa.raft.runtime.consensus;
 
 import io.balsa.raft.core.Input;
 
-/** Lets a feature see the inputs of a full cycle before the core does. */
+/**
+ * Lets a feature see the inputs that pass through {@link Cycle#step} before the core does. The consensus agent steps
+ * the inputs of routine replication directly, so an observer misses them: routine messages, commands and sync reports.
+ */
 public interface InputObserver {
 
     /** Called before the cycle takes the queued inputs and messages. */

@@ -71,7 +71,9 @@ final class AgentPool {
         }
     }
 
-    /** Wraps each pass over the ready agents. Like the next three, call it before the workers start. */
+    // --- options; set them before the workers start ---
+
+    /** Wraps each pass over the ready agents. */
     void aroundPass(Consumer<Runnable> wrapper) {
         aroundPass = wrapper;
     }
@@ -91,6 +93,8 @@ final class AgentPool {
         longCycles = pool;
         longCycleBytes = snapshotBytes;
     }
+
+    // --- running ---
 
     List<AbstractAgent> workers() {
         return List.copyOf(workers);

@@ -219,7 +219,7 @@ final class GroupRegistry extends AbstractAgent {
         return future;
     }
 
-    /** A running replica asks its group, which does not block this thread. A stopped one can only go by its log. */
+    /** A running replica asks its group, which does not block this thread. A stopped replica can only consult its log. */
     private void whenRemoved(HostedGroup group, Request next) {
         var unused = group.node.retire().whenComplete((retired, failure) -> {
             Runnable decide = () -> {

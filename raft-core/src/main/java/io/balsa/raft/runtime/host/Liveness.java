@@ -84,7 +84,7 @@ final class Liveness {
         }
     }
 
-    /** Keeps a link to this peer. One that no group needs ends after a while. */
+    /** Keeps a link to this peer. A link that no group needs ends after a while. */
     synchronized void use(NodeId peer) {
         Link link = link(peer);
         link.usedNanos = clock.nanoTime();

@@ -111,7 +111,10 @@ final class PeerDirectory {
         }
     }
 
-    /** The same, but accepts a correction: the host is no known voter, and cannot be reached at its present address. */
+    /**
+     * Like {@link #check}, but accepts a new address for a host that is not a known voter and cannot be reached at its
+     * present address.
+     */
     void checkCorrectable(Member member) {
         if (isLive.test(member.id()) || isProven(member.id())) {
             check(member);

@@ -20,7 +20,7 @@ import java.util.TreeSet;
  *   ids:    count (i32), ids (i64 each)
  * </pre>
  *
- * @param route from the asking host to the one that is asked
+ * @param route the hosts on the way from the asking host to the asked host
  */
 record SurveyRecord(long survey, List<NodeId> route, Optional<Answer> answer) {
 

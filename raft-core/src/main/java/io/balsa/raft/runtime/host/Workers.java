@@ -90,7 +90,7 @@ final class Workers {
         };
     }
 
-    /** In stop order. */
+    /** The workers, in the order in which they are stopped. */
     List<AbstractAgent> agents() {
         return Stream.of(consensus, log, load, snapshot, largeSnapshot, apply, restore, largeRestore)
                 .flatMap(pool -> pool.workers().stream())

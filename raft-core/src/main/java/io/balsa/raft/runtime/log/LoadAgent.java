@@ -44,7 +44,7 @@ public final class LoadAgent extends AbstractAgent {
      * Creates the agent.
      *
      * @param snapshot requests a snapshot to replace corrupt data
-     * @param silenceThreshold the longest that a deleted store may go unnoticed; empty if the host checks it
+     * @param maxCheckInterval the longest that a deleted store may go unnoticed; empty if the host checks it
      */
     public LoadAgent(
             SnapshotPublisher publisher,
@@ -52,13 +52,13 @@ public final class LoadAgent extends AbstractAgent {
             Clock clock,
             Runnable snapshot,
             CorruptEntries corruptEntries,
-            Optional<Duration> silenceThreshold) {
+            Optional<Duration> maxCheckInterval) {
         super("load");
         this.storage = storage;
         this.corruptEntries = corruptEntries;
         this.clock = clock;
-        this.checkIntervalNanos = silenceThreshold
-                .map(threshold -> Math.min(MAX_CHECK_INTERVAL_NANOS, threshold.toNanos()))
+        this.checkIntervalNanos = maxCheckInterval
+                .map(interval -> Math.min(MAX_CHECK_INTERVAL_NANOS, interval.toNanos()))
                 .orElse(Long.MAX_VALUE / 4);
         this.nextCheckNanos = clock.nanoTime() + checkIntervalNanos;
         this.scrubber = new Scrubber(publisher, storage, clock, snapshot);
@@ -78,7 +78,10 @@ public final class LoadAgent extends AbstractAgent {
         queue(() -> reader.accept(read(from, to, maxBytes, isWanted)));
     }
 
-    /** The same for a follower, which gets a snapshot in place of unreadable entries; {@code reader} then receives none. */
+    /**
+     * Loads entries for a follower. If they are unreadable, {@code reader} receives none, and the follower gets a
+     * snapshot instead.
+     */
     public void loadForFollower(Load.Entries load, BooleanSupplier isWanted, Consumer<List<EntryRun>> reader) {
         queue(() -> reader.accept(readForFollower(load, isWanted)));
     }

@@ -49,7 +49,7 @@ public record PendingRead<T>(
         completer.fail(future, failure);
     }
 
-    /** The same read, which a majority must confirm. */
+    /** A copy of this read that a majority must confirm. */
     PendingRead<T> withoutLease() {
         return new PendingRead<>(query, future, onDone, minIndex, false);
     }

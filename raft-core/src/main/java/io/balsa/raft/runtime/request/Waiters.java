@@ -6,7 +6,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Futures that wait for one event, in arrival order. One that is cancelled or times out is forgotten. Thread-safe. */
+/** Futures that wait for one event, in arrival order. A future that is cancelled or times out is forgotten. Thread-safe. */
 public final class Waiters<T> {
 
     private volatile @Nullable Set<CompletableFuture<T>> futures; // null while it is empty, as it nearly always is

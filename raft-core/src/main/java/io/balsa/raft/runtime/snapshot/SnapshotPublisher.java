@@ -40,7 +40,7 @@ public final class SnapshotPublisher {
         return log;
     }
 
-    /** The newest that the storage is known to have. */
+    /** The newest snapshot that the storage is known to have. */
     public Optional<SnapshotInfo> newest() {
         return newest;
     }

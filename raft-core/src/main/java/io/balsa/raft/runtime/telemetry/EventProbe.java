@@ -28,11 +28,11 @@ public final class EventProbe implements Probe {
     private final RoleEvents roles;
     private final LogEvents log;
     private final MessageEvents messages;
-    private boolean begun; // the consensus agent's
-    private boolean applyIsReported; // the apply agent's, like the next two
-    private long applyingSinceNanos;
-    private long restoringSinceNanos;
-    private long takingSinceNanos; // the snapshot agent's
+    private boolean begun; // consensus thread only
+    private boolean applyIsReported; // apply thread only
+    private long applyingSinceNanos; // apply thread only
+    private long restoringSinceNanos; // apply thread only
+    private long takingSinceNanos; // snapshot thread only
     private volatile long receivingSinceNanos;
 
     public EventProbe(EventEmitter emitter, Clock clock) {

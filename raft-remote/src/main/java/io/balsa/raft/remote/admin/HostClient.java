@@ -23,9 +23,9 @@ public final class HostClient {
     public enum Filter {
         /** Every stored replica. */
         ALL,
-        /** Those that lead. */
+        /** The replicas that lead their group. */
         LEADERS,
-        /** Those that have a health problem. */
+        /** The replicas that have a health problem. */
         PROBLEMS
     }
 
@@ -57,7 +57,10 @@ public final class HostClient {
         post("group/create?group=" + group, members(voters));
     }
 
-    /** The same, at these levels or above. A host whose {@link #status} has no {@code levels} refuses this with status 400. */
+    /**
+     * Creates the group at these levels or above. A host whose {@link #status} has no {@code levels} refuses this with
+     * status 400.
+     */
     public void create(int group, Collection<Member> voters, Levels levels) {
         Map<String, Object> body = AdminJson.levels(levels);
         body.putAll(members(voters));

@@ -89,7 +89,7 @@ final class Directory {
         return links.stream().allMatch(link -> addresses.contains(link.address) || isGone(link));
     }
 
-    /** Another endpoint for this turn. One that has never replied may be unreachable, so it comes second. */
+    /** Another endpoint for this turn. An endpoint that has never replied may be unreachable, so it comes second. */
     Link alternativeTo(Link current, int turn) {
         List<Link> working = links.stream()
                 .filter(link -> !link.isDown && !link.equals(current))

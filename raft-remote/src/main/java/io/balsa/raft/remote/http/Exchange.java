@@ -38,7 +38,7 @@ public interface Exchange {
     /**
      * Starts the response. Closing the stream completes it; if it is left open, abort the connection.
      *
-     * @param length of the body in bytes, or -1 if unknown
+     * @param length the length of the body in bytes, or -1 if unknown
      */
     OutputStream respond(int status, Map<String, String> headers, long length) throws IOException;
 }

@@ -13,8 +13,8 @@ import tools.jackson.core.io.JsonStringEncoder;
  * An HTTP response.
  *
  * @param status the status code
- * @param headers without the content length
- * @param length of the body in bytes, or -1 if unknown
+ * @param headers the headers, without the content length
+ * @param length the length of the body in bytes, or -1 if unknown
  * @param body written on the request's thread
  */
 public record Response(int status, Map<String, String> headers, long length, Body body) {

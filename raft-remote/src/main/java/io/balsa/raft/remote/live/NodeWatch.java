@@ -46,10 +46,10 @@ public final class NodeWatch implements AutoCloseable {
         this.timer = Executors.newSingleThreadScheduledExecutor(task -> new Thread(task, "raft-live-node"));
     }
 
-    /** Begins to watch this node. It may start later, but before anybody is told of it. */
+    /** Begins to watch this node, which need not have started yet. */
     public static NodeWatch start(RaftNode node, LiveStream stream) {
         NodeWatch watch = new NodeWatch(node, stream);
-        // All servers look at the same moments, as far as their clocks agree: logs can be compared then.
+        // All servers sample at the same wall-clock times, so that the page can compare their logs.
         long period = LOOK_EVERY.toMillis();
         long delay = period - System.currentTimeMillis() % period;
         var unused = watch.timer.scheduleAtFixedRate(watch::look, delay, period, TimeUnit.MILLISECONDS);

@@ -15,7 +15,7 @@ import java.util.TreeMap;
 final class Traffic {
 
     private static final double NANOS_PER_MILLI = 1e6;
-    private static final int MOST_TERMS = 12;
+    private static final int MAX_TERMS = 12;
 
     private final Map<Message, Long> sent = new LinkedHashMap<>();
     private final Map<Message, Long> received = new LinkedHashMap<>();
@@ -36,19 +36,22 @@ final class Traffic {
         }
     }
 
-    /** An entry that comes into the log takes the place of all from its index on (figure 3.1, AppendEntries, step 3). */
+    /** An appended entry replaces all entries from its index on (figure 3.1, AppendEntries, step 3). */
     private void appended(long index, long term) {
         termsByFirstIndex.tailMap(index, true).clear();
         Map.Entry<Long, Long> last = termsByFirstIndex.lastEntry();
         if (last == null || last.getValue() != term) {
             termsByFirstIndex.put(index, term);
         }
-        if (termsByFirstIndex.size() > MOST_TERMS) {
+        if (termsByFirstIndex.size() > MAX_TERMS) {
             termsByFirstIndex.pollFirstEntry();
         }
     }
 
-    /** Messages and commits since the last call; and where in the log terms begin, as far as they were seen. */
+    /**
+     * The message counts and the median commit time since the last call, and the first observed index of each recent
+     * term.
+     */
     synchronized Map<String, Object> take() {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("sent", list(sent));
@@ -70,7 +73,7 @@ final class Traffic {
         return list;
     }
 
-    /** Empty, or one number: JSON has no better word for "none". */
+    /** The median as a list of one number, or an empty list if there are no values. The page joins these lists. */
     private static List<Double> median(List<Double> values) {
         List<Double> sorted = values.stream().sorted().toList();
         return sorted.isEmpty() ? List.of() : List.of(sorted.get(sorted.size() / 2));

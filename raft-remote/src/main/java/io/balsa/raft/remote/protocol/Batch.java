@@ -11,7 +11,7 @@ import java.util.List;
  * The body of a request. A batch without items only asks for the directory.
  *
  * @param waitMillis how long the endpoint waits for results before it ends the response
- * @param directoryChecksum of the last directory received from this endpoint, which resends it only if it differs
+ * @param directoryChecksum the checksum of the last directory from this endpoint, which resends only a changed directory
  */
 public record Batch(String cluster, int waitMillis, int directoryChecksum, List<Item> items) {
 

@@ -6,8 +6,9 @@ import java.util.Locale;
  * The kinds of events at a node's interfaces. A sweep must see each one: an unseen mark is dead code or a gap in the
  * simulation.
  *
- * <p>The prefix names the type, such as {@code Notice} or {@code ChangeRefusal}, and the rest names its subtype or
- * constant. {@code SENT} and {@code RECEIVED} mark messages. Sweeps print the names, so those must not change.
+ * <p>A mark's name has two parts. {@code NOTICE_READ_READY} marks the subtype {@code Notice.ReadReady}, and {@code
+ * CHANGE_REFUSAL_LAGS} the constant {@code ChangeRefusal.LAGS}. {@code SENT} and {@code RECEIVED} mark messages. Sweeps
+ * print the names, so the names must not change.
  */
 public enum Mark {
     NOTICE_APPENDED,

@@ -30,7 +30,7 @@ class RandomHistoriesTest {
     private static final int SMALL_HISTORIES = Integer.getInteger("histories", 6_000);
     private static final int LARGE_HISTORIES = 3;
     private static final int LARGE_HISTORY_SIZE = 4_000;
-    private static final long LIMIT = 5_000_000;
+    private static final long MAX_STEPS = 5_000_000;
     private static final RegisterModel MODEL = new RegisterModel();
 
     @Test
@@ -41,7 +41,7 @@ class RandomHistoriesTest {
             boolean expected = BruteForce.isLinearizable(operations);
             linearizable[0] += expected ? 1 : 0;
 
-            Verdict verdict = LinearizabilityChecker.check(Histories.record(operations), MODEL, LIMIT);
+            Verdict verdict = LinearizabilityChecker.check(Histories.record(operations), MODEL, MAX_STEPS);
 
             assertThat(verdict)
                     .as("-Dseed=%d %s", seed, operations)
@@ -54,9 +54,9 @@ class RandomHistoriesTest {
     @DisplayName("gives the same verdict with and without partitioning")
     void agreesWithoutPartitions() {
         eachSmallHistory(3, (seed, operations) -> {
-            Verdict partitioned = LinearizabilityChecker.check(Histories.record(operations), MODEL, LIMIT);
+            Verdict partitioned = LinearizabilityChecker.check(Histories.record(operations), MODEL, MAX_STEPS);
             Verdict unpartitioned = LinearizabilityChecker.check(
-                    Histories.record(operations), new RegisterMap.UnpartitionedModel(), LIMIT);
+                    Histories.record(operations), new RegisterMap.UnpartitionedModel(), MAX_STEPS);
 
             assertThat(unpartitioned.getClass())
                     .as("-Dseed=%d %s", seed, operations)
@@ -68,7 +68,7 @@ class RandomHistoriesTest {
     @DisplayName("finds a valid linearization, or a prefix of one")
     void findsOrders() {
         eachSmallHistory(1, (seed, operations) -> {
-            Search<?, Input, Output> search = new Search<>(MODEL, "k0", operations, LIMIT);
+            Search<?, Input, Output> search = new Search<>(MODEL, "k0", operations, MAX_STEPS);
             Verdict verdict = search.run();
 
             List<Operation<Input, Output>> order = new ArrayList<>(operations);
@@ -97,7 +97,7 @@ class RandomHistoriesTest {
             List<Operation<Input, Output>> operations =
                     new AtomicRegisters(new Draws(seed), shape).run(LARGE_HISTORY_SIZE);
 
-            Verdict verdict = LinearizabilityChecker.check(Histories.record(operations), MODEL, LIMIT);
+            Verdict verdict = LinearizabilityChecker.check(Histories.record(operations), MODEL, MAX_STEPS);
 
             assertThat(verdict).as("-Dseed=%d", seed).isInstanceOf(Verdict.Linearizable.class);
             assertThat(verdict.steps())
@@ -117,7 +117,7 @@ class RandomHistoriesTest {
             List<Operation<Input, Output>> operations = new AtomicRegisters(draws, shape).run(LARGE_HISTORY_SIZE);
             makeStale(operations, draws);
 
-            Verdict verdict = LinearizabilityChecker.check(Histories.record(operations), MODEL, LIMIT);
+            Verdict verdict = LinearizabilityChecker.check(Histories.record(operations), MODEL, MAX_STEPS);
 
             assertThat(verdict).as("-Dseed=%d", seed).isInstanceOf(Verdict.NotLinearizable.class);
         }

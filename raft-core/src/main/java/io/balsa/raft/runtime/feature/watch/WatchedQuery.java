@@ -35,7 +35,7 @@ public final class WatchedQuery implements Comparable<WatchedQuery> {
     }
 
     @Override
-    @SuppressWarnings("ReferenceEquality") // a state machine's equals may be slow, or change with its state
+    @SuppressWarnings("ReferenceEquality") // identity first: a handler's equals may be slow, or depend on its state
     public boolean equals(Object other) {
         return other instanceof WatchedQuery that
                 && Arrays.equals(bytes, that.bytes)

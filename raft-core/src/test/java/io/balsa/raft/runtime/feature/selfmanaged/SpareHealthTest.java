@@ -17,7 +17,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A learner that has been a spare stops being one as soon as its leader can know that it is unhealthy. */
+/**
+ * A <em>spare</em> is a learner that the policy may promote; the observer reports it as {@code stable}. A learner stops
+ * being a spare as soon as its leader can know that it is unhealthy.
+ */
 final class SpareHealthTest {
 
     private static final NodeId SPARE = NodeId.of(2);
@@ -50,7 +53,7 @@ final class SpareHealthTest {
 
     @ParameterizedTest
     @EnumSource(names = {"BEHIND", "UNABLE"})
-    void aLearnerThatCouldNotServeMustKeepUpAnew(Readiness readiness) {
+    void aLearnerThatWasNotReadyMustQualifyAgain(Readiness readiness) {
         reply(STORE, readiness);
 
         assertThat(isSpare()).isFalse();

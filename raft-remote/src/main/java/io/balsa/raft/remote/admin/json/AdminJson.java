@@ -38,8 +38,9 @@ public final class AdminJson {
     public record Activation(int library, OptionalInt application) {}
 
     /**
-     * The members as this server knows them. The index is looked at first: whoever makes a change on the condition that
-     * it still stands, and saw a membership that is newer, is refused, and not the other way round.
+     * The members as this server knows them. The index is read before the members, so it is never newer than they are.
+     * If the membership changes in between, a change that is conditional on the index is refused, instead of being
+     * applied to a membership that the client has not seen.
      */
     public static Map<String, @Nullable Object> members(
             RaftNode node, Function<NodeId, Optional<String>> clientAddresses) {
@@ -184,7 +185,7 @@ public final class AdminJson {
         return (int) priority;
     }
 
-    /** The member that is to lead; an empty body means whoever is fittest. */
+    /** The target of a leadership transfer. An empty body lets the leader choose the best successor. */
     public static OptionalLong readTarget(byte[] json) {
         return StrictJson.number(StrictJson.optionalObject(json, Set.of("target")), "target");
     }
