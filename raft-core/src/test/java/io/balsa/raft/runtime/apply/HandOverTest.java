@@ -166,7 +166,7 @@ class HandOverTest {
     }
 
     @Test
-    @DisplayName("a leader that lost its office and won it again does not take the old proposals for its own")
+    @DisplayName("a leader that lost its leadership and won it again does not take the old proposals for its own")
     void secondTerm() {
         try (SteppedNode node = new SteppedNode(3).start().lead()) {
             CompletableFuture<Applied> old = node.propose("old");

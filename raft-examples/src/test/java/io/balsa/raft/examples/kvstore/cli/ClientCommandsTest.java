@@ -137,7 +137,7 @@ class ClientCommandsTest extends FakeServerFixture {
     @ValueSource(strings = {"put a 1", "delete a", "increment a", "cas a --expect-absent 1", "flush --yes"})
     @DisplayName("exit with code 3 when the outcome is unknown")
     void exitWith3OnUnknownOutcome(String line) {
-        node.failWith(new OutcomeUnknownException("lost its office"));
+        node.failWith(new OutcomeUnknownException("lost its leadership"));
 
         Result run = run(line.split(" ", -1));
 

@@ -190,7 +190,7 @@ class AdminApiTest extends FakeServerFixture {
 
         node.failWith(new NodeStoppedException("closed"));
         assertThat(send("POST", "/admin/snapshot", "").statusCode()).isEqualTo(503);
-        node.failWith(new OutcomeUnknownException("lost its office"));
+        node.failWith(new OutcomeUnknownException("lost its leadership"));
         assertThat(text(send("POST", "/admin/transfer", ""))).isEqualTo("{\"outcome\":\"unknown\"}");
         node.failWith(new IllegalStateException("a failure nobody thought of"));
         assertThat(send("POST", "/admin/transfer", "").statusCode()).isEqualTo(504);

@@ -199,7 +199,7 @@ class KvApiTest extends FakeServerFixture {
     @Test
     @DisplayName("replies 504 when a write may have taken effect")
     void replies504OnUnknownOutcome() throws Exception {
-        node.failWith(new OutcomeUnknownException("lost its office"));
+        node.failWith(new OutcomeUnknownException("lost its leadership"));
         HttpResponse<byte[]> response = send("PUT", "/kv/a", new byte[] {1});
 
         assertThat(response.statusCode()).isEqualTo(504);
