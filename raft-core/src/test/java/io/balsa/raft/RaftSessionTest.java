@@ -2,6 +2,7 @@ package io.balsa.raft;
 
 import static io.balsa.raft.SessionCluster.notLeader;
 import static io.balsa.raft.SessionCluster.unknown;
+import static io.balsa.raft.runtime.SteppedNode.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
@@ -9,7 +10,6 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import io.balsa.raft.session.SessionAnswer;
 import io.balsa.raft.session.SessionRefusal;
 import io.balsa.raft.session.SessionRequest;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -507,9 +507,5 @@ class RaftSessionTest {
         }
         assertThat(failure).isInstanceOf(type);
         return new ThrowableAssert<>(type.cast(failure));
-    }
-
-    private static byte[] bytes(String text) {
-        return text.getBytes(StandardCharsets.UTF_8);
     }
 }

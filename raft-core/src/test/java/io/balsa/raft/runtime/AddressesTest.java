@@ -4,9 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
+import ch.qos.logback.classic.Level;
 import io.balsa.raft.Command;
 import io.balsa.raft.MemberStatus;
 import io.balsa.raft.MembershipAdmin;
@@ -28,11 +26,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
-import org.slf4j.LoggerFactory;
 
 @DisplayName("A node checks addresses and sizes against its transport")
 class AddressesTest {
@@ -40,23 +36,12 @@ class AddressesTest {
     private final List<String> trace = new CopyOnWriteArrayList<>();
     private final TracedTransport transport = new TracedTransport(trace);
     private final MemoryStorage store = new MemoryStorage();
-    private final Logger logger = (Logger) LoggerFactory.getLogger("io.balsa.raft");
-    private final ListAppender<ILoggingEvent> log = new ListAppender<>();
 
-    @BeforeEach
-    void captureLog() {
-        log.list = new CopyOnWriteArrayList<>();
-        log.start();
-        logger.addAppender(log);
-    }
-
-    @AfterEach
-    void releaseLog() {
-        logger.detachAppender(log);
-    }
+    @AutoClose
+    private final CapturedLog log = new CapturedLog(Level.WARN);
 
     private String logged() {
-        return log.list.toString();
+        return log.containing("").toString();
     }
 
     private RaftNode.Builder builder(String... addresses) {

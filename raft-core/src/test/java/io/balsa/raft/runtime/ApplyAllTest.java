@@ -14,7 +14,6 @@ import io.balsa.raft.Command;
 import io.balsa.raft.OutcomeUnknownException;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.StateMachine;
-import io.balsa.raft.event.EventEmitter;
 import io.balsa.raft.message.HashReport;
 import io.balsa.raft.runtime.agent.NodeParts;
 import java.lang.reflect.Proxy;
@@ -38,17 +37,8 @@ final class ApplyAllTest {
     private final SteppedCluster cluster = new SteppedCluster(
             voters(1, 2, 3),
             SteppedNode.config().transferOnClose(false).divergenceInterval(16).build(),
-            parts -> new NodeParts(
-                    parts.cluster(),
-                    parts.self(),
-                    parts.founding(),
-                    parts.self().equals(ONE) ? intercepted() : new Batching(),
-                    parts.storage(),
-                    parts.transport(),
-                    parts.config(),
-                    Runnable::run,
-                    new EventEmitter(parts.self()),
-                    NodeParts.Options.DEFAULT));
+            parts -> SteppedNode.replacing(
+                    parts, parts.self().equals(ONE) ? intercepted() : new Batching(), NodeParts.Options.DEFAULT));
     private long first;
 
     private final class Batching implements BatchStateMachine {

@@ -7,18 +7,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.Levels;
 import io.balsa.raft.RaftHealth;
-import io.balsa.raft.SupportedLevels;
-import io.balsa.raft.core.Readiness;
 import io.balsa.raft.message.Message;
-import io.balsa.raft.message.MessageCodec;
 import io.balsa.raft.message.RequestVote;
 import io.balsa.raft.message.RequestVoteReply;
-import io.balsa.raft.runtime.agent.Sender;
-import io.balsa.raft.runtime.consensus.Stamp;
 import io.balsa.raft.runtime.state.History;
 import io.balsa.raft.storage.LogPosition;
-import io.balsa.raft.transport.Frame;
-import io.balsa.raft.transport.Lane;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -144,17 +137,7 @@ final class BootstrapGuardTest {
     }
 
     private void receiveFromSurvivor(Message message) {
-        Stamp stamp = new Stamp(
-                new History(7, false, List.of()),
-                true,
-                new Levels(2, 1),
-                SupportedLevels.DEFAULT,
-                5,
-                0,
-                Readiness.READY);
-        Frame frame = new Frame(
-                Sender.GROUP, Lane.URGENT, MessageCodec.encode(stamp.encode().array(), message));
-        node.transport.receive(THREE, Sender.GROUP, frame.joined());
+        node.transport.receive(new History(7, false, List.of()), new Levels(2, 1), message);
         node.agents.runAll();
     }
 }

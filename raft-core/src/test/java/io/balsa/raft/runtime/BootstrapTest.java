@@ -3,9 +3,6 @@ package io.balsa.raft.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.balsa.raft.Command;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.SupportedLevels;
@@ -19,37 +16,18 @@ import io.balsa.raft.storage.MemoryStorage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.slf4j.LoggerFactory;
 
 @DisplayName("Whoever founds a cluster")
 class BootstrapTest {
 
     private static final String CLUSTER = "founding-test";
 
-    private final Logger logger = (Logger) LoggerFactory.getLogger("io.balsa.raft");
-    private final @Nullable Level levelBefore = logger.getLevel();
-    private final ListAppender<ILoggingEvent> lines = new ListAppender<>();
-
-    @BeforeEach
-    void listen() {
-        lines.start();
-        logger.setLevel(Level.WARN);
-        logger.setAdditive(false);
-        logger.addAppender(lines);
-    }
-
-    @AfterEach
-    void listenNoMore() {
-        logger.detachAppender(lines);
-        logger.setAdditive(true);
-        logger.setLevel(levelBefore);
-    }
+    @AutoClose
+    private final CapturedLog log = new CapturedLog(Level.WARN);
 
     private static List<Member> members(long first, int count) {
         return LongStream.range(first, first + count)
@@ -85,10 +63,7 @@ class BootstrapTest {
         Bootstrap.of(
                 storage.open(new NodeIdentity(CLUSTER, parts.self(), 7), founding), parts, SupportedLevels.DEFAULT);
 
-        List<String> said = lines.list.stream()
-                .map(ILoggingEvent::getFormattedMessage)
-                .filter(line -> line.contains(CLUSTER))
-                .toList();
+        List<String> said = log.containing(CLUSTER);
         assertThat(said).hasSize(warning.isEmpty() ? 0 : 1).allMatch(line -> line.contains(warning));
     }
 }

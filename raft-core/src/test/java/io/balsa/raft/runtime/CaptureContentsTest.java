@@ -1,11 +1,9 @@
 package io.balsa.raft.runtime;
 
-import static io.balsa.raft.runtime.SteppedNode.ONE;
 import static io.balsa.raft.runtime.SteppedNode.TWO;
 import static io.balsa.raft.runtime.SteppedNode.append;
 import static io.balsa.raft.runtime.SteppedNode.at;
 import static io.balsa.raft.runtime.SteppedNode.failureOf;
-import static io.balsa.raft.runtime.SteppedNode.voters;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.Command;
@@ -16,18 +14,12 @@ import io.balsa.raft.RecordSink;
 import io.balsa.raft.StateContents;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.SupportedLevels;
-import io.balsa.raft.event.EventEmitter;
-import io.balsa.raft.runtime.agent.NodeParts;
-import io.balsa.raft.runtime.agent.Probe;
-import io.balsa.raft.runtime.agent.Seams;
 import io.balsa.raft.storage.MemoryStorage;
-import io.balsa.raft.storage.Storage;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
@@ -39,10 +31,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class CaptureContentsTest {
 
     private final List<String> calls = new ArrayList<>();
-    private final Storage storage = new MemoryStorage();
+    private final MemoryStorage storage = new MemoryStorage();
     private Runnable onCapture = () -> {};
-    private SteppedAgents agents;
-    private TracedTransport transport;
+    private SteppedNode server;
     private NodeRuntime node;
 
     @AfterEach
@@ -109,7 +100,7 @@ final class CaptureContentsTest {
         start(new Machine());
         CompletableFuture<StateContents> early = node.captureContents(1);
         CompletableFuture<StateContents> late = node.captureContents(2);
-        agents.runAll();
+        server.agents.runAll();
 
         early.cancel(false);
         onCapture = () -> late.cancel(false);
@@ -138,7 +129,7 @@ final class CaptureContentsTest {
         CompletableFuture<StateContents> unsupported = node.captureContents(0);
         CompletableFuture<StateContents> unreached = node.captureContents(9);
 
-        agents.runAll();
+        server.agents.runAll();
         node.close();
 
         assertThat(failureOf(unsupported)).isInstanceOf(UnsupportedOperationException.class);
@@ -146,29 +137,13 @@ final class CaptureContentsTest {
     }
 
     private void start(StateMachine machine) {
-        agents = new SteppedAgents();
-        transport = new TracedTransport(new ArrayList<>());
-        NodeParts parts = new NodeParts(
-                "test",
-                ONE,
-                voters(1, 2, 3),
-                machine,
-                storage,
-                transport,
-                SteppedNode.config().build(),
-                Runnable::run,
-                new EventEmitter(ONE),
-                NodeParts.Options.DEFAULT);
-        node = new NodeRuntime(
-                parts, new Seams(() -> 0, new SplittableRandom(1), agents, Probe.NONE), SupportedLevels.DEFAULT);
-        node.start();
-        agents.runAll();
+        server = new SteppedNode(3, storage, SupportedLevels.DEFAULT, machine).startWaitingForPeers();
+        node = server.node;
     }
 
     private void commit(String... commands) {
         long last = node.status().lastIndex();
-        transport.receive(append(1, TWO, at(last, Math.min(last, 1)), last + commands.length, commands));
-        agents.runAll();
+        server.receive(append(1, TWO, at(last, Math.min(last, 1)), last + commands.length, commands));
     }
 
     private class Machine implements StateMachine {

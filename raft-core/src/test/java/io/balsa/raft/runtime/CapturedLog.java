@@ -9,8 +9,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
-/** Collects the library's log from level INFO, until it is closed. */
-final class CapturedLog implements AutoCloseable {
+/** Collects the library's log from a level, by default INFO, until it is closed. */
+public final class CapturedLog implements AutoCloseable {
 
     private final Logger logger = (Logger) LoggerFactory.getLogger("io.balsa.raft");
     private final @Nullable Level levelBefore = logger.getLevel();
@@ -22,15 +22,19 @@ final class CapturedLog implements AutoCloseable {
         }
     };
 
-    CapturedLog() {
+    public CapturedLog() {
+        this(Level.INFO);
+    }
+
+    CapturedLog(Level least) {
         appender.start();
-        logger.setLevel(Level.INFO);
+        logger.setLevel(least);
         logger.setAdditive(false);
         logger.addAppender(appender);
     }
 
     /** The lines with this text, each starting with its level. */
-    List<String> containing(String text) {
+    public List<String> containing(String text) {
         return lines.stream().filter(line -> line.contains(text)).toList();
     }
 

@@ -37,17 +37,7 @@ final class DurableClusterTest {
                     .divergenceInterval(16)
                     .snapshots(SnapshotConfig.builder().trailingEntries(0).build())
                     .build(),
-            parts -> new NodeParts(
-                    parts.cluster(),
-                    parts.self(),
-                    parts.founding(),
-                    database(parts.self().value()),
-                    parts.storage(),
-                    parts.transport(),
-                    parts.config(),
-                    Runnable::run,
-                    parts.events(),
-                    options));
+            parts -> SteppedNode.replacing(parts, database(parts.self().value()), options));
 
     @AfterEach
     void close() {

@@ -1,6 +1,5 @@
 package io.balsa.raft.runtime;
 
-import static io.balsa.raft.runtime.SteppedNode.ONE;
 import static io.balsa.raft.runtime.SteppedNode.THREE;
 import static io.balsa.raft.runtime.SteppedNode.TWO;
 import static io.balsa.raft.runtime.SteppedNode.append;
@@ -15,7 +14,6 @@ import io.balsa.raft.RaftConfig;
 import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.SnapshotConfig;
 import io.balsa.raft.SupportedLevels;
-import io.balsa.raft.event.EventEmitter;
 import io.balsa.raft.message.HashReport;
 import io.balsa.raft.message.Message;
 import io.balsa.raft.runtime.agent.NodeParts;
@@ -67,19 +65,12 @@ final class DurableNodeTest {
         trace.clear();
         agents = new SteppedAgents();
         transport = new TracedTransport(trace);
-        NodeParts parts = new NodeParts(
-                "test",
-                ONE,
-                voters(1, 2, 3),
-                database,
-                new TracedStorage(trace, storage),
-                transport,
-                config.build(),
-                Runnable::run,
-                new EventEmitter(ONE),
-                options);
+        NodeParts parts = SteppedNode.parts(
+                voters(1, 2, 3), database, new TracedStorage(trace, storage), transport, config.build());
         node = new NodeRuntime(
-                parts, new Seams(() -> 0, new SplittableRandom(seed), agents, Probe.NONE), SupportedLevels.DEFAULT);
+                SteppedNode.replacing(parts, database, options),
+                new Seams(() -> 0, new SplittableRandom(seed), agents, Probe.NONE),
+                SupportedLevels.DEFAULT);
         node.start();
         agents.runAll();
     }

@@ -2,12 +2,12 @@ package io.balsa.raft.runtime;
 
 import static io.balsa.raft.runtime.SteppedNode.TWO;
 import static io.balsa.raft.runtime.SteppedNode.append;
+import static io.balsa.raft.runtime.SteppedNode.assertRefused;
 import static io.balsa.raft.runtime.SteppedNode.at;
 import static io.balsa.raft.runtime.SteppedNode.failureOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.raft.ChangeRefusedException;
 import io.balsa.raft.ExportedSnapshot;
 import io.balsa.raft.NodeStoppedException;
 import io.balsa.raft.cluster.ChangeRefusal;
@@ -51,13 +51,6 @@ class ExportTest {
 
     private SnapshotInfo latest() {
         return node.node.snapshots().latest().orElseThrow();
-    }
-
-    private static void assertRefused(CompletableFuture<?> future, ChangeRefusal reason) {
-        assertThat(failureOf(future))
-                .isInstanceOfSatisfying(
-                        ChangeRefusedException.class,
-                        e -> assertThat(e.reason()).isEqualTo(reason));
     }
 
     @Test

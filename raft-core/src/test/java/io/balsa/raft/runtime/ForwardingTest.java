@@ -1,5 +1,6 @@
 package io.balsa.raft.runtime;
 
+import static io.balsa.raft.runtime.SteppedNode.assertRefused;
 import static io.balsa.raft.runtime.SteppedNode.bytes;
 import static io.balsa.raft.runtime.SteppedNode.failureOf;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -8,7 +9,6 @@ import io.balsa.raft.Applied;
 import io.balsa.raft.NotLeaderException;
 import io.balsa.raft.Outcome;
 import io.balsa.raft.OutcomeUnknownException;
-import io.balsa.raft.ProposalRefusedException;
 import io.balsa.raft.ProposalRefusedException.Reason;
 import io.balsa.raft.RaftSession;
 import io.balsa.raft.ReadPolicy;
@@ -67,13 +67,6 @@ class ForwardingTest {
                 .isInstanceOfSatisfying(
                         OutcomeUnknownException.class,
                         e -> assertThat(e.outcome()).isEqualTo(Outcome.UNKNOWN));
-    }
-
-    private static void assertRefused(CompletableFuture<?> future, Reason reason) {
-        assertThat(failureOf(future)).isInstanceOfSatisfying(ProposalRefusedException.class, e -> {
-            assertThat(e.reason()).isEqualTo(reason);
-            assertThat(e.outcome()).isEqualTo(Outcome.NOT_APPLIED);
-        });
     }
 
     private <M extends Message> M lastOf(Class<M> kind) {

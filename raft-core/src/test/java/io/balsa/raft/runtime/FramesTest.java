@@ -9,9 +9,6 @@ import static io.balsa.raft.runtime.SteppedNode.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.balsa.raft.Applied;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.message.AppendEntries;
@@ -30,7 +27,6 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
-import org.slf4j.LoggerFactory;
 
 @DisplayName("A frame")
 class FramesTest {
@@ -42,25 +38,15 @@ class FramesTest {
     @Test
     @DisplayName("of an unknown kind is logged once in ten seconds")
     void warningsAreRateLimited() {
-        Logger logger = (Logger) LoggerFactory.getLogger("io.balsa.raft");
-        Level level = logger.getLevel();
-        ListAppender<ILoggingEvent> log = new ListAppender<>();
-        log.start();
-        logger.addAppender(log);
-        logger.setLevel(Level.WARN);
-        try (SteppedNode node = new SteppedNode(3).start()) {
+        try (CapturedLog log = new CapturedLog(Level.WARN);
+                SteppedNode node = new SteppedNode(3).start()) {
             for (int i = 0; i < 150; i++) {
                 node.transport.receive(
                         TWO, 0, encoded(new Heartbeat(1, TWO, ONE, 0, 1)).put(1, (byte) 63));
                 node.pause(Duration.ofMillis(100));
             }
 
-            assertThat(log.list)
-                    .filteredOn(line -> line.getMessage().contains("dropped"))
-                    .hasSize(2);
-        } finally {
-            logger.detachAppender(log);
-            logger.setLevel(level);
+            assertThat(log.containing("dropped")).hasSize(2);
         }
     }
 

@@ -10,16 +10,9 @@ import io.balsa.raft.Applied;
 import io.balsa.raft.Levels;
 import io.balsa.raft.NodeStoppedException;
 import io.balsa.raft.RaftHealth;
-import io.balsa.raft.SupportedLevels;
-import io.balsa.raft.core.Readiness;
 import io.balsa.raft.message.Heartbeat;
 import io.balsa.raft.message.Message;
-import io.balsa.raft.message.MessageCodec;
-import io.balsa.raft.runtime.agent.Sender;
-import io.balsa.raft.runtime.consensus.Stamp;
 import io.balsa.raft.runtime.state.History;
-import io.balsa.raft.transport.Frame;
-import io.balsa.raft.transport.Lane;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
@@ -101,10 +94,7 @@ final class HistoryGateTest {
     }
 
     private static void receive(SteppedNode node, History history, Message message) {
-        Stamp stamp = new Stamp(history, true, new Levels(2, 1), SupportedLevels.DEFAULT, 5, 0, Readiness.READY);
-        Frame frame = new Frame(
-                Sender.GROUP, Lane.URGENT, MessageCodec.encode(stamp.encode().array(), message));
-        node.transport.receive(message.from(), Sender.GROUP, frame.joined());
+        node.transport.receive(history, new Levels(2, 1), message);
         node.agents.runAll();
     }
 }

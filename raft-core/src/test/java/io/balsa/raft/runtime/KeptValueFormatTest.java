@@ -1,7 +1,7 @@
 package io.balsa.raft.runtime;
 
-import static io.balsa.raft.runtime.LocalCluster.bytes;
 import static io.balsa.raft.runtime.LocalCluster.get;
+import static io.balsa.raft.runtime.SteppedNode.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.Command;
@@ -14,18 +14,15 @@ import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.SupportedLevels;
 import io.balsa.raft.cluster.NodeId;
-import io.balsa.raft.event.EventEmitter;
 import io.balsa.raft.runtime.agent.NodeParts;
 import io.balsa.raft.runtime.agent.Seams;
 import io.balsa.raft.runtime.state.ApplyScope;
 import io.balsa.raft.runtime.state.ValueFormat;
-import io.balsa.raft.session.SessionLimits;
 import io.balsa.raft.storage.MemoryStorage;
 import io.balsa.raft.transport.LocalNetwork;
 import java.io.InputStream;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -71,17 +68,8 @@ final class KeptValueFormatTest {
 
     private RaftNode start(SupportedLevels levels) throws Exception {
         RaftConfig config = RaftConfig.defaults();
-        NodeParts parts = new NodeParts(
-                "test",
-                SELF,
-                SteppedNode.voters(1),
-                new Witness(),
-                storage,
-                new LocalNetwork(1).transport(),
-                config,
-                Runnable::run,
-                new EventEmitter(SELF),
-                new NodeParts.Options(true, Map.of(), List.of(), false, SessionLimits.STANDARD));
+        NodeParts parts = SteppedNode.parts(
+                SteppedNode.voters(1), new Witness(), storage, new LocalNetwork(1).transport(), config);
         RaftNode node = new NodeRuntime(parts, Seams.production(SELF, config.idleStrategy()), levels);
         node.start();
         get(node.awaitLeader());

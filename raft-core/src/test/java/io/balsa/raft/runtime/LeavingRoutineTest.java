@@ -10,18 +10,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.Applied;
 import io.balsa.raft.Levels;
-import io.balsa.raft.SupportedLevels;
 import io.balsa.raft.cluster.NodeId;
-import io.balsa.raft.core.Readiness;
 import io.balsa.raft.message.AppendEntries;
 import io.balsa.raft.message.AppendEntriesAccepted;
 import io.balsa.raft.message.InstallSnapshot;
 import io.balsa.raft.message.Message;
-import io.balsa.raft.message.MessageCodec;
 import io.balsa.raft.message.RequestVoteReply;
 import io.balsa.raft.message.SnapshotBytes;
-import io.balsa.raft.runtime.agent.Sender;
-import io.balsa.raft.runtime.consensus.Stamp;
 import io.balsa.raft.runtime.snapshot.SnapshotContent;
 import io.balsa.raft.runtime.state.GroupState;
 import io.balsa.raft.runtime.state.History;
@@ -29,8 +24,6 @@ import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.SnapshotInfo;
-import io.balsa.raft.transport.Frame;
-import io.balsa.raft.transport.Lane;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -150,9 +143,6 @@ final class LeavingRoutineTest {
 
     /** Queues a stamped message. Only eager agents run. */
     private void deliver(Message message) {
-        Stamp stamp = new Stamp(HISTORY, true, LEVELS, SupportedLevels.DEFAULT, 5, 0, Readiness.READY);
-        Frame frame = new Frame(
-                Sender.GROUP, Lane.URGENT, MessageCodec.encode(stamp.encode().array(), message));
-        node.transport.receive(message.from(), Sender.GROUP, frame.joined());
+        node.transport.receive(HISTORY, LEVELS, message);
     }
 }

@@ -1,5 +1,6 @@
 package io.balsa.raft.runtime;
 
+import static io.balsa.raft.runtime.SteppedNode.bytes;
 import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.Applied;
@@ -202,10 +203,6 @@ public final class LocalCluster implements AutoCloseable {
 
     static <T> T get(CompletableFuture<T> future) throws Exception {
         return future.get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
-    }
-
-    static byte[] bytes(String text) {
-        return text.getBytes(StandardCharsets.UTF_8);
     }
 
     @Override

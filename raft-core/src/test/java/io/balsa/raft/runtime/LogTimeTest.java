@@ -13,17 +13,11 @@ import io.balsa.raft.RaftStatus;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.SupportedLevels;
 import io.balsa.raft.TimedStateMachine;
-import io.balsa.raft.core.Readiness;
 import io.balsa.raft.message.AppendEntriesAccepted;
 import io.balsa.raft.message.Message;
-import io.balsa.raft.message.MessageCodec;
-import io.balsa.raft.runtime.agent.Sender;
-import io.balsa.raft.runtime.consensus.Stamp;
 import io.balsa.raft.runtime.state.History;
 import io.balsa.raft.runtime.state.TimeEntry;
 import io.balsa.raft.storage.MemoryStorage;
-import io.balsa.raft.transport.Frame;
-import io.balsa.raft.transport.Lane;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -366,11 +360,8 @@ final class LogTimeTest {
     private void acknowledge() {
         RaftStatus status = server.status();
         History history = new History((status.identity().storeId() + 2) | 1, false, List.of());
-        Stamp stamp = new Stamp(history, true, new Levels(3, 1), SupportedLevels.DEFAULT, 5, 0, Readiness.READY);
         Message reply = new AppendEntriesAccepted(status.term(), SteppedNode.TWO, SteppedNode.ONE, status.lastIndex());
-        Frame frame = new Frame(
-                Sender.GROUP, Lane.URGENT, MessageCodec.encode(stamp.encode().array(), reply));
-        server.transport.receive(reply.from(), Sender.GROUP, frame.joined());
+        server.transport.receive(history, new Levels(3, 1), reply);
         server.agents.runAll();
     }
 

@@ -4,6 +4,7 @@ import static io.balsa.raft.runtime.SteppedNode.ONE;
 import static io.balsa.raft.runtime.SteppedNode.THREE;
 import static io.balsa.raft.runtime.SteppedNode.TWO;
 import static io.balsa.raft.runtime.SteppedNode.append;
+import static io.balsa.raft.runtime.SteppedNode.assertRefused;
 import static io.balsa.raft.runtime.SteppedNode.at;
 import static io.balsa.raft.runtime.SteppedNode.failureOf;
 import static io.balsa.raft.runtime.SteppedNode.voters;
@@ -11,13 +12,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
-import io.balsa.raft.ChangeRefusedException;
 import io.balsa.raft.MemberStatus;
 import io.balsa.raft.MemberStatus.Standing;
 import io.balsa.raft.MembershipAdmin;
 import io.balsa.raft.NodeStoppedException;
 import io.balsa.raft.NotLeaderException;
-import io.balsa.raft.Outcome;
 import io.balsa.raft.OutcomeUnknownException;
 import io.balsa.raft.cluster.ChangeRefusal;
 import io.balsa.raft.cluster.Membership;
@@ -73,13 +72,6 @@ class MembershipAdminTest {
 
     private void await(CompletableFuture<?> future) {
         assertThat(done(future)).isCompleted();
-    }
-
-    private static void assertRefused(CompletableFuture<?> future, ChangeRefusal reason) {
-        assertThat(failureOf(future)).isInstanceOfSatisfying(ChangeRefusedException.class, e -> {
-            assertThat(e.reason()).isEqualTo(reason);
-            assertThat(e.outcome()).isEqualTo(Outcome.NOT_APPLIED);
-        });
     }
 
     // --- changes ---

@@ -13,8 +13,6 @@ import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.SupportedLevels;
 import io.balsa.raft.core.Input;
 import io.balsa.raft.core.RaftCore;
-import io.balsa.raft.event.EventEmitter;
-import io.balsa.raft.runtime.agent.NodeParts;
 import io.balsa.raft.runtime.agent.Probe;
 import io.balsa.raft.runtime.agent.Seams;
 import io.balsa.raft.session.SessionRequest;
@@ -48,17 +46,12 @@ class NobodyWaitsForEverTest {
             }
         };
         NodeRuntime node = new NodeRuntime(
-                new NodeParts(
-                        "test",
-                        SteppedNode.ONE,
+                SteppedNode.parts(
                         SteppedNode.voters(1),
                         new SteppedNode.Recorder(),
                         new TracedStorage(trace, new MemoryStorage()),
                         new TracedTransport(trace),
-                        config,
-                        Runnable::run,
-                        new EventEmitter(SteppedNode.ONE),
-                        NodeParts.Options.DEFAULT),
+                        config),
                 new Seams(() -> nowNanos, new SplittableRandom(5), agents, probe),
                 SupportedLevels.DEFAULT);
         node.start();

@@ -2,8 +2,8 @@ package io.balsa.raft.runtime;
 
 import static io.balsa.raft.runtime.LocalCluster.PATIENCE;
 import static io.balsa.raft.runtime.LocalCluster.applied;
-import static io.balsa.raft.runtime.LocalCluster.bytes;
 import static io.balsa.raft.runtime.LocalCluster.get;
+import static io.balsa.raft.runtime.SteppedNode.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 

@@ -13,7 +13,6 @@ import io.balsa.raft.message.ChunkRequest;
 import io.balsa.raft.message.InstallSnapshot;
 import io.balsa.raft.message.ReplacementRequest;
 import io.balsa.raft.message.SnapshotChunk;
-import io.balsa.raft.runtime.agent.NodeParts;
 import io.balsa.raft.runtime.state.RecordJournal;
 import io.balsa.raft.storage.SnapshotInfo;
 import java.io.OutputStream;
@@ -46,17 +45,7 @@ final class RebuildTest {
         cluster = new SteppedCluster(
                 SteppedNode.voters(LongStream.rangeClosed(1, size).toArray()),
                 SteppedNode.config().divergenceInterval(4).snapshots(snapshots).build(),
-                parts -> new NodeParts(
-                        parts.cluster(),
-                        parts.self(),
-                        parts.founding(),
-                        database(parts.self().value()),
-                        parts.storage(),
-                        parts.transport(),
-                        parts.config(),
-                        Runnable::run,
-                        parts.events(),
-                        parts.options()));
+                parts -> SteppedNode.replacing(parts, database(parts.self().value()), parts.options()));
         leader = cluster.awaitLeader();
         addOnes(5);
     }

@@ -1,5 +1,6 @@
 package io.balsa.raft.runtime;
 
+import static io.balsa.raft.runtime.SteppedNode.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -14,13 +15,11 @@ import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.NodeIdentity;
-import io.balsa.raft.event.EventEmitter;
 import io.balsa.raft.message.AppendEntries;
 import io.balsa.raft.message.Message;
 import io.balsa.raft.message.MessageCodec;
 import io.balsa.raft.runtime.agent.Agent;
 import io.balsa.raft.runtime.agent.AgentScheduler;
-import io.balsa.raft.runtime.agent.NodeParts;
 import io.balsa.raft.runtime.agent.Probe;
 import io.balsa.raft.runtime.agent.Seams;
 import io.balsa.raft.runtime.agent.Sender;
@@ -157,17 +156,7 @@ class RuntimeRegressionTest {
 
     private NodeRuntime node(int size, Storage storage, RaftConfig config, StateMachine stateMachine) {
         return new NodeRuntime(
-                new NodeParts(
-                        "test",
-                        N1,
-                        founding(size),
-                        stateMachine,
-                        storage,
-                        transport,
-                        config,
-                        Runnable::run,
-                        new EventEmitter(N1),
-                        NodeParts.Options.DEFAULT),
+                SteppedNode.parts(founding(size), stateMachine, storage, transport, config),
                 new Seams(System::nanoTime, new SplittableRandom(1), agents, Probe.NONE),
                 SupportedLevels.DEFAULT);
     }
@@ -183,10 +172,6 @@ class RuntimeRegressionTest {
     private byte[] journal(Command command) {
         applied.add(new String(command.data(), StandardCharsets.UTF_8));
         return new byte[0];
-    }
-
-    private static byte[] bytes(String text) {
-        return text.getBytes(StandardCharsets.UTF_8);
     }
 
     /** A cluster of one: takes office, and has its no-op committed and applied. */
@@ -321,17 +306,7 @@ class RuntimeRegressionTest {
         RaftConfig config =
                 RaftConfig.builder().closeTimeout(Duration.ofMillis(100)).build();
         NodeRuntime node = new NodeRuntime(
-                new NodeParts(
-                        "test",
-                        N1,
-                        founding(1),
-                        this::journal,
-                        storage,
-                        transport,
-                        config,
-                        Runnable::run,
-                        new EventEmitter(N1),
-                        NodeParts.Options.DEFAULT),
+                SteppedNode.parts(founding(1), this::journal, storage, transport, config),
                 new Seams(
                         System::nanoTime,
                         new SplittableRandom(1),

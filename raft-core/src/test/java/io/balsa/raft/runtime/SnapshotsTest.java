@@ -4,6 +4,7 @@ import static io.balsa.raft.runtime.SteppedNode.ONE;
 import static io.balsa.raft.runtime.SteppedNode.THREE;
 import static io.balsa.raft.runtime.SteppedNode.TWO;
 import static io.balsa.raft.runtime.SteppedNode.append;
+import static io.balsa.raft.runtime.SteppedNode.assertRefused;
 import static io.balsa.raft.runtime.SteppedNode.at;
 import static io.balsa.raft.runtime.SteppedNode.failureOf;
 import static io.balsa.raft.runtime.SteppedNode.voters;
@@ -11,9 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
-import io.balsa.raft.ChangeRefusedException;
 import io.balsa.raft.NodeStoppedException;
-import io.balsa.raft.Outcome;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftHealth;
 import io.balsa.raft.ReadPolicy;
@@ -91,13 +90,6 @@ class SnapshotsTest {
         CompletableFuture<SnapshotInfo> future = node.node.snapshots().trigger();
         node.agents.step("apply");
         return future;
-    }
-
-    private static void assertRefused(CompletableFuture<?> future, ChangeRefusal reason) {
-        assertThat(failureOf(future)).isInstanceOfSatisfying(ChangeRefusedException.class, e -> {
-            assertThat(e.reason()).isEqualTo(reason);
-            assertThat(e.outcome()).isEqualTo(Outcome.NOT_APPLIED);
-        });
     }
 
     // --- when ---

@@ -1,7 +1,7 @@
 package io.balsa.raft.runtime;
 
 import static io.balsa.raft.runtime.LocalCluster.PATIENCE;
-import static io.balsa.raft.runtime.LocalCluster.bytes;
+import static io.balsa.raft.runtime.SteppedNode.bytes;
 import static io.balsa.raft.runtime.SteppedNode.failureOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -18,7 +18,6 @@ import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.NodeIdentity;
-import io.balsa.raft.event.EventEmitter;
 import io.balsa.raft.runtime.agent.AgentScheduler;
 import io.balsa.raft.runtime.agent.NodeParts;
 import io.balsa.raft.runtime.agent.Probe;
@@ -49,17 +48,12 @@ class StartingTest {
     private final TracedTransport transport = new TracedTransport(trace);
 
     private NodeRuntime node(AgentScheduler scheduler) {
-        NodeParts parts = new NodeParts(
-                "test",
-                SteppedNode.ONE,
+        NodeParts parts = SteppedNode.parts(
                 Membership.ofVoters(List.of(Member.of(1, "local:1"), Member.of(2, "local:2"))),
                 Command::data,
                 storage,
                 transport,
-                RaftConfig.defaults(),
-                Runnable::run,
-                new EventEmitter(SteppedNode.ONE),
-                NodeParts.Options.DEFAULT);
+                RaftConfig.defaults());
         return new NodeRuntime(
                 parts,
                 new Seams(System::nanoTime, new SplittableRandom(1), scheduler, Probe.NONE),

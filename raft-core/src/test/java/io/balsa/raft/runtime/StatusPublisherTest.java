@@ -1,10 +1,10 @@
 package io.balsa.raft.runtime;
 
 import static io.balsa.raft.runtime.LocalCluster.PATIENCE;
-import static io.balsa.raft.runtime.LocalCluster.bytes;
 import static io.balsa.raft.runtime.SteppedNode.ONE;
 import static io.balsa.raft.runtime.SteppedNode.TWO;
 import static io.balsa.raft.runtime.SteppedNode.append;
+import static io.balsa.raft.runtime.SteppedNode.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.Applied;

@@ -3,13 +3,18 @@ package io.balsa.raft.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.Applied;
+import io.balsa.raft.ChangeRefusedException;
 import io.balsa.raft.Command;
+import io.balsa.raft.Outcome;
+import io.balsa.raft.ProposalRefusedException;
+import io.balsa.raft.ProposalRefusedException.Reason;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.SupportedLevels;
+import io.balsa.raft.cluster.ChangeRefusal;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
@@ -27,6 +32,8 @@ import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.MemoryStorage;
+import io.balsa.raft.storage.Storage;
+import io.balsa.raft.transport.Transport;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -181,6 +188,37 @@ public final class SteppedNode implements AutoCloseable {
         return new SteppedNode(voters(size), config, Runnable::run, new MemoryStorage(), SupportedLevels.BASELINE);
     }
 
+    /** The parts of server 1, with the default options. Callbacks run on the thread that completes a request. */
+    static NodeParts parts(
+            Membership given, StateMachine machine, Storage storage, Transport transport, RaftConfig config) {
+        return new NodeParts(
+                "test",
+                ONE,
+                given,
+                machine,
+                storage,
+                transport,
+                config,
+                Runnable::run,
+                new EventEmitter(ONE),
+                NodeParts.Options.DEFAULT);
+    }
+
+    /** The same parts with another state machine and other options. */
+    static NodeParts replacing(NodeParts parts, StateMachine machine, NodeParts.Options options) {
+        return new NodeParts(
+                parts.cluster(),
+                parts.self(),
+                parts.founding(),
+                machine,
+                parts.storage(),
+                parts.transport(),
+                parts.config(),
+                parts.callbackExecutor(),
+                parts.events(),
+                options);
+    }
+
     public static Membership voters(long... ids) {
         return Membership.ofVoters(
                 LongStream.of(ids).mapToObj(id -> Member.of(id, "local:" + id)).toList());
@@ -302,6 +340,20 @@ public final class SteppedNode implements AutoCloseable {
 
     public static byte[] bytes(int length) {
         return new byte[length];
+    }
+
+    static void assertRefused(CompletableFuture<?> future, ChangeRefusal reason) {
+        assertThat(failureOf(future)).isInstanceOfSatisfying(ChangeRefusedException.class, e -> {
+            assertThat(e.reason()).isEqualTo(reason);
+            assertThat(e.outcome()).isEqualTo(Outcome.NOT_APPLIED);
+        });
+    }
+
+    static void assertRefused(CompletableFuture<?> future, Reason reason) {
+        assertThat(failureOf(future)).isInstanceOfSatisfying(ProposalRefusedException.class, e -> {
+            assertThat(e.reason()).isEqualTo(reason);
+            assertThat(e.outcome()).isEqualTo(Outcome.NOT_APPLIED);
+        });
     }
 
     /** What a future has failed with; it must have failed. */

@@ -1,7 +1,7 @@
 package io.balsa.raft.runtime;
 
 import static io.balsa.raft.runtime.LocalCluster.PATIENCE;
-import static io.balsa.raft.runtime.LocalCluster.bytes;
+import static io.balsa.raft.runtime.SteppedNode.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;

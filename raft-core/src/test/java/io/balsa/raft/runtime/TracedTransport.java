@@ -1,12 +1,17 @@
 package io.balsa.raft.runtime;
 
+import io.balsa.raft.Levels;
+import io.balsa.raft.SupportedLevels;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.NodeIdentity;
+import io.balsa.raft.core.Readiness;
 import io.balsa.raft.message.HistoryMessage;
 import io.balsa.raft.message.Message;
 import io.balsa.raft.message.MessageCodec;
 import io.balsa.raft.runtime.agent.Sender;
+import io.balsa.raft.runtime.consensus.Stamp;
+import io.balsa.raft.runtime.state.History;
 import io.balsa.raft.transport.Frame;
 import io.balsa.raft.transport.Lane;
 import io.balsa.raft.transport.Transport;
@@ -76,6 +81,14 @@ public final class TracedTransport implements Transport {
 
     public void receive(Message message) {
         receive(message.from(), Sender.GROUP, new Frame(0, Lane.URGENT, MessageCodec.encode(message)).joined());
+    }
+
+    /** Delivers a message with the stamp of a ready peer that has this history and these levels. */
+    void receive(History history, Levels levels, Message message) {
+        Stamp stamp = new Stamp(history, true, levels, SupportedLevels.DEFAULT, 5, 0, Readiness.READY);
+        Frame frame = new Frame(
+                Sender.GROUP, Lane.URGENT, MessageCodec.encode(stamp.encode().array(), message));
+        receive(message.from(), Sender.GROUP, frame.joined());
     }
 
     public void receive(NodeId from, int group, ByteBuffer payload) {

@@ -4,6 +4,7 @@ import static io.balsa.raft.runtime.SteppedNode.ONE;
 import static io.balsa.raft.runtime.SteppedNode.THREE;
 import static io.balsa.raft.runtime.SteppedNode.TWO;
 import static io.balsa.raft.runtime.SteppedNode.append;
+import static io.balsa.raft.runtime.SteppedNode.assertRefused;
 import static io.balsa.raft.runtime.SteppedNode.bytes;
 import static io.balsa.raft.runtime.SteppedNode.failureOf;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -13,7 +14,6 @@ import io.balsa.raft.NodeStoppedException;
 import io.balsa.raft.NotLeaderException;
 import io.balsa.raft.Outcome;
 import io.balsa.raft.OutcomeUnknownException;
-import io.balsa.raft.ProposalRefusedException;
 import io.balsa.raft.ProposalRefusedException.Reason;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftException;
@@ -34,13 +34,6 @@ import org.junit.jupiter.api.Test;
 /** One test for each way in which a request fails. */
 @DisplayName("A request fails")
 class TypedFailuresTest {
-
-    private static void assertRefused(CompletableFuture<?> future, Reason reason) {
-        assertThat(failureOf(future)).isInstanceOfSatisfying(ProposalRefusedException.class, e -> {
-            assertThat(e.reason()).isEqualTo(reason);
-            assertThat(e.outcome()).isEqualTo(Outcome.NOT_APPLIED);
-        });
-    }
 
     private static void assertNotLeader(CompletableFuture<?> future, boolean knowsLeader) {
         assertThat(failureOf(future)).isInstanceOfSatisfying(NotLeaderException.class, e -> {

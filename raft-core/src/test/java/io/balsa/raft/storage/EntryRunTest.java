@@ -1,5 +1,7 @@
 package io.balsa.raft.storage;
 
+import io.balsa.raft.runtime.SteppedNode;
+import static io.balsa.raft.runtime.SteppedNode.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -197,14 +199,10 @@ class EntryRunTest {
                 firstIndex,
                 term,
                 EntryKind.COMMAND,
-                Stream.of(payloads).map(EntryRunTest::bytes).toList());
+                Stream.of(payloads).map(SteppedNode::bytes).toList());
     }
 
     static LogEntry entry(long index, long term, String payload) {
         return new LogEntry(new LogPosition(index, term), EntryKind.COMMAND, bytes(payload));
-    }
-
-    private static byte[] bytes(String text) {
-        return text.getBytes(StandardCharsets.UTF_8);
     }
 }

@@ -1,11 +1,11 @@
 package io.balsa.raft.runtime.state;
 
+import static io.balsa.raft.runtime.SteppedNode.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.DisplayName;
@@ -62,9 +62,5 @@ class ResultHashesTest {
     /** Every other one is empty. */
     private static byte[] resultOf(long index) {
         return index % 2 == 0 ? new byte[0] : bytes("result " + index);
-    }
-
-    private static byte[] bytes(String text) {
-        return text.getBytes(StandardCharsets.UTF_8);
     }
 }

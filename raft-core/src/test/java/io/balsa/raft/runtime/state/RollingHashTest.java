@@ -1,9 +1,9 @@
 package io.balsa.raft.runtime.state;
 
+import static io.balsa.raft.runtime.SteppedNode.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -112,9 +112,5 @@ class RollingHashTest {
 
     private static ByteBuffer buffer(String text) {
         return ByteBuffer.wrap(bytes(text));
-    }
-
-    private static byte[] bytes(String text) {
-        return text.getBytes(StandardCharsets.UTF_8);
     }
 }

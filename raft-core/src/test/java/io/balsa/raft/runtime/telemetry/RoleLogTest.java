@@ -3,24 +3,19 @@ package io.balsa.raft.runtime.telemetry;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.cluster.RaftRole;
 import io.balsa.raft.core.Notice;
+import io.balsa.raft.runtime.CapturedLog;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
-import org.slf4j.LoggerFactory;
 
 @DisplayName("What an operator reads in the log of the consensus")
 class RoleLogTest {
@@ -28,35 +23,19 @@ class RoleLogTest {
     private static final NodeId ONE = NodeId.of(1);
     private static final NodeId TWO = NodeId.of(2);
 
-    private final Logger logger = (Logger) LoggerFactory.getLogger("io.balsa.raft");
-    private final @Nullable Level levelBefore = logger.getLevel();
-    private final ListAppender<ILoggingEvent> lines = new ListAppender<>();
+    @AutoClose
+    private final CapturedLog lines = new CapturedLog();
+
     private final RoleLog log = new RoleLog(new NodeIdentity("log-test", ONE, 7), /* logsSilence= */ true);
-
-    @BeforeEach
-    void listen() {
-        lines.start();
-        logger.setLevel(Level.INFO);
-        logger.setAdditive(false);
-        logger.addAppender(lines);
-    }
-
-    @AfterEach
-    void listenNoMore() {
-        logger.detachAppender(lines);
-        logger.setAdditive(true);
-        logger.setLevel(levelBefore);
-    }
 
     private void roleChanges(RaftRole role, long term, Optional<NodeId> leader) {
         log.onNotice(new Notice.RoleChanged(role, term, leader));
     }
 
     private List<String> at(Level level) {
-        return lines.list.stream()
-                .filter(line -> line.getLevel().equals(level))
-                .map(ILoggingEvent::getFormattedMessage)
-                .filter(line -> line.contains("cluster=log-test")) // others may write to it at the same time
+        return lines.containing("cluster=log-test").stream() // other tests may log at the same time
+                .filter(line -> line.startsWith(level + " "))
+                .map(line -> line.substring(line.indexOf(' ') + 1))
                 .toList();
     }
 
