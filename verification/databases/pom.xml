@@ -11,7 +11,7 @@
 
   <artifactId>databases</artifactId>
   <name>Balsa database drills</name>
-  <description>Crashes, corruption, imports and replica comparisons of SQLite and RocksDB clusters</description>
+  <description>Crashes, corruption, deadlines, imports and replica comparisons of SQLite and RocksDB clusters</description>
 
   <properties>
     <!-- Only tests, so there is nothing to publish. -->
@@ -53,6 +53,11 @@
     <dependency>
       <groupId>io.balsa</groupId>
       <artifactId>fixtures</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.balsa</groupId>
+      <artifactId>raft-testkit</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

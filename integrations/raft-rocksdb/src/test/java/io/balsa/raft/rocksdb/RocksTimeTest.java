@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.RocksDBException;
 
-/** Log time in the adapter alone; {@link RocksLeasesTest} runs it in a cluster. */
+/** Log time in the adapter alone; {@code RocksLeasesTest} in verification/databases runs it in a cluster. */
 final class RocksTimeTest implements DatabaseUnderTest<RocksStateMachine> {
 
     private static final RecordChanges POSITION = new RecordChanges(false, List.of(), Map.of(1L, new byte[1]));

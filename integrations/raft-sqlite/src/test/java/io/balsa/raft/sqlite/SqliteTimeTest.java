@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Log time in the adapter alone; {@link SqliteLeasesTest} runs it in a cluster. */
+/** Log time in the adapter alone; {@code SqliteLeasesTest} in verification/databases runs it in a cluster. */
 final class SqliteTimeTest implements DatabaseUnderTest<SqliteStateMachine> {
 
     private static final String NO_TIME = "balsa_time() has a value only in apply and advance";

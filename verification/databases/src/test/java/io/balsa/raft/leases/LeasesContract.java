@@ -1,4 +1,4 @@
-package io.balsa.raft.rocksdb;
+package io.balsa.raft.leases;
 
 import static io.balsa.raft.TimedStateMachine.NO_DEADLINE;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -10,6 +10,7 @@ import io.balsa.raft.NodeStoppedException;
 import io.balsa.raft.OutcomeUnknownException;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.SnapshotConfig;
+import io.balsa.raft.TimedStateMachine;
 import io.balsa.raft.testkit.junit.RaftCluster;
 import io.balsa.raft.typed.Codec;
 import io.balsa.raft.typed.Protocol;
@@ -22,99 +23,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
-import org.rocksdb.RocksDBException;
 
-/** Deadlines and watches in a cluster. */
+/** The tests of deadlines and watches in a cluster, which both database adapters must pass. */
 @Timeout(60)
-final class RocksLeasesTest {
+abstract class LeasesContract<S extends TimedStateMachine> {
 
-    private static final Protocol<Long, Long, String, Long> PROTOCOL =
+    static final Protocol<Long, Long, String, Long> PROTOCOL =
             new Protocol<>(Codec.int64(), Codec.int64(), Codec.utf8(), Codec.int64());
-    private static final long HOUR = Duration.ofHours(1).toMillis();
+    static final long HOUR = Duration.ofHours(1).toMillis();
     private static final long HOLD = -1;
     private static final long FAIL = -2;
-    private static final long ENDED = NO_DEADLINE;
-
-    /** A command grants a lease of so many milliseconds, and returns its deadline. Each advance ends one lease. */
-    private final class Leases extends RocksService<Long, Long, String, Long> implements TimedRocksCommands {
-
-        private final long node;
-
-        Leases(long node) {
-            super(PROTOCOL);
-            this.node = node;
-        }
-
-        /** A lease's key is its deadline, so it sorts before {@link #ENDED}. Its value counts the leases that share it. */
-        @Override
-        protected Long execute(RocksBatch batch, Long millis) throws RocksDBException {
-            obey(millis);
-            if (millis < 0) {
-                return 0L;
-            }
-            long deadline = batch.time() + millis;
-            add(batch, deadline, 1);
-            return deadline;
-        }
-
-        /** The number of "live" leases, or the time at which the last one "ended". */
-        @Override
-        protected Long read(RocksView view, String query) throws RocksDBException {
-            if (!query.equals("live")) {
-                return number(view, ENDED);
-            }
-            long[] live = {0};
-            view.scan(new byte[0], (key, value) -> {
-                live[0] +=
-                        Codec.int64().decode(key) == ENDED ? 0 : Codec.int64().decode(value);
-                return true;
-            });
-            return live[0];
-        }
-
-        @Override
-        public long nextDeadline(RocksView view) throws RocksDBException {
-            long[] first = {NO_DEADLINE};
-            view.scan(new byte[0], (key, value) -> {
-                first[0] = Codec.int64().decode(key);
-                return false;
-            });
-            return first[0];
-        }
-
-        @Override
-        public void advance(RocksBatch batch, long now) throws RocksDBException {
-            long deadline = nextDeadline(batch);
-            if (deadline <= now) {
-                add(batch, deadline, -1);
-                batch.put(Codec.int64().encode(ENDED), Codec.int64().encode(batch.time()));
-            }
-        }
-
-        private static void add(RocksBatch batch, long key, long amount) throws RocksDBException {
-            long sum = number(batch, key) + amount;
-            if (sum == 0) {
-                batch.delete(Codec.int64().encode(key));
-            } else {
-                batch.put(Codec.int64().encode(key), Codec.int64().encode(sum));
-            }
-        }
-
-        private static long number(RocksView view, long key) throws RocksDBException {
-            return view.get(Codec.int64().encode(key))
-                    .map(Codec.int64()::decode)
-                    .orElse(0L);
-        }
-
-        private void obey(long command) {
-            if (command == HOLD && node == heldNode) {
-                held.complete(null);
-                released.join();
-            } else if (command == FAIL) {
-                throw new IllegalStateException("failed on purpose");
-            }
-        }
-    }
 
     private final CompletableFuture<Void> held = new CompletableFuture<>();
     private final CompletableFuture<Void> released = new CompletableFuture<>();
@@ -126,12 +44,28 @@ final class RocksLeasesTest {
     private String generation = "first";
 
     @RegisterExtension
-    final RaftCluster<RocksStateMachine> cluster = RaftCluster.<RocksStateMachine>byId(
-                    3, id -> new Leases(id).stateMachine(directory.resolve(generation + id)))
+    final RaftCluster<S> cluster = RaftCluster.<S>byId(3, id -> stateMachine(id, directory.resolve(generation + id)))
             .config(config ->
                     config.snapshots(SnapshotConfig.builder().trailingEntries(0).build()));
 
-    private final TypedClient<Long, Long, String, Long> client = PROTOCOL.client(cluster);
+    final TypedClient<Long, Long, String, Long> client = PROTOCOL.client(cluster);
+
+    /**
+     * Creates a node's state machine. A command grants a lease of so many milliseconds and returns its deadline, and
+     * each advance ends one lease. The query "live" counts the leases, and "ended" returns the time at which the last
+     * one ended.
+     */
+    abstract S stateMachine(long node, Path path);
+
+    /** Holds the apply thread or fails it, if the command says so. The state machine calls this before each command. */
+    final void obey(long node, long command) {
+        if (command == HOLD && node == heldNode) {
+            held.complete(null);
+            released.join();
+        } else if (command == FAIL) {
+            throw new IllegalStateException("failed on purpose");
+        }
+    }
 
     @Test
     void aWatchOnAFollowerSeesALeaseEndWithoutFurtherCommands() {
@@ -150,8 +84,7 @@ final class RocksLeasesTest {
 
         awaitLive(0);
 
-        assertThat(cluster.inspect(cluster.leader(), RocksStateMachine::nextDeadline))
-                .isEqualTo(NO_DEADLINE);
+        assertThat(cluster.inspect(cluster.leader(), S::nextDeadline)).isEqualTo(NO_DEADLINE);
     }
 
     @Test
@@ -173,7 +106,7 @@ final class RocksLeasesTest {
         long distant = client.propose(HOUR).join();
         long near = client.propose(500L).join();
         for (long id = 1; id <= 3; id++) {
-            assertThat(cluster.inspect(id, RocksStateMachine::nextDeadline)).isIn(near, distant);
+            assertThat(cluster.inspect(id, S::nextDeadline)).isIn(near, distant);
             cluster.node(id).snapshots().trigger().join();
         }
 
@@ -243,12 +176,12 @@ final class RocksLeasesTest {
     private void assertAllNodesAreAt(long passed, long distant) {
         assertThat(client.read("ended").join()).isGreaterThanOrEqualTo(passed);
         for (long id = 1; id <= 3; id++) {
-            assertThat(cluster.inspect(id, RocksStateMachine::nextDeadline)).isEqualTo(distant);
+            assertThat(cluster.inspect(id, S::nextDeadline)).isEqualTo(distant);
         }
         long next = client.propose(HOUR / 2).join();
         assertThat(next).isGreaterThanOrEqualTo(passed + HOUR / 2);
         for (long id = 1; id <= 3; id++) {
-            assertThat(cluster.inspect(id, RocksStateMachine::nextDeadline)).isEqualTo(next);
+            assertThat(cluster.inspect(id, S::nextDeadline)).isEqualTo(next);
         }
     }
 
