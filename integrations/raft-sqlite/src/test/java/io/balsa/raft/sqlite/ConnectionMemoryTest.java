@@ -6,20 +6,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.RecordChanges;
-import io.balsa.raft.level.LibraryFeature;
-import io.balsa.raft.runtime.state.ApplyScope;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** From library level 4, nothing that a connection remembers of one command reaches the next. Each {@code |} starts a statement. */
+@ExtendWith(ProgramChecksLevel.class)
 final class ConnectionMemoryTest {
 
     private static final String SENSITIVE = "PRAGMA case_sensitive_like = ON|";
@@ -29,16 +27,6 @@ final class ConnectionMemoryTest {
 
     @TempDir
     private Path directory;
-
-    @BeforeEach
-    void enterLevel() {
-        ApplyScope.enter(LibraryFeature.SQL_PROGRAM_CHECKS.level());
-    }
-
-    @AfterEach
-    void leaveLevel() {
-        ApplyScope.leave();
-    }
 
     @Test
     void laterCommandsGetTheBuiltInLikeBack() {

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.Command;
-import io.balsa.raft.level.LibraryFeature;
 import io.balsa.raft.runtime.state.ApplyScope;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -16,15 +15,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Deferred foreign keys and random row ids. In a command, each {@code |} starts a statement and {@code MAX} is the largest id. */
+@ExtendWith(ProgramChecksLevel.class)
 final class LateChecksTest {
 
     private static final String KEYS = "PRAGMA foreign_keys = ON";
@@ -39,16 +38,6 @@ final class LateChecksTest {
 
     @TempDir
     private Path directory;
-
-    @BeforeEach
-    void enterLevel() {
-        ApplyScope.enter(LibraryFeature.SQL_PROGRAM_CHECKS.level());
-    }
-
-    @AfterEach
-    void leaveLevel() {
-        ApplyScope.leave();
-    }
 
     @ParameterizedTest
     @ValueSource(

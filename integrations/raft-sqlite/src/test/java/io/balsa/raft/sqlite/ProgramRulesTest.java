@@ -7,8 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.Command;
-import io.balsa.raft.level.LibraryFeature;
-import io.balsa.raft.runtime.state.ApplyScope;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -16,15 +14,15 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The rules from library level 4. */
+@ExtendWith(ProgramChecksLevel.class)
 final class ProgramRulesTest {
 
     private static final Script PLAIN = new Script("PRAGMA foreign_keys = ON", "CREATE TABLE t (a, b)");
@@ -106,16 +104,6 @@ final class ProgramRulesTest {
     @TempDir
     private Path directory;
 
-    @BeforeEach
-    void enterLevel() {
-        ApplyScope.enter(LibraryFeature.SQL_PROGRAM_CHECKS.level());
-    }
-
-    @AfterEach
-    void leaveLevel() {
-        ApplyScope.leave();
-    }
-
     @ParameterizedTest
     @ValueSource(strings = {"balsa_records", "balsa_strict"})
     void noSpellingReachesTheAdaptersTables(String table) {
@@ -183,19 +171,7 @@ final class ProgramRulesTest {
 
     @Test
     void refusesHazardsByNameAndKeepsTheBatch() {
-        try (SqliteStateMachine machine = PLAIN.strict(file())) {
-            run(machine, "INSERT INTO t VALUES (0, 0)");
-
-            for (String line : REFUSED.lines().toList()) {
-                int bar = line.lastIndexOf(" | ");
-                assertThat(run(machine, line.substring(0, bar)))
-                        .as(line)
-                        .contains("refused: " + line.substring(bar + 3));
-            }
-
-            machine.commit(Script.POSITION);
-            assertThat(query(machine, "SELECT * FROM t")).isEqualTo("0,0");
-        }
+        PLAIN.assertRefusesByNameAndKeepsTheBatch(file(), REFUSED);
     }
 
     @Test
@@ -247,17 +223,7 @@ final class ProgramRulesTest {
 
     @Test
     void runsHarmlessSqlAsSqliteDoes() throws SQLException {
-        try (SqliteStateMachine machine = PLAIN.strict(file());
-                Connection plain = Sqlite.connectInMemory()) {
-            PLAIN.initialize(plain);
-            plain.setAutoCommit(false);
-            StringBuilder expected = new StringBuilder();
-            for (String sql : ACCEPTED.lines().toList()) {
-                expected.append(Script.rows(plain, sql)).append(' ');
-            }
-
-            assertThat(run(machine, ACCEPTED)).isEqualTo(expected.toString().strip());
-        }
+        PLAIN.assertRunsAsSqliteDoes(file(), ACCEPTED);
     }
 
     @ParameterizedTest

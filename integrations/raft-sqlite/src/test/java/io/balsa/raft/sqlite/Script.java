@@ -1,6 +1,7 @@
 package io.balsa.raft.sqlite;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.Command;
 import io.balsa.raft.RecordChanges;
@@ -69,6 +70,38 @@ class Script implements SqliteCommands {
         } catch (RuntimeException e) {
             machine.close();
             throw e;
+        }
+    }
+
+    /** Each line is a statement, a bar, and the name that its refusal starts with. The schema must have a table {@code t (a, b)}. */
+    void assertRefusesByNameAndKeepsTheBatch(Path file, String lines) {
+        try (SqliteStateMachine machine = strict(file)) {
+            run(machine, "INSERT INTO t VALUES (0, 0)");
+
+            for (String line : lines.lines().toList()) {
+                int bar = line.lastIndexOf(" | ");
+                assertThat(run(machine, line.substring(0, bar)))
+                        .as(line)
+                        .contains("refused: " + line.substring(bar + 3));
+            }
+
+            machine.commit(POSITION);
+            assertThat(query(machine, "SELECT * FROM t")).isEqualTo("0,0");
+        }
+    }
+
+    /** Each line is a statement, whose result in a strict database must be that of a plain connection. */
+    void assertRunsAsSqliteDoes(Path file, String lines) throws SQLException {
+        try (SqliteStateMachine machine = strict(file);
+                Connection plain = Sqlite.connectInMemory()) {
+            initialize(plain);
+            plain.setAutoCommit(false);
+            StringBuilder expected = new StringBuilder();
+            for (String sql : lines.lines().toList()) {
+                expected.append(rows(plain, sql)).append(' ');
+            }
+
+            assertThat(run(machine, lines)).isEqualTo(expected.toString().strip());
         }
     }
 

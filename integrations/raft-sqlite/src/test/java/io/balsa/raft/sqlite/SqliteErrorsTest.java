@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.Command;
-import io.balsa.raft.level.LibraryFeature;
 import io.balsa.raft.runtime.state.ApplyScope;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -14,15 +13,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** An error that every replica gets fails the statement, and an error of one node leaves {@code apply}. The commands catch all. */
+@ExtendWith(ProgramChecksLevel.class)
 final class SqliteErrorsTest {
 
     private static final int PAGE_BYTES = 4096;
@@ -32,16 +31,6 @@ final class SqliteErrorsTest {
 
     @TempDir
     private Path directory;
-
-    @BeforeEach
-    void enterLevel() {
-        ApplyScope.enter(LibraryFeature.SQL_PROGRAM_CHECKS.level());
-    }
-
-    @AfterEach
-    void leaveLevel() {
-        ApplyScope.leave();
-    }
 
     /** Each {@code |} starts a statement, and {@code MAX} is the largest id. */
     @ParameterizedTest

@@ -99,19 +99,7 @@ final class SqliteStrictTest {
 
     @Test
     void refusesHazardsByNameAndKeepsTheBatch() {
-        try (SqliteStateMachine machine = PLAIN.strict(file())) {
-            run(machine, "INSERT INTO t VALUES (0, 0)");
-
-            for (String line : REFUSED.lines().toList()) {
-                int bar = line.lastIndexOf(" | ");
-                assertThat(run(machine, line.substring(0, bar)))
-                        .as(line)
-                        .contains("refused: " + line.substring(bar + 3));
-            }
-
-            machine.commit(Script.POSITION);
-            assertThat(query(machine, "SELECT * FROM t")).isEqualTo("0,0");
-        }
+        PLAIN.assertRefusesByNameAndKeepsTheBatch(file(), REFUSED);
     }
 
     @Test
@@ -133,17 +121,7 @@ final class SqliteStrictTest {
 
     @Test
     void computesEverythingElseAsSqliteDoes() throws SQLException {
-        try (SqliteStateMachine machine = PLAIN.strict(file());
-                Connection plain = Sqlite.connectInMemory()) {
-            PLAIN.initialize(plain);
-            plain.setAutoCommit(false);
-            StringBuilder expected = new StringBuilder();
-            for (String sql : ACCEPTED.lines().toList()) {
-                expected.append(Script.rows(plain, sql)).append(' ');
-            }
-
-            assertThat(run(machine, ACCEPTED)).isEqualTo(expected.toString().strip());
-        }
+        PLAIN.assertRunsAsSqliteDoes(file(), ACCEPTED);
     }
 
     @Test

@@ -1,0 +1,21 @@
+package io.balsa.raft.sqlite;
+
+import io.balsa.raft.level.LibraryFeature;
+import io.balsa.raft.runtime.state.ApplyScope;
+import org.junit.jupiter.api.extension.AfterEachCallback;
+import org.junit.jupiter.api.extension.BeforeEachCallback;
+import org.junit.jupiter.api.extension.ExtensionContext;
+
+/** Runs each test at the library level that introduced the checks of SQL programs. */
+final class ProgramChecksLevel implements BeforeEachCallback, AfterEachCallback {
+
+    @Override
+    public void beforeEach(ExtensionContext context) {
+        ApplyScope.enter(LibraryFeature.SQL_PROGRAM_CHECKS.level());
+    }
+
+    @Override
+    public void afterEach(ExtensionContext context) {
+        ApplyScope.leave();
+    }
+}
