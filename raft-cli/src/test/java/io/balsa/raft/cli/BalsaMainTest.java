@@ -7,12 +7,12 @@ import static org.awaitility.Awaitility.await;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.cli.common.ExitCode;
+import io.balsa.raft.fixtures.ChildProcess.Result;
+import io.balsa.raft.fixtures.InProcess;
 import io.balsa.raft.remote.admin.AdminClient;
 import io.balsa.raft.remote.admin.HttpCallException;
 import io.balsa.raft.remote.admin.json.StrictJson;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -36,8 +36,6 @@ import org.junit.jupiter.api.io.TempDir;
 @DisplayName("balsa.jar, against a service other than kvstore,")
 @Timeout(60)
 class BalsaMainTest {
-
-    private record Run(int exitCode, String out, String err) {}
 
     @TempDir
     private Path directory;
@@ -64,8 +62,8 @@ class BalsaMainTest {
         assertThat(admin(follower, "doctor").out()).startsWith("SERVER_DOWN");
         cluster.start(4, leader, follower);
 
-        Run stale = admin(follower, "remove", dead, "--if-index", 999);
-        Run replaced = admin(follower, "replace", dead, 4, CounterCluster.peer(4));
+        Result stale = admin(follower, "remove", dead, "--if-index", 999);
+        Result replaced = admin(follower, "replace", dead, 4, CounterCluster.peer(4));
 
         assertThat(stale.err()).contains("MEMBERSHIP_HAS_CHANGED");
         assertThat(replaced.out())
@@ -84,11 +82,11 @@ class BalsaMainTest {
         cluster.increment();
         Path file = directory.resolve("backup");
 
-        Run backup = admin(1, "backup", file, "--progress");
-        Run again = admin(1, "backup", file);
+        Result backup = admin(1, "backup", file, "--progress");
+        Result again = admin(1, "backup", file);
         cluster.stopAll();
-        Run overStore = restore(file, 1);
-        Run restore = restore(file, 5);
+        Result overStore = restore(file, 1);
+        Result restore = restore(file, 5);
         cluster.start(5, 5);
 
         assertThat(List.of(backup, restore)).allSatisfy(run -> {
@@ -138,7 +136,7 @@ class BalsaMainTest {
 
     private void assertRefused(String insufficient, Object... command) throws IOException {
         for (String right : List.of("", "wrong", insufficient)) {
-            Run run = as(right, 1, command);
+            Result run = as(right, 1, command);
             assertThat(run.err())
                     .as("%s as '%s'", command[0], right)
                     .contains(right.equals(insufficient) ? "403" : "401", "--token-file");
@@ -225,8 +223,8 @@ class BalsaMainTest {
         cluster.stopAll();
         cluster.start(3, 1, 2, 3);
 
-        Run alone = admin(3, "backup", directory.resolve("alone"), "--local");
-        Run export = admin(3, "snapshot", "--export", directory.resolve("snapshot"), "--local");
+        Result alone = admin(3, "backup", directory.resolve("alone"), "--local");
+        Result export = admin(3, "snapshot", "--export", directory.resolve("snapshot"), "--local");
 
         assertThat(List.of(alone, export))
                 .allSatisfy(
@@ -239,7 +237,7 @@ class BalsaMainTest {
         }
     }
 
-    private Run restore(Path file, long id) {
+    private Result restore(Path file, long id) {
         return run(List.of(
                 "restore",
                 file,
@@ -252,11 +250,11 @@ class BalsaMainTest {
                 "--progress"));
     }
 
-    private Run admin(long server, Object... command) throws IOException {
+    private Result admin(long server, Object... command) throws IOException {
         return as("admin", server, command);
     }
 
-    private Run as(String right, long server, Object... command) throws IOException {
+    private Result as(String right, long server, Object... command) throws IOException {
         List<Object> line = new ArrayList<>(List.of(command));
         line.addAll(List.of("--cluster", cluster.url(server), "--group", CounterCluster.GROUP, "--timeout", "15s"));
         if (!right.isEmpty()) {
@@ -265,13 +263,7 @@ class BalsaMainTest {
         return run(line);
     }
 
-    private static Run run(List<Object> line) {
-        StringWriter out = new StringWriter();
-        StringWriter err = new StringWriter();
-        int exitCode = BalsaMain.commandLine()
-                .setOut(new PrintWriter(out, true))
-                .setErr(new PrintWriter(err, true))
-                .execute(line.stream().map(String::valueOf).toArray(String[]::new));
-        return new Run(exitCode, out.toString(), err.toString());
+    private static Result run(List<Object> line) {
+        return InProcess.run(BalsaMain.commandLine(), line);
     }
 }

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.RaftHealth;
+import io.balsa.raft.fixtures.ChildProcess.Result;
+import io.balsa.raft.fixtures.InProcess;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -200,12 +200,10 @@ class BootstrapCommandTest {
 
     /** Checks the exit code, and returns both output streams. */
     private static String run(int exitCode, Object... line) {
-        StringWriter output = new StringWriter();
-        int actual = BalsaMain.commandLine()
-                .setOut(new PrintWriter(output, true))
-                .setErr(new PrintWriter(output, true))
-                .execute(Stream.of(line).map(String::valueOf).toArray(String[]::new));
-        assertThat(actual).as("%s printed %s", line[0], output).isEqualTo(exitCode);
-        return output.toString();
+        Result result = InProcess.run(BalsaMain.commandLine(), List.of(line));
+        assertThat(result.exitCode())
+                .as("%s printed %s", line[0], result.both())
+                .isEqualTo(exitCode);
+        return result.both();
     }
 }

@@ -8,10 +8,10 @@ import io.balsa.raft.MembershipPolicy;
 import io.balsa.raft.RaftHealth;
 import io.balsa.raft.cli.common.ExitCode;
 import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.fixtures.ChildProcess.Result;
+import io.balsa.raft.fixtures.InProcess;
 import io.balsa.raft.remote.admin.AdminClient;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -21,7 +21,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
@@ -35,8 +34,6 @@ import org.junit.jupiter.api.io.TempDir;
 class SelfManagedCommandsTest {
 
     private static final MembershipPolicy POLICY = MembershipPolicy.voters(3);
-
-    private record Run(int exitCode, String out, String err) {}
 
     @TempDir
     private Path directory;
@@ -112,7 +109,7 @@ class SelfManagedCommandsTest {
         await().until(() -> cluster.node(1).health().has(RaftHealth.Kind.CANNOT_VOTE));
 
         cluster.stop(3);
-        Run forced = run(
+        Result forced = run(
                 "force-membership", "--data", cluster.data(3), "--id", 3, "--address", CounterCluster.peer(3), "--yes");
         cluster.start(3, POLICY);
 
@@ -139,7 +136,7 @@ class SelfManagedCommandsTest {
         long promoted = cluster.leader().status().membership().isVoter(NodeId.of(4)) ? 4 : 5;
         long spare = 9 - promoted;
 
-        Run overtaken = admin(leader, "replace", old, spare, CounterCluster.peer(spare));
+        Result overtaken = admin(leader, "replace", old, spare, CounterCluster.peer(spare));
         assertThat(overtaken.err()).contains("NOT_A_VOTER", "would leave 4 voters");
         assertThat(overtaken.exitCode()).isEqualTo(ExitCode.FAILED);
         assertThat(admin(leader, "replace", old, promoted, CounterCluster.peer(promoted))
@@ -193,7 +190,7 @@ class SelfManagedCommandsTest {
     void notSelfManaged() throws IOException {
         cluster.start(1, 1);
 
-        Run paused = admin(1, "policy", "pause");
+        Result paused = admin(1, "policy", "pause");
 
         assertThat(paused.err()).contains("NOT_SELF_MANAGED", "server 1 has no membership policy");
         assertThat(paused.exitCode()).isEqualTo(ExitCode.FAILED);
@@ -213,7 +210,7 @@ class SelfManagedCommandsTest {
         });
         older.start();
         try {
-            Run paused = run(
+            Result paused = run(
                     "policy",
                     "pause",
                     "--cluster",
@@ -239,25 +236,19 @@ class SelfManagedCommandsTest {
 
     private void awaitDoctor(long server, int exitCode, String... phrases) {
         await().atMost(Duration.ofSeconds(30)).untilAsserted(() -> {
-            Run doctor = admin(server, "doctor");
+            Result doctor = admin(server, "doctor");
             assertThat(doctor.out()).contains(phrases).doesNotContain("'add'");
             assertThat(doctor.exitCode()).as(doctor.out()).isEqualTo(exitCode);
         });
     }
 
-    private Run admin(long server, Object... command) {
+    private Result admin(long server, Object... command) {
         List<Object> line = new ArrayList<>(List.of(command));
         line.addAll(List.of("--cluster", cluster.url(server), "--group", CounterCluster.GROUP, "--token-file", token));
         return run(line.toArray());
     }
 
-    private static Run run(Object... line) {
-        StringWriter out = new StringWriter();
-        StringWriter err = new StringWriter();
-        int exitCode = BalsaMain.commandLine()
-                .setOut(new PrintWriter(out, true))
-                .setErr(new PrintWriter(err, true))
-                .execute(Stream.of(line).map(String::valueOf).toArray(String[]::new));
-        return new Run(exitCode, out.toString(), err.toString());
+    private static Result run(Object... line) {
+        return InProcess.run(BalsaMain.commandLine(), List.of(line));
     }
 }

@@ -3,10 +3,9 @@ package io.balsa.raft.examples;
 import io.balsa.raft.examples.kvstore.KvStoreMain;
 import io.balsa.raft.examples.kvstore.demo.FreePorts;
 import io.balsa.raft.fixtures.ChildProcess;
+import io.balsa.raft.fixtures.InProcess;
 import io.balsa.raft.fixtures.Launcher;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -29,13 +28,7 @@ public final class Examples {
 
     /** Runs a kvstore command in this JVM, which is much faster than in a child process. */
     public static ChildProcess.Result kvstore(String... arguments) {
-        StringWriter out = new StringWriter();
-        StringWriter err = new StringWriter();
-        int exitCode = KvStoreMain.commandLine()
-                .setOut(new PrintWriter(out, true))
-                .setErr(new PrintWriter(err, true))
-                .execute(arguments);
-        return new ChildProcess.Result(exitCode, out.toString(), err.toString());
+        return InProcess.run(KvStoreMain.commandLine(), List.of(arguments));
     }
 
     /** Returns unused loopback ports, as command-line arguments. */

@@ -9,6 +9,7 @@ import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
+import io.balsa.raft.fixtures.Ports;
 import io.balsa.raft.storage.file.FileStorage;
 import io.balsa.raft.testkit.junit.RaftCluster;
 import io.balsa.raft.transport.http.HttpTransport;
@@ -16,12 +17,8 @@ import io.balsa.raft.typed.Codec;
 import io.balsa.raft.typed.Protocol;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -56,23 +53,12 @@ final class Account implements StateMachine, QueryHandler, CommandValidator {
     }
 
     static RaftNode startAlone(Path directory) throws IOException {
-        int port = freePorts(1).get(0);
+        int port = Ports.free(1).get(0);
         RaftNode node =
                 node(1, directory, port).member(1, "http://127.0.0.1:" + port).build();
         node.start();
         node.awaitLeader().join();
         return node;
-    }
-
-    static List<Integer> freePorts(int count) throws IOException {
-        if (count == 0) {
-            return new ArrayList<>();
-        }
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            List<Integer> ports = freePorts(count - 1);
-            ports.add(socket.getLocalPort());
-            return ports;
-        }
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.balsa.raft.remote;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.fixtures.ChildProcess;
 import io.balsa.raft.fixtures.Launcher;
+import io.balsa.raft.fixtures.Ports;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -17,7 +18,7 @@ final class AccountProcesses implements AutoCloseable {
     private static final int NODES = 6;
 
     private final Path directory;
-    private final List<Integer> ports = Account.freePorts(2 * NODES);
+    private final List<Integer> ports = Ports.free(2 * NODES);
     private final Map<Integer, ChildProcess> running = new TreeMap<>();
 
     AccountProcesses(Path directory) throws IOException {

@@ -13,6 +13,7 @@ import io.balsa.raft.SessionExpiredException;
 import io.balsa.raft.SessionRetry;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
+import io.balsa.raft.fixtures.Ports;
 import io.balsa.raft.storage.file.NioDisk;
 import io.balsa.raft.storage.file.OfflineStore;
 import io.balsa.raft.typed.Codec;
@@ -45,7 +46,7 @@ final class ClientsAcrossHistoriesTest {
 
     @BeforeEach
     void start() throws IOException {
-        address = "127.0.0.1:" + Account.freePorts(1).get(0);
+        address = "127.0.0.1:" + Ports.free(1).get(0);
         serve("first");
         client = RaftClient.of(Account.CLUSTER, address);
         group = client.group(0);

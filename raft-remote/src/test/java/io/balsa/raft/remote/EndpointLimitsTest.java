@@ -14,10 +14,8 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Path;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.concurrent.CountDownLatch;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -29,20 +27,15 @@ class EndpointLimitsTest {
     private static final int ROUTES = 12;
     private static final int PER_ROUTE = 2;
 
-    private final Deque<AutoCloseable> resources = new ArrayDeque<>();
+    @AutoClose
+    private final Resources resources = new Resources();
+
     private RaftEndpoint.Builder builder;
 
     @BeforeEach
     void start(@TempDir Path directory) throws IOException {
-        RaftNode node = own(Account.startAlone(directory));
+        RaftNode node = resources.own(Account.startAlone(directory));
         builder = RaftEndpoint.builder(node).limits(new Limits(1 << 20, 2 << 20, PER_ROUTE));
-    }
-
-    @AfterEach
-    void stop() throws Exception {
-        for (AutoCloseable resource : resources) {
-            resource.close();
-        }
     }
 
     @Test
@@ -56,8 +49,8 @@ class EndpointLimitsTest {
                 return Response.of(200, "text/plain", new byte[0]);
             }));
         }
-        int port = own(builder.start()).port().orElseThrow();
-        resources.push(release::countDown);
+        int port = resources.own(builder.start()).port().orElseThrow();
+        resources.onClose(release::countDown);
 
         for (int i = 0; i < ROUTES * PER_ROUTE; i++) {
             send(port, "GET /" + i % ROUTES, 0);
@@ -70,7 +63,7 @@ class EndpointLimitsTest {
 
     @Test
     void aClientThatReadsOnlyAfterItsUploadGetsTheRefusal() throws IOException {
-        int port = own(builder.start()).port().orElseThrow();
+        int port = resources.own(builder.start()).port().orElseThrow();
 
         assertThat(status(send(port, "POST /v1/batch", 30 << 20))).endsWith("413");
     }
@@ -82,7 +75,7 @@ class EndpointLimitsTest {
 
     @Test
     void neitherServerDropsTheStartOfAPathWithTwoSlashes() throws IOException {
-        int own = own(builder.start()).port().orElseThrow();
+        int own = resources.own(builder.start()).port().orElseThrow();
         int mounted = mount();
 
         assertThat(status(send(mounted, "GET /health/live", 0))).endsWith("200");
@@ -92,16 +85,17 @@ class EndpointLimitsTest {
 
     private int mount() throws IOException {
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        resources.push(() -> server.stop(0));
+        resources.onClose(() -> server.stop(0));
         int port = server.getAddress().getPort();
         server.createContext(
-                "/", own(builder.advertise("127.0.0.1:" + port).mount()).handler());
+                "/",
+                resources.own(builder.advertise("127.0.0.1:" + port).mount()).handler());
         server.start();
         return port;
     }
 
     private Socket send(int port, String request, int bodyBytes) throws IOException {
-        Socket socket = own(new Socket(InetAddress.getLoopbackAddress(), port));
+        Socket socket = resources.own(new Socket(InetAddress.getLoopbackAddress(), port));
         socket.setSoTimeout(10_000);
         String head = request + " HTTP/1.1\r\nHost: localhost\r\nContent-Length: " + bodyBytes + "\r\n\r\n";
         socket.getOutputStream().write(head.getBytes(UTF_8));
@@ -111,10 +105,5 @@ class EndpointLimitsTest {
 
     private static String status(Socket socket) throws IOException {
         return new String(socket.getInputStream().readNBytes(12), UTF_8);
-    }
-
-    private <T extends AutoCloseable> T own(T resource) {
-        resources.push(resource);
-        return resource;
     }
 }

@@ -14,9 +14,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
-import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -41,7 +39,7 @@ class LoadBalancerTest {
     final RaftCluster<Account> cluster =
             Account.cluster(2, Account::new).config(config -> config.transferOnClose(false));
 
-    private final Deque<AutoCloseable> resources = new ConcurrentLinkedDeque<>();
+    private final Resources resources = new Resources();
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final List<Integer> ports = new ArrayList<>();
     private final List<RaftNode> nodes = new ArrayList<>();
@@ -50,15 +48,13 @@ class LoadBalancerTest {
 
     @BeforeEach
     void listen() throws IOException {
-        balancer = own(new ServerSocket(0, 50, InetAddress.getLoopbackAddress()));
+        balancer = resources.own(new ServerSocket(0, 50, InetAddress.getLoopbackAddress()));
         address = "127.0.0.1:" + balancer.getLocalPort();
     }
 
     @AfterEach
     void stop() throws Exception {
-        for (AutoCloseable resource : resources) {
-            resource.close();
-        }
+        resources.close();
         threads.shutdownNow();
     }
 
@@ -119,7 +115,7 @@ class LoadBalancerTest {
     /** A port that is bound but refuses connections. */
     private String unreachable(int node) {
         try {
-            Socket socket = own(new Socket());
+            Socket socket = resources.own(new Socket());
             socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
             return "127.0.0.1:" + socket.getLocalPort();
         } catch (IOException e) {
@@ -136,7 +132,7 @@ class LoadBalancerTest {
         nodes.add(cluster.node(cluster.followers().get(0)));
         nodes.add(cluster.node(cluster.leader()));
         for (RaftNode node : nodes) {
-            RaftEndpoint endpoint = own(RaftEndpoint.builder(node)
+            RaftEndpoint endpoint = resources.own(RaftEndpoint.builder(node)
                     .advertise(advertised.apply(ports.size()))
                     .start());
             ports.add(endpoint.port().orElseThrow());
@@ -147,9 +143,9 @@ class LoadBalancerTest {
     private void balance(IntUnaryOperator nodeOfConnection) {
         var unused = threads.submit(() -> {
             for (int connection = 0; !balancer.isClosed(); connection++) {
-                Socket near = own(balancer.accept());
+                Socket near = resources.own(balancer.accept());
                 int port = ports.get(nodeOfConnection.applyAsInt(connection));
-                Socket far = own(new Socket(InetAddress.getLoopbackAddress(), port));
+                Socket far = resources.own(new Socket(InetAddress.getLoopbackAddress(), port));
                 relay(near, far);
                 relay(far, near);
             }
@@ -166,15 +162,10 @@ class LoadBalancerTest {
     }
 
     private RaftClient client(int timeoutSeconds) {
-        return own(RaftClient.builder()
+        return resources.own(RaftClient.builder()
                 .cluster(Account.CLUSTER)
                 .seeds(address)
                 .timeout(Duration.ofSeconds(timeoutSeconds))
                 .build());
-    }
-
-    private <T extends AutoCloseable> T own(T resource) {
-        resources.push(resource);
-        return resource;
     }
 }

@@ -29,9 +29,7 @@ import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,7 +37,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -53,28 +51,23 @@ class RaftClientTest {
     @TempDir
     Path directory;
 
-    private final Deque<AutoCloseable> resources = new ArrayDeque<>();
+    @AutoClose
+    private final Resources resources = new Resources();
+
     private RaftNode node;
     private RaftEndpoint endpoint;
 
     @BeforeEach
     void start() throws IOException {
-        node = own(Account.startAlone(directory.resolve("0")));
-        endpoint = own(RaftEndpoint.builder(node)
+        node = resources.own(Account.startAlone(directory.resolve("0")));
+        endpoint = resources.own(RaftEndpoint.builder(node)
                 .limits(new Limits(2 << 20, 4 << 20, 64))
                 .start());
     }
 
-    @AfterEach
-    void stop() throws Exception {
-        for (AutoCloseable resource : resources) {
-            resource.close();
-        }
-    }
-
     @Test
     void appliesMoreCommandsThanOneSessionWindowHolds() throws Exception {
-        var account = own(client().build()).typed(Account.PROTOCOL);
+        var account = resources.own(client().build()).typed(Account.PROTOCOL);
 
         var deposits =
                 IntStream.range(0, 3000).mapToObj(i -> account.propose(1L)).toList();
@@ -87,7 +80,7 @@ class RaftClientTest {
 
     @Test
     void badRequestsFailWithTheirReasonAndChangeNothing() throws Exception {
-        RaftClient client = own(client().build());
+        RaftClient client = resources.own(client().build());
         RemoteGroup group = client.group(0);
 
         assertFails(client.typed(Account.PROTOCOL).propose(-1L), Reason.INVALID, "negative deposit");
@@ -101,7 +94,7 @@ class RaftClientTest {
                 "what");
         assertFails(client.group(7).propose(new byte[8]), RequestRejectedException.Reason.UNKNOWN_GROUP, "no group 7");
         assertFails(
-                own(client().cluster("shop").build()).group(0).propose(new byte[8]),
+                resources.own(client().cluster("shop").build()).group(0).propose(new byte[8]),
                 RequestRejectedException.Reason.WRONG_SERVER,
                 "'bank', not 'shop'");
         assertThatThrownBy(() -> group.admin().features()).hasMessageContaining("not enabled");
@@ -111,7 +104,7 @@ class RaftClientTest {
 
     @Test
     void answersBeyondTheBufferArriveThroughRetries() {
-        RemoteGroup group = own(client().build()).group(0);
+        RemoteGroup group = resources.own(client().build()).group(0);
 
         var reads = IntStream.range(0, 12)
                 .mapToObj(i -> group.read(ReadPolicy.LOCAL, "1000000".getBytes(UTF_8)))
@@ -122,8 +115,9 @@ class RaftClientTest {
 
     @Test
     void waitingReadsBlockNeitherTheirBatchNorTheConnections() throws Exception {
-        RemoteGroup group =
-                own(client().attemptTimeout(Duration.ofSeconds(60)).build()).group(0);
+        RemoteGroup group = resources
+                .own(client().attemptTimeout(Duration.ofSeconds(60)).build())
+                .group(0);
         long index = group.propose(new byte[8]).get().index();
         List<CompletableFuture<byte[]>> reads = new ArrayList<>();
 
@@ -138,8 +132,8 @@ class RaftClientTest {
 
     @Test
     void cancellationFreesCapacityAndCloseFailsTheRest() {
-        RaftClient client =
-                own(client().maxPending(2, 100).callbackExecutor(Runnable::run).build());
+        RaftClient client = resources.own(
+                client().maxPending(2, 100).callbackExecutor(Runnable::run).build());
         RemoteGroup group = client.group(0);
         var cancelled = group.read(ReadPolicy.LOCAL, 1000, TOTAL);
         var pending = group.read(ReadPolicy.LOCAL, 1000, TOTAL);
@@ -158,11 +152,13 @@ class RaftClientTest {
     @Test
     void aSilentSeedMeetsTheDeadlineOrIsSkipped() throws Exception {
         String silent = "127.0.0.1:"
-                + own(new ServerSocket(0, 50, InetAddress.getLoopbackAddress())).getLocalPort();
+                + resources
+                        .own(new ServerSocket(0, 50, InetAddress.getLoopbackAddress()))
+                        .getLocalPort();
 
-        RaftClient stuck =
-                own(client().seeds(silent).timeout(Duration.ofMillis(100)).build());
-        RaftClient client = own(client().seeds(silent, endpoint.uri().toString())
+        RaftClient stuck = resources.own(
+                client().seeds(silent).timeout(Duration.ofMillis(100)).build());
+        RaftClient client = resources.own(client().seeds(silent, endpoint.uri().toString())
                 .attemptTimeout(Duration.ofMillis(200))
                 .build());
 
@@ -172,7 +168,7 @@ class RaftClientTest {
 
     @Test
     void anExpiredSessionIsReplaced() throws Exception {
-        var account = own(client().sessionExpiryEntries(2).build()).typed(Account.PROTOCOL);
+        var account = resources.own(client().sessionExpiryEntries(2).build()).typed(Account.PROTOCOL);
         account.propose(1L).get();
 
         IntStream.range(0, 5).forEach(i -> node.propose(new byte[8]).join());
@@ -184,8 +180,8 @@ class RaftClientTest {
     void aMountedEndpointAppliesOnceBehindAProxyThatReportsErrors() throws Exception {
         endpoint.close();
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        resources.push(() -> server.stop(0));
-        endpoint = own(RaftEndpoint.builder(node)
+        resources.onClose(() -> server.stop(0));
+        endpoint = resources.own(RaftEndpoint.builder(node)
                 .advertise("http://127.0.0.1:" + server.getAddress().getPort() + "/balsa/")
                 .mount());
         AtomicInteger errors = new AtomicInteger();
@@ -201,7 +197,7 @@ class RaftClientTest {
             }
         });
         server.start();
-        RaftClient client = own(client().build());
+        RaftClient client = resources.own(client().build());
         var account = client.typed(Account.PROTOCOL);
         account.propose(1L).get();
 
@@ -223,13 +219,13 @@ class RaftClientTest {
                 Account.CLUSTER,
                 NodeId.of(1),
                 node.clientAddresses(),
-                Map.of(0, node, 5, node, 9, own(Account.startAlone(directory.resolve("9")))));
-        endpoint = own(new RaftEndpoint.Builder(groups)
+                Map.of(0, node, 5, node, 9, resources.own(Account.startAlone(directory.resolve("9")))));
+        endpoint = resources.own(new RaftEndpoint.Builder(groups)
                 .access(AccessControl.builder()
                         .authorize((caller, right, group) -> group > 0)
                         .build())
                 .start());
-        RaftClient client = own(client().build());
+        RaftClient client = resources.own(client().build());
 
         var five = Account.PROTOCOL.client(client.group(5)).propose(5L);
         var nine = Account.PROTOCOL.client(client.group(9)).propose(9L);
@@ -284,10 +280,5 @@ class RaftClientTest {
                 .cluster(Account.CLUSTER)
                 .seeds(endpoint.uri().toString())
                 .timeout(Duration.ofSeconds(10));
-    }
-
-    private <T extends AutoCloseable> T own(T resource) {
-        resources.push(resource);
-        return resource;
     }
 }

@@ -14,10 +14,8 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -41,7 +39,7 @@ class WatchFailoverTest {
     final RaftCluster<Account> cluster =
             Account.cluster(3, Account::new).config(config -> config.transferOnClose(false));
 
-    private final Deque<AutoCloseable> resources = new ConcurrentLinkedDeque<>();
+    private final Resources resources = new Resources();
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final List<RaftNode> nodes = new ArrayList<>();
     private final List<RaftEndpoint> endpoints = new ArrayList<>();
@@ -51,12 +49,13 @@ class WatchFailoverTest {
     void start() throws IOException {
         nodes.add(cluster.node(cluster.leader()));
         cluster.followers().forEach(id -> nodes.add(cluster.node(id)));
-        ServerSocket relay = own(new ServerSocket(0, 50, InetAddress.getLoopbackAddress()));
-        endpoints.add(own(RaftEndpoint.builder(nodes.get(0))
+        ServerSocket relay = resources.own(new ServerSocket(0, 50, InetAddress.getLoopbackAddress()));
+        endpoints.add(resources.own(RaftEndpoint.builder(nodes.get(0))
                 .advertise("127.0.0.1:" + relay.getLocalPort())
                 .start()));
         nodes.subList(1, 3)
-                .forEach(node -> endpoints.add(own(RaftEndpoint.builder(node).start())));
+                .forEach(node ->
+                        endpoints.add(resources.own(RaftEndpoint.builder(node).start())));
         relay(relay, endpoints.get(0).port().orElseThrow());
         await().until(() ->
                 nodes.stream().allMatch(node -> node.clientAddresses().known().size() == 3));
@@ -64,9 +63,7 @@ class WatchFailoverTest {
 
     @AfterEach
     void stop() throws Exception {
-        for (AutoCloseable resource : resources) {
-            resource.close();
-        }
+        resources.close();
         threads.shutdownNow();
     }
 
@@ -147,7 +144,7 @@ class WatchFailoverTest {
 
     /** A client that knows all endpoints, and starts at this one. */
     private RaftClient client(int seed) {
-        RaftClient client = own(RaftClient.builder()
+        RaftClient client = resources.own(RaftClient.builder()
                 .cluster(Account.CLUSTER)
                 .seeds(endpoints.get(seed).uri().toString())
                 .attemptTimeout(Duration.ofMillis(800))
@@ -159,8 +156,8 @@ class WatchFailoverTest {
     private void relay(ServerSocket relay, int port) {
         var unused = threads.submit(() -> {
             while (!relay.isClosed()) {
-                Socket near = own(relay.accept());
-                Socket far = own(new Socket(InetAddress.getLoopbackAddress(), port));
+                Socket near = resources.own(relay.accept());
+                Socket far = resources.own(new Socket(InetAddress.getLoopbackAddress(), port));
                 copy(near, far);
                 copy(far, near);
             }
@@ -183,11 +180,6 @@ class WatchFailoverTest {
 
     private static byte[] total(long amount) {
         return Codec.int64().encode(amount);
-    }
-
-    private <T extends AutoCloseable> T own(T resource) {
-        resources.push(resource);
-        return resource;
     }
 
     private static final class Totals implements Flow.Subscriber<Long> {

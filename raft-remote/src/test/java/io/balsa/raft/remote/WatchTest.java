@@ -26,17 +26,15 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -51,20 +49,15 @@ class WatchTest {
     private static final Duration LONG = Duration.ofMinutes(1);
     private static final Item READ = new Item(Item.Kind.LINEARIZABLE_READ, 0, 0, TOTAL);
 
-    private final Deque<AutoCloseable> resources = new ArrayDeque<>();
+    @AutoClose
+    private final Resources resources = new Resources();
+
     private final Account account = new Account();
     private volatile int watchStatus = 200;
     private RaftNode node;
 
     @RegisterExtension
     final RaftCluster<Account> cluster = Account.cluster(1, () -> account).beforeStart(started -> node = started);
-
-    @AfterEach
-    void stop() throws Exception {
-        for (AutoCloseable resource : resources) {
-            resource.close();
-        }
-    }
 
     @Test
     void aWatchEndsWithAChangeAStaleAnswerOrItsWait() throws Exception {
@@ -85,12 +78,13 @@ class WatchTest {
 
     @Test
     void aWatchKeepsItsPlaceWhileTheNodeRestsForLongerThanARequestLasts() throws Exception {
-        RaftEndpoint endpoint = own(RaftEndpoint.builder(node)
+        RaftEndpoint endpoint = resources.own(RaftEndpoint.builder(node)
                 .queries((group, query) -> new CompletableFuture<byte[]>()
                         .completeOnTimeout(total(5), 150, TimeUnit.MILLISECONDS)
                         .join())
                 .start());
-        RemoteGroup group = own(builder(endpoint)
+        RemoteGroup group = resources
+                .own(builder(endpoint)
                         .attemptTimeout(Duration.ofMillis(500))
                         .timeout(Duration.ofSeconds(15))
                         .build())
@@ -108,7 +102,7 @@ class WatchTest {
         Batch batch = new Batch(Account.CLUSTER, 200, 0, List.of(READ));
         Socket socket = send(endpoint(), new WatchBatch(1, List.of(), List.of(condition), batch).encode());
         CompletableFuture<Boolean> released = new CompletableFuture<>();
-        resources.push(() -> released.complete(true));
+        resources.onClose(() -> released.complete(true));
         assertThat(socket.getInputStream().read()).isNotNegative();
 
         var hung = node.read(ReadPolicy.LOCAL, released::join);
@@ -121,7 +115,7 @@ class WatchTest {
 
     @Test
     void badWatchesFailWithTheirReason() {
-        RaftClient client = client(own(RaftEndpoint.builder(node)
+        RaftClient client = client(resources.own(RaftEndpoint.builder(node)
                 .limits(new Limits(1 << 20, 2 << 20, 8))
                 .start()));
         RemoteGroup group = client.group(0);
@@ -137,7 +131,8 @@ class WatchTest {
                 .hasMessageContaining("what");
         assertThatThrownBy(client.group(7).awaitChange(TOTAL, total(0), LONG)::get)
                 .hasMessageContaining("no group 7");
-        RaftClient foreign = own(RaftClient.of("shop", client.endpoints().get(0).toString()));
+        RaftClient foreign =
+                resources.own(RaftClient.of("shop", client.endpoints().get(0).toString()));
         assertThatThrownBy(foreign.group(0).awaitChange(TOTAL, total(0), LONG)::get)
                 .hasMessageContaining("'bank', not 'shop'");
     }
@@ -158,7 +153,7 @@ class WatchTest {
 
     @Test
     void writesProceedAndWatchesPollWhileTheWatchLimitIsExhausted() throws Exception {
-        RaftEndpoint endpoint = own(RaftEndpoint.builder(node)
+        RaftEndpoint endpoint = resources.own(RaftEndpoint.builder(node)
                 .limits(new Limits(1 << 20, 2 << 20, 2))
                 .start());
         for (int i = 0; i < 2; i++) {
@@ -192,11 +187,12 @@ class WatchTest {
 
     @Test
     void waitingQueriesDoNotUseTheBufferOfCommands() throws Exception {
-        RaftEndpoint endpoint = own(RaftEndpoint.builder(node)
+        RaftEndpoint endpoint = resources.own(RaftEndpoint.builder(node)
                 .limits(new Limits(512 << 10, 1 << 20, 64))
                 .queries((group, query) -> new byte[0])
                 .start());
-        RaftClient client = own(builder(endpoint).timeout(Duration.ofSeconds(2)).build());
+        RaftClient client =
+                resources.own(builder(endpoint).timeout(Duration.ofSeconds(2)).build());
         for (int i = 1; i <= 10; i++) {
             var unused = client.group(0).awaitChange(new byte[60_000], new byte[0], LONG);
             awaitWatches(i);
@@ -207,7 +203,8 @@ class WatchTest {
 
     @Test
     void aClientCountsItsWatchesApartFromItsRequests() throws Exception {
-        RaftClient client = own(builder(endpoint()).maxPending(1, 1000).build());
+        RaftClient client =
+                resources.own(builder(endpoint()).maxPending(1, 1000).build());
         var watch = client.group(0).awaitChange(TOTAL, total(0), LONG);
 
         assertThatThrownBy(client.group(0).awaitChange(TOTAL, total(0), LONG)::get)
@@ -247,7 +244,7 @@ class WatchTest {
 
     @Test
     void changesThatCloselyFollowEachOtherAllArrive() throws Exception {
-        RaftEndpoint endpoint = own(RaftEndpoint.builder(node)
+        RaftEndpoint endpoint = resources.own(RaftEndpoint.builder(node)
                 .queries((group, awaited) -> Arrays.equals(account.query(TOTAL), awaited) ? awaited : total(0))
                 .start());
         RemoteGroup group = client(endpoint).group(0);
@@ -266,7 +263,7 @@ class WatchTest {
 
     @Test
     void watchesThatStartOneByOneShareFewRequests() throws Exception {
-        RaftEndpoint endpoint = own(RaftEndpoint.builder(node)
+        RaftEndpoint endpoint = resources.own(RaftEndpoint.builder(node)
                 .limits(new Limits(1 << 20, 2 << 20, 16))
                 .start());
         RemoteGroup group = client(endpoint).group(0);
@@ -338,7 +335,7 @@ class WatchTest {
 
     @Test
     void answersBeyondTheBufferAllArrive() throws Exception {
-        RaftEndpoint endpoint = own(RaftEndpoint.builder(node)
+        RaftEndpoint endpoint = resources.own(RaftEndpoint.builder(node)
                 .limits(new Limits(1 << 20, 2 << 20, 8))
                 .queries((group, query) ->
                         new byte[900_000 * (int) (long) Codec.int64().decode(account.query(TOTAL))])
@@ -358,7 +355,7 @@ class WatchTest {
     }
 
     private RaftEndpoint endpoint() {
-        return own(RaftEndpoint.builder(node).start());
+        return resources.own(RaftEndpoint.builder(node).start());
     }
 
     /** An endpoint in a server that refuses watches unless {@link #watchStatus} is 200. */
@@ -370,9 +367,9 @@ class WatchTest {
             throw new AssertionError("no port", e);
         }
         ExecutorService threads = Executors.newCachedThreadPool();
-        resources.push(threads::shutdownNow);
-        resources.push(() -> server.stop(0));
-        RaftEndpoint endpoint = own(RaftEndpoint.builder(node)
+        resources.onClose(threads::shutdownNow);
+        resources.onClose(() -> server.stop(0));
+        RaftEndpoint endpoint = resources.own(RaftEndpoint.builder(node)
                 .advertise("127.0.0.1:" + server.getAddress().getPort())
                 .mount());
         server.createContext("/", exchange -> serve(endpoint, exchange));
@@ -401,8 +398,8 @@ class WatchTest {
     }
 
     private Socket send(RaftEndpoint endpoint, byte[] body) throws IOException {
-        Socket socket =
-                own(new Socket(InetAddress.getLoopbackAddress(), endpoint.uri().getPort()));
+        Socket socket = resources.own(
+                new Socket(InetAddress.getLoopbackAddress(), endpoint.uri().getPort()));
         socket.setSoTimeout(20_000);
         String head = "POST /v1/watch HTTP/1.0\r\nHost: localhost\r\nContent-Length: " + body.length + "\r\n\r\n";
         socket.getOutputStream().write(head.getBytes(UTF_8));
@@ -446,17 +443,12 @@ class WatchTest {
     }
 
     private RaftClient client(RaftEndpoint endpoint) {
-        return own(builder(endpoint).build());
+        return resources.own(builder(endpoint).build());
     }
 
     private static RaftClient.Builder builder(RaftEndpoint endpoint) {
         return RaftClient.builder()
                 .cluster(Account.CLUSTER)
                 .seeds(endpoint.uri().toString());
-    }
-
-    private <T extends AutoCloseable> T own(T resource) {
-        resources.push(resource);
-        return resource;
     }
 }

@@ -8,13 +8,12 @@ import io.balsa.raft.Command;
 import io.balsa.raft.RaftHost;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.cluster.Member;
+import io.balsa.raft.fixtures.Ports;
 import io.balsa.raft.remote.RaftClient;
 import io.balsa.raft.remote.RaftEndpoint;
 import io.balsa.raft.remote.admin.AdminClient;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -134,13 +133,8 @@ class HostClusterTest {
     void prepare() throws IOException {
         Files.writeString(directory.resolve("secret"), "5f0c9be1d7a24368b1e09c47f3ad8265e4b7019c");
         Files.writeString(directory.resolve("access"), "token read,write,admin operator " + TOKEN);
-        InetAddress loopback = InetAddress.getLoopbackAddress();
-        try (ServerSocket one = new ServerSocket(0, 1, loopback);
-                ServerSocket two = new ServerSocket(0, 1, loopback);
-                ServerSocket three = new ServerSocket(0, 1, loopback)) {
-            for (ServerSocket socket : List.of(one, two, three)) {
-                members.add(Member.of(members.size() + 1L, "https://127.0.0.1:" + socket.getLocalPort()));
-            }
+        for (int port : Ports.free(3)) {
+            members.add(Member.of(members.size() + 1L, "https://127.0.0.1:" + port));
         }
     }
 

@@ -7,9 +7,8 @@ import io.balsa.raft.MembershipPolicy;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.fixtures.Ports;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -64,13 +63,7 @@ class SelfManagedStarterTest {
     /** The members' addresses must be known before any of them listens. */
     @BeforeEach
     void chooseAddresses() throws IOException {
-        InetAddress loopback = InetAddress.getLoopbackAddress();
-        try (ServerSocket one = new ServerSocket(0, 1, loopback);
-                ServerSocket two = new ServerSocket(0, 1, loopback);
-                ServerSocket three = new ServerSocket(0, 1, loopback);
-                ServerSocket four = new ServerSocket(0, 1, loopback)) {
-            List.of(one, two, three, four).forEach(socket -> addresses.add("127.0.0.1:" + socket.getLocalPort()));
-        }
+        Ports.free(4).forEach(port -> addresses.add("127.0.0.1:" + port));
     }
 
     @AfterEach

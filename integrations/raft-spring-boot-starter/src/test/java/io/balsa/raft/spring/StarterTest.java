@@ -12,6 +12,7 @@ import io.balsa.raft.RaftNode;
 import io.balsa.raft.RecordChanges;
 import io.balsa.raft.RecordSink;
 import io.balsa.raft.StateMachine;
+import io.balsa.raft.fixtures.Ports;
 import io.balsa.raft.remote.RaftClient;
 import io.balsa.raft.remote.RaftEndpoint;
 import io.balsa.raft.storage.MemoryStorage;
@@ -19,8 +20,6 @@ import io.balsa.raft.storage.Storage;
 import io.balsa.raft.transport.LocalNetwork;
 import io.balsa.raft.transport.Transport;
 import io.micrometer.core.instrument.MeterRegistry;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -358,12 +357,11 @@ class StarterTest {
     @Tag("long")
     @DisplayName("replicates between peers over TLS")
     void securesPeers(String property) throws Exception {
-        String[] members = new String[2];
-        try (ServerSocket one = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-                ServerSocket two = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            members[0] = "balsa.node.members.1=https://127.0.0.1:" + one.getLocalPort();
-            members[1] = "balsa.node.learners.2=https://127.0.0.1:" + two.getLocalPort();
-        }
+        List<Integer> ports = Ports.free(2);
+        String[] members = {
+            "balsa.node.members.1=https://127.0.0.1:" + ports.get(0),
+            "balsa.node.learners.2=https://127.0.0.1:" + ports.get(1)
+        };
         ApplicationContextRunner learner = peer(2, property).withPropertyValues(members);
 
         peer(1, property)

@@ -4,15 +4,16 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
+import io.balsa.raft.fixtures.ChildProcess.Result;
+import io.balsa.raft.fixtures.InProcess;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.io.PrintWriter;
 import java.io.RandomAccessFile;
-import java.io.StringWriter;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
@@ -44,17 +45,12 @@ class EventLogAnalysisTest {
         }
         byte[] whole = Files.readAllBytes(truncated);
         Files.write(truncated, Arrays.copyOf(whole, whole.length - 4));
-        StringWriter out = new StringWriter();
-        StringWriter err = new StringWriter();
 
-        int exitCode = new CommandLine(new EventsCommand())
-                .setOut(new PrintWriter(out))
-                .setErr(new PrintWriter(err))
-                .execute(zeros.toString(), truncated.toString());
+        Result result = InProcess.run(new CommandLine(new EventsCommand()), List.of(zeros, truncated));
 
-        assertThat(exitCode).isEqualTo(1);
-        assertThat(out.toString()).containsPattern("warning +3\\R");
-        assertThat(err.toString()).contains(zeros + " cannot be read", truncated + " cannot be read");
+        assertThat(result.exitCode()).isEqualTo(1);
+        assertThat(result.out()).containsPattern("warning +3\\R");
+        assertThat(result.err()).contains(zeros + " cannot be read", truncated + " cannot be read");
     }
 
     @Test

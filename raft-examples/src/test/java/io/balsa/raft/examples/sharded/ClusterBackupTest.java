@@ -12,7 +12,7 @@ import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.cluster.MembershipChange;
 import io.balsa.raft.cluster.NodeId;
-import io.balsa.raft.examples.sharded.ShardCluster.Printed;
+import io.balsa.raft.fixtures.ChildProcess.Result;
 import io.balsa.raft.remote.RaftEndpoint;
 import io.balsa.raft.storage.file.FileStorage;
 import io.balsa.raft.transport.http.HttpTransport;
@@ -62,10 +62,10 @@ class ClusterBackupTest {
         List.of(0, 1, 5, 9).forEach(group -> hosts.write(group, "v" + group));
         String history = hosts.leader(5).historyId().orElseThrow();
 
-        Printed backup = backup(0, " --progress" + hosts.cluster(1, 2, 3));
+        Result backup = backup(0, " --progress" + hosts.cluster(1, 2, 3));
         hosts.close();
         restore(0, "");
-        Printed repeated = restore(0, " --json");
+        Result repeated = restore(0, " --json");
         restored.start(7);
 
         assertThat(backup.out()).contains("backed up 5 groups", "not across groups", "hosts [1, 2, 3]");
@@ -138,7 +138,7 @@ class ClusterBackupTest {
         hosts.createRange(0, 3, 1);
         hosts.write(0, "first");
         hosts.host(1).group(2).close();
-        Printed failed = backup(1, BRIEFLY + hosts.cluster(1));
+        Result failed = backup(1, BRIEFLY + hosts.cluster(1));
         assertThat(failed.out()).contains("INCOMPLETE", "1 failed");
         assertThat(failed.err()).contains("group 2:");
         assertThat(restore(1, "").err()).contains("is incomplete");
@@ -151,7 +151,7 @@ class ClusterBackupTest {
         corrupt(1);
         Files.createFile(directory.resolve("backup-interrupted.part"));
 
-        Printed resumed = backup(0, hosts.cluster(1));
+        Result resumed = backup(0, hosts.cluster(1));
 
         assertThat(resumed.err()).contains("group-1.snap again", "resuming", "files of 2 groups");
         assertThat(directory.toFile().list()).hasSize(5);
@@ -169,8 +169,8 @@ class ClusterBackupTest {
         hosts.stop(3);
         hosts.write(0, "a");
 
-        Printed refused = backup(1, BRIEFLY + hosts.cluster(1, 2));
-        Printed accepted = backup(0, " --without-host 3" + hosts.cluster(1, 2));
+        Result refused = backup(1, BRIEFLY + hosts.cluster(1, 2));
+        Result accepted = backup(0, " --without-host 3" + hosts.cluster(1, 2));
 
         assertThat(refused.out()).contains("INCOMPLETE", "there may be others");
         assertThat(refused.err()).contains("--without-host 3");
@@ -193,10 +193,10 @@ class ClusterBackupTest {
         hosts.host(2).destroy(1).join();
         hosts.start(3);
 
-        Printed refused = backup(1, " --local" + BRIEFLY + hosts.cluster(3, 1, 2));
+        Result refused = backup(1, " --local" + BRIEFLY + hosts.cluster(3, 1, 2));
         hosts.host(3).destroy(1).join();
-        Printed strict = backup(1, hosts.cluster(3, 1, 2));
-        Printed accepted = backup(0, " --local" + hosts.cluster(3, 1, 2));
+        Result strict = backup(1, hosts.cluster(3, 1, 2));
+        Result accepted = backup(0, " --local" + hosts.cluster(3, 1, 2));
 
         assertThat(refused.err()).contains("group 1: its members [1, 2] have deleted it", "group destroy 1");
         assertThat(strict.err()).contains("taken with --local");
@@ -231,7 +231,7 @@ class ClusterBackupTest {
 
         for (String command :
                 List.of("snapshot", "backup " + directory, "upgrade", "features", "members", "prioritize 1 5")) {
-            Printed printed = run(0, command + hosts.cluster(1));
+            Result printed = run(0, command + hosts.cluster(1));
             assertThat(printed.out()).startsWith("group 0: ");
             assertThat(printed.err()).contains("only group 0");
         }
@@ -279,11 +279,11 @@ class ClusterBackupTest {
         return node;
     }
 
-    private Printed backup(int exitCode, String options) {
+    private Result backup(int exitCode, String options) {
         return run(exitCode, "backup " + directory + " --all-groups" + options);
     }
 
-    private Printed restore(int exitCode, String options) {
+    private Result restore(int exitCode, String options) {
         return run(
                 exitCode,
                 "restore " + directory + " --all-groups --id 7 --address http://127.0.0.1:7 --data " + restored.data(7)

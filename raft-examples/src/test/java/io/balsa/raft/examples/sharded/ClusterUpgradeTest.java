@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.raft.Levels;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.cluster.Membership;
-import io.balsa.raft.examples.sharded.ShardCluster.Printed;
+import io.balsa.raft.fixtures.ChildProcess.Result;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.file.StoreInspection;
 import java.nio.file.Path;
@@ -47,7 +47,7 @@ class ClusterUpgradeTest {
         hosts.write(1, "a");
         run(0, "upgrade --group 1 --application 2" + hosts.cluster(1));
 
-        Printed refused = run(1, UPGRADE + hosts.cluster(1, 2, 3));
+        Result refused = run(1, UPGRADE + hosts.cluster(1, 2, 3));
         assertThat(refused.out()).contains("none was changed");
         assertThat(refused.err()).contains("group 2:", "server 3 supports");
         assertThat(applicationLevels(3)).containsExactly(1, 2, 1);

@@ -10,13 +10,13 @@ import io.balsa.raft.RaftNode;
 import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.cli.BalsaMain;
 import io.balsa.raft.cluster.Member;
+import io.balsa.raft.fixtures.ChildProcess.Result;
+import io.balsa.raft.fixtures.InProcess;
 import io.balsa.raft.remote.RaftClient;
 import io.balsa.raft.storage.HostStorage;
 import io.balsa.raft.storage.MemoryHostStorage;
 import io.balsa.raft.storage.file.NioDisk;
 import io.balsa.raft.storage.file.SharedFileStorage;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -34,9 +34,6 @@ import org.awaitility.core.ConditionFactory;
 
 /** Hosts with real sockets, and balsa.jar's commands for them. A host keeps its peer address over restarts. */
 final class ShardCluster implements AutoCloseable {
-
-    /** What a command printed. */
-    record Printed(String out, String err) {}
 
     final RaftConfig.Builder config;
     Duration patience = Duration.ofSeconds(20);
@@ -216,29 +213,22 @@ final class ShardCluster implements AutoCloseable {
 
     /** Checks the exit code, and returns both output streams. Without seeds, it names every running host. */
     String balsa(int exitCode, String command, int... seeds) {
-        StringWriter output = new StringWriter();
         String cluster = (seeds.length == 0
                         ? servers.keySet().stream()
                         : Arrays.stream(seeds).boxed())
                 .map(this::url)
                 .collect(Collectors.joining(","));
         String timeout = command.contains("--timeout") ? "" : " --timeout " + patience.toSeconds() + "s";
-        return execute(exitCode, command + timeout + " --cluster " + cluster, output, output)
-                .out();
+        return run(exitCode, command + timeout + " --cluster " + cluster).both();
     }
 
     /** Runs a command exactly as given, and checks its exit code. */
-    static Printed run(int exitCode, String command) {
-        return execute(exitCode, command, new StringWriter(), new StringWriter());
-    }
-
-    private static Printed execute(int exitCode, String command, StringWriter out, StringWriter err) {
-        int actual = BalsaMain.commandLine()
-                .setOut(new PrintWriter(out))
-                .setErr(new PrintWriter(err))
-                .execute(command.split(" ", -1));
-        assertThat(actual).as("%s printed %s%s", command, out, err).isEqualTo(exitCode);
-        return new Printed(out.toString(), err.toString());
+    static Result run(int exitCode, String command) {
+        Result result = InProcess.run(BalsaMain.commandLine(), List.of(command.split(" ", -1)));
+        assertThat(result.exitCode())
+                .as("%s printed %s", command, result.both())
+                .isEqualTo(exitCode);
+        return result;
     }
 
     @Override

@@ -9,11 +9,11 @@ import io.balsa.raft.Levels;
 import io.balsa.raft.cli.BalsaMain;
 import io.balsa.raft.compatibility.driver.Alarms;
 import io.balsa.raft.compatibility.driver.Server;
+import io.balsa.raft.fixtures.ChildProcess.Result;
+import io.balsa.raft.fixtures.InProcess;
 import io.balsa.raft.remote.admin.AdminClient;
 import io.balsa.raft.remote.admin.HttpCallException;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -143,11 +143,10 @@ class RollingUpgradeIT {
     /** The states that this build's {@code balsa verify} reports for a group that has a database. */
     private List<String> verify() {
         int group = cluster.groups().get(cluster.groups().size() > 1 ? 1 : 0);
-        StringWriter out = new StringWriter();
-        BalsaMain.commandLine()
-                .setOut(new PrintWriter(out))
-                .execute("verify", "--json", "--group=" + group, "--cluster=" + cluster.endpoint(1));
-        return JsonMapper.shared().readTree(out.toString()).findValuesAsString("state");
+        Result result = InProcess.run(
+                BalsaMain.commandLine(),
+                List.of("verify", "--json", "--group=" + group, "--cluster=" + cluster.endpoint(1)));
+        return JsonMapper.shared().readTree(result.out()).findValuesAsString("state");
     }
 
     /** Runs both versions of {@code balsa.jar}. */

@@ -7,9 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.raft.cli.BalsaMain;
 import io.balsa.raft.compatibility.driver.Alarms;
 import io.balsa.raft.compatibility.driver.Server;
+import io.balsa.raft.fixtures.InProcess;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -134,13 +133,8 @@ class TimeUpgradeIT {
         if (kind == Server.Kind.HOST) {
             arguments.add("--group=" + group);
         }
-        StringWriter out = new StringWriter();
-        StringWriter err = new StringWriter();
-        int exitCode = BalsaMain.commandLine()
-                .setOut(new PrintWriter(out))
-                .setErr(new PrintWriter(err))
-                .execute(arguments.toArray(String[]::new));
-        assertThat(exitCode).as("balsa %s: %s", arguments, err).isZero();
-        return out.toString().lines().map(JsonMapper.shared()::readTree).toList();
+        String out =
+                InProcess.run(BalsaMain.commandLine(), arguments).succeeded().out();
+        return out.lines().map(JsonMapper.shared()::readTree).toList();
     }
 }

@@ -8,15 +8,16 @@ import io.balsa.raft.RaftNode;
 import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.cli.BalsaMain;
+import io.balsa.raft.fixtures.ChildProcess.Result;
+import io.balsa.raft.fixtures.InProcess;
 import io.balsa.raft.imports.DatabaseImport;
 import io.balsa.raft.remote.RaftEndpoint;
 import io.balsa.raft.storage.file.FileStorage;
 import io.balsa.raft.transport.http.HttpTransport;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -135,13 +136,9 @@ final class ImportScenario implements AutoCloseable {
     }
 
     private static String balsa(int exitCode, String... arguments) {
-        StringWriter output = new StringWriter();
-        int actual = BalsaMain.commandLine()
-                .setOut(new PrintWriter(output))
-                .setErr(new PrintWriter(output))
-                .execute(arguments);
-        assertThat(actual).as("%s", output).isEqualTo(exitCode);
-        return output.toString();
+        Result result = InProcess.run(BalsaMain.commandLine(), List.of(arguments));
+        assertThat(result.exitCode()).as("%s", result.both()).isEqualTo(exitCode);
+        return result.both();
     }
 
     private void stop(int id) {

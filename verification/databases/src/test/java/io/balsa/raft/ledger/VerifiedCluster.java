@@ -10,6 +10,8 @@ import io.balsa.raft.RaftNode;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.cli.BalsaMain;
 import io.balsa.raft.cluster.Member;
+import io.balsa.raft.fixtures.ChildProcess.Result;
+import io.balsa.raft.fixtures.InProcess;
 import io.balsa.raft.remote.RaftEndpoint;
 import io.balsa.raft.remote.http.AccessControl;
 import io.balsa.raft.remote.http.Right;
@@ -17,8 +19,6 @@ import io.balsa.raft.storage.file.FileStorage;
 import io.balsa.raft.storage.file.SharedFileStorage;
 import io.balsa.raft.transport.LocalNetwork;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -151,13 +151,8 @@ final class VerifiedCluster implements AutoCloseable {
         List<String> arguments =
                 new ArrayList<>(List.of("verify", "--cluster", cluster, "--token-file", token.toString()));
         arguments.addAll(List.of(options));
-        StringWriter out = new StringWriter();
-        StringWriter err = new StringWriter();
-        int exitCode = BalsaMain.commandLine()
-                .setOut(new PrintWriter(out))
-                .setErr(new PrintWriter(err))
-                .execute(arguments.toArray(String[]::new));
-        return new Run(exitCode, out.toString(), err.toString());
+        Result result = InProcess.run(BalsaMain.commandLine(), arguments);
+        return new Run(result.exitCode(), result.out(), result.err());
     }
 
     void stop(int id) {

@@ -6,10 +6,9 @@ import io.balsa.raft.cli.BalsaMain;
 import io.balsa.raft.examples.kvstore.demo.LocalCluster;
 import io.balsa.raft.examples.kvstore.live.Watcher;
 import io.balsa.raft.fixtures.ChildProcess.Result;
+import io.balsa.raft.fixtures.InProcess;
 import io.balsa.raft.text.Numbers;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.net.HttpURLConnection;
 import java.net.Proxy;
@@ -442,13 +441,7 @@ class KvSelfManagedIT {
     }
 
     private static Result balsa(String... arguments) {
-        StringWriter out = new StringWriter();
-        StringWriter err = new StringWriter();
-        int exitCode = BalsaMain.commandLine()
-                .setOut(new PrintWriter(out, true))
-                .setErr(new PrintWriter(err, true))
-                .execute(arguments);
-        return new Result(exitCode, out.toString(), err.toString());
+        return InProcess.run(BalsaMain.commandLine(), List.of(arguments));
     }
 
     private List<Long> shuffled(List<Long> ids) {
