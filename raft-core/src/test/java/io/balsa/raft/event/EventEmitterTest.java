@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -25,13 +25,10 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 class EventEmitterTest {
 
+    @AutoClose
     private final EventEmitter emitter = new EventEmitter(NodeId.of(1));
-    private final List<RaftEvent> heard = new CopyOnWriteArrayList<>();
 
-    @AfterEach
-    void close() {
-        emitter.close();
-    }
+    private final List<RaftEvent> heard = new CopyOnWriteArrayList<>();
 
     private RaftEvent debug(long index) {
         return new EntryEvent.Committed(emitter.origin(), index, 1);

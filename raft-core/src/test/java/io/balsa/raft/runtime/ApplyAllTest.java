@@ -23,7 +23,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** Batch apply on a state machine that is not durable. Node 1 applies singly; the others override applyAll. */
@@ -34,11 +34,14 @@ final class ApplyAllTest {
     private final List<Integer> batchSizes = new ArrayList<>();
     private final List<String> proxyCalls = new ArrayList<>();
     private Function<List<Command>, List<byte[]>> batch = ECHO::applyAll;
+
+    @AutoClose
     private final SteppedCluster cluster = new SteppedCluster(
             voters(1, 2, 3),
             SteppedNode.config().transferOnClose(false).divergenceInterval(16).build(),
             parts -> SteppedNode.replacing(
                     parts, parts.self().equals(ONE) ? intercepted() : new Batching(), NodeParts.Options.DEFAULT));
+
     private long first;
 
     private final class Batching implements BatchStateMachine {
@@ -60,11 +63,6 @@ final class ApplyAllTest {
                     proxyCalls.add(method.getName());
                     return method.invoke(ECHO, arguments);
                 });
-    }
-
-    @AfterEach
-    void close() {
-        cluster.close();
     }
 
     private List<CompletableFuture<Applied>> propose(int count) {

@@ -25,7 +25,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
@@ -37,15 +37,12 @@ class BatchingTest {
     private static final BatchConfig THREE_OR_TEN_BYTES = new BatchConfig(3, 10, DELAY);
 
     private final MemoryStorage store = new MemoryStorage();
+
+    @AutoClose
     private SteppedNode node = new SteppedNode(
             SteppedNode.voters(1, 2, 3),
             SteppedNode.config().batching(THREE_OR_TEN_BYTES).build(),
             store);
-
-    @AfterEach
-    void close() {
-        node.close();
-    }
 
     private CompletableFuture<Applied> ask(String command) {
         CompletableFuture<Applied> future = node.propose(command);

@@ -14,19 +14,15 @@ import io.balsa.raft.runtime.state.History;
 import io.balsa.raft.storage.LogPosition;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 @DisplayName("An empty node")
 final class BootstrapGuardTest {
 
+    @AutoClose
     private final SteppedNode node = new SteppedNode(3).startWaitingForPeers();
-
-    @AfterEach
-    void close() {
-        node.close();
-    }
 
     @Test
     void leadsOnlyOnceTheLastVoterHasReplied() {

@@ -11,7 +11,7 @@ import io.balsa.raft.storage.LogPosition;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -19,16 +19,12 @@ import org.junit.jupiter.api.Test;
 @DisplayName("What callbacks ask for")
 class CallbackRequestsTest {
 
+    @AutoClose
     private final SteppedNode node = new SteppedNode(1);
 
     @BeforeEach
     void start() {
         node.start();
-    }
-
-    @AfterEach
-    void close() {
-        node.close();
     }
 
     /** So many commands at once, each of which is followed by another as soon as it is answered; then all that was appended. */

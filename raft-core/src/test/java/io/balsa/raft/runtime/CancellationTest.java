@@ -19,7 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
@@ -28,14 +28,11 @@ class CancellationTest {
 
     private static final long NEVER = 1_000_000;
 
+    @AutoClose
     private final SteppedNode stepped =
             new SteppedNode(3, SteppedNode.config().maxPendingReads(2).build()).start();
-    private final RaftNode node = stepped.node;
 
-    @AfterEach
-    void close() {
-        stepped.close();
-    }
+    private final RaftNode node = stepped.node;
 
     @Test
     @DisplayName("frees its read slot exactly once, however the caller completes it")

@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -34,12 +34,9 @@ final class CaptureContentsTest {
     private final MemoryStorage storage = new MemoryStorage();
     private Runnable onCapture = () -> {};
     private SteppedNode server;
-    private NodeRuntime node;
 
-    @AfterEach
-    void close() {
-        node.close();
-    }
+    @AutoClose
+    private NodeRuntime node;
 
     @Test
     void aRunIsSplitAtEachRequestedIndex() {

@@ -9,21 +9,18 @@ import io.balsa.raft.SnapshotAdmin;
 import io.balsa.raft.storage.SnapshotInfo;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 @DisplayName("A snapshot that must cover an index")
 class CoveringSnapshotTest {
 
+    @AutoClose
     private final SteppedNode stepped = new SteppedNode(1).start().lead();
+
     private final SnapshotAdmin snapshots = stepped.node.snapshots();
     private final long next = stepped.status().lastIndex() + 1;
-
-    @AfterEach
-    void close() {
-        stepped.close();
-    }
 
     /** Applies the next index and requests it while an older snapshot is still being written. */
     private CompletableFuture<SnapshotInfo> behindAnOlderSnapshot() {

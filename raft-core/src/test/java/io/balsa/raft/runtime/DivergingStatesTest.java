@@ -23,7 +23,7 @@ import io.balsa.raft.storage.LogPosition;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
@@ -33,7 +33,9 @@ class DivergingStatesTest {
 
     private static final Duration LONG = Duration.ofSeconds(5);
 
+    @AutoClose
     private TallyCluster cluster = new TallyCluster(3, config().build());
+
     private Server leader = cluster.leader();
     private Server follower = cluster.others(leader).get(0);
     private Server bystander = cluster.others(leader, follower).get(0);
@@ -50,11 +52,6 @@ class DivergingStatesTest {
         leader = cluster.leader();
         follower = cluster.others(leader).get(0);
         bystander = cluster.others(leader, follower).get(0);
-    }
-
-    @AfterEach
-    void close() {
-        cluster.close();
     }
 
     private static Divergence difference(Server server, long from, long to, long checkpoint) {

@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** Three stepped nodes with durable state machines. */
@@ -30,6 +30,8 @@ final class DurableClusterTest {
 
     private final Map<Long, SumDatabase> databases = new TreeMap<>();
     private NodeParts.Options options = NodeParts.Options.DEFAULT;
+
+    @AutoClose
     private final SteppedCluster cluster = new SteppedCluster(
             voters(1, 2, 3),
             SteppedNode.config()
@@ -38,11 +40,6 @@ final class DurableClusterTest {
                     .snapshots(SnapshotConfig.builder().trailingEntries(0).build())
                     .build(),
             parts -> SteppedNode.replacing(parts, database(parts.self().value()), options));
-
-    @AfterEach
-    void close() {
-        cluster.close();
-    }
 
     private SumDatabase database(long id) {
         return databases.computeIfAbsent(id, any -> new SumDatabase());

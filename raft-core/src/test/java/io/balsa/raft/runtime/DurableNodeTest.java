@@ -35,7 +35,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.zip.CRC32C;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -51,12 +51,9 @@ final class DurableNodeTest {
     private long seed = 1; // determines a new store's id
     private SteppedAgents agents;
     private TracedTransport transport;
-    private NodeRuntime node;
 
-    @AfterEach
-    void close() {
-        node.close();
-    }
+    @AutoClose
+    private NodeRuntime node;
 
     private void start() {
         if (node != null) {

@@ -25,7 +25,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -34,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 @DisplayName("An exported snapshot")
 class ExportTest {
 
+    @AutoClose
     private final SteppedNode node = new SteppedNode(3).start();
 
     @BeforeEach
@@ -42,11 +43,6 @@ class ExportTest {
         node.receive(append(1, TWO, LogPosition.ZERO, 2, "a", "b"));
         var unused = node.node.snapshots().trigger();
         node.agents.runAll();
-    }
-
-    @AfterEach
-    void close() {
-        node.close();
     }
 
     private SnapshotInfo latest() {

@@ -8,19 +8,15 @@ import io.balsa.raft.message.AppendEntriesAccepted;
 import io.balsa.raft.session.SessionScope;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** A session that is opened as soon as a new cluster has a leader. */
 final class FirstSessionTest {
 
+    @AutoClose
     private final SteppedCluster cluster =
             new SteppedCluster(3, SteppedNode.config().build());
-
-    @AfterEach
-    void close() {
-        cluster.close();
-    }
 
     @Test
     void isBoundToTheHistory() {

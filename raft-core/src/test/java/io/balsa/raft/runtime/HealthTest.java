@@ -29,7 +29,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
@@ -37,17 +37,14 @@ import org.junit.jupiter.api.Test;
 @DisplayName("Status and health")
 class HealthTest {
 
+    @AutoClose
     private final SteppedNode stepped = new SteppedNode(3).start().lead();
+
     private final RaftNode node = stepped.node;
     private final List<RaftEvent> events = new CopyOnWriteArrayList<>();
     private final List<RaftHealth> seen = new ArrayList<>();
     private final List<NodeId> asked = new ArrayList<>();
     private List<NodeId> responsive = List.of(TWO);
-
-    @AfterEach
-    void close() {
-        stepped.close();
-    }
 
     /** Only the consensus agent runs, and only the responsive nodes reply. */
     private void block(int seconds) {

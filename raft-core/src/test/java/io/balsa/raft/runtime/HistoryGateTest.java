@@ -15,19 +15,15 @@ import io.balsa.raft.message.Message;
 import io.balsa.raft.runtime.state.History;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 @DisplayName("The history gate")
 final class HistoryGateTest {
 
+    @AutoClose
     private final SteppedNode node = new SteppedNode(3).start().elect();
-
-    @AfterEach
-    void close() {
-        node.close();
-    }
 
     @Test
     void refusesAnAppendThatMatchesAnotherBootstrapsEntryByChance() {

@@ -42,7 +42,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
 import java.util.zip.CRC32C;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -59,17 +59,14 @@ class InstallingSnapshotsTest {
     private final MemoryStorage store = new MemoryStorage();
     private final byte[] content = content("state of ");
     private final SnapshotInfo snapshot = describe(content);
+
+    @AutoClose
     private SteppedNode node = started();
 
     private SteppedNode started() {
         SteppedNode made = new SteppedNode(voters(1, 2, 3), CONFIG, store);
         made.recorder.takesSnapshots = true;
         return made.start();
-    }
-
-    @AfterEach
-    void close() {
-        node.close();
     }
 
     private static byte[] content(String prefix) {

@@ -24,7 +24,7 @@ import io.balsa.raft.transport.LocalNetwork;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -35,7 +35,10 @@ final class KilledClientsTest {
     private static final NodeId SELF = NodeId.of(1);
 
     private final MemoryStorage storage = new MemoryStorage();
+
+    @AutoClose
     private RaftNode node;
+
     private long firstKilled;
 
     @BeforeEach
@@ -46,11 +49,6 @@ final class KilledClientsTest {
         get(first.propose(bytes("a")));
         get(open().propose(bytes("b")));
         restartFromSnapshot();
-    }
-
-    @AfterEach
-    void close() {
-        node.close();
     }
 
     @Test

@@ -18,7 +18,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -26,8 +26,10 @@ import org.junit.jupiter.api.Test;
 @DisplayName("A vote that arrives late")
 final class LateVoteTest {
 
+    @AutoClose
     private final SteppedCluster cluster =
             new SteppedCluster(3, SteppedNode.config().build());
+
     private long candidate;
     private long term;
     private List<Frame> votes;
@@ -48,11 +50,6 @@ final class LateVoteTest {
                 .allMatch(frame ->
                         MessageCodec.decode(frame.joined()) instanceof RequestVoteReply vote && vote.granted());
         cluster.loses = message -> true;
-    }
-
-    @AfterEach
-    void close() {
-        cluster.close();
     }
 
     @Test

@@ -16,13 +16,15 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 final class LeadershipTest {
 
+    @AutoClose
     private final SteppedCluster cluster =
             new SteppedCluster(3, RaftConfig.builder().forwardProposals(true).build());
+
     private final long leader = cluster.awaitLeader();
     private final long follower = cluster.follower();
     private final long term = cluster.node(leader).status().term();
@@ -38,11 +40,6 @@ final class LeadershipTest {
             calls.add("lost " + lost);
         }
     };
-
-    @AfterEach
-    void close() {
-        cluster.close();
-    }
 
     @Test
     void aGainWaitsUntilTheLeaderHasCaughtUp() {

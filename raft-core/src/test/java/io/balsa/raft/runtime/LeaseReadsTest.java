@@ -13,7 +13,7 @@ import io.balsa.raft.message.Heartbeat;
 import io.balsa.raft.message.HeartbeatReply;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -25,7 +25,9 @@ class LeaseReadsTest {
     private static final RaftConfig LEASES =
             SteppedNode.config().leaseReads(true).maxClockDrift(0.1).build();
 
+    @AutoClose
     private SteppedNode leader = new SteppedNode(3, LEASES);
+
     private int queries;
 
     @BeforeEach
@@ -34,11 +36,6 @@ class LeaseReadsTest {
         leader.advance(Duration.ofSeconds(1)); // it might have promised a lease before it was started
         leader.lead();
         beat();
-    }
-
-    @AfterEach
-    void close() {
-        leader.close();
     }
 
     /** A round of heartbeats begins now, and a majority answers it at once. */

@@ -33,7 +33,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.zip.CRC32C;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -46,6 +46,7 @@ final class LeavingRoutineTest {
     private static final History HISTORY = new History(7, false, List.of());
     private static final Levels LEVELS = new Levels(2, 1);
 
+    @AutoClose
     private final SteppedNode node = new SteppedNode(3);
 
     /** Routine cycles need a committed history at library level 2. */
@@ -55,11 +56,6 @@ final class LeavingRoutineTest {
         receive(stateEntry(at(0, 0), EntryKind.NO_OP, LEVELS));
         receive(append(1, TWO, at(1, 1), 2, "first"));
         assertThat(node.recorder.applied).containsExactly("2:first");
-    }
-
-    @AfterEach
-    void close() {
-        node.close();
     }
 
     @Test

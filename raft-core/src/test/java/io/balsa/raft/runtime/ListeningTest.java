@@ -12,7 +12,7 @@ import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
@@ -24,6 +24,7 @@ final class ListeningTest {
             .preVote(true)
             .build();
 
+    @AutoClose
     private SteppedCluster cluster;
 
     private void start(Map<String, Duration> reconnectTimes) {
@@ -51,11 +52,6 @@ final class ListeningTest {
                         method.getName().equals("reconnectTime") && reconnectTimes.containsKey(arguments[0])
                                 ? reconnectTimes.get(arguments[0])
                                 : method.invoke(transport, arguments));
-    }
-
-    @AfterEach
-    void close() {
-        cluster.close();
     }
 
     private List<String> reasonsToWait(long id) {

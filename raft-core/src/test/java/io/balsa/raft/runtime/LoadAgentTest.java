@@ -22,7 +22,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -33,7 +33,9 @@ class LoadAgentTest {
     private static final RaftConfig NO_CACHE =
             SteppedNode.config().maxBatchBytes(1024).logCacheBytes(1024).build();
 
+    @AutoClose
     private final SteppedNode leader = SteppedNode.withoutHistoryId(5, NO_CACHE).start();
+
     private final List<CompletableFuture<?>> proposals = new ArrayList<>();
 
     /** A leader that has written more than it holds in memory, when a follower turns out to have next to nothing. */
@@ -50,11 +52,6 @@ class LoadAgentTest {
         leader.transport.takeSent();
         leader.transport.receive(new AppendEntriesAccepted(1, THREE, ONE, 1));
         leader.agents.step("consensus");
-    }
-
-    @AfterEach
-    void close() {
-        leader.close();
     }
 
     @Test

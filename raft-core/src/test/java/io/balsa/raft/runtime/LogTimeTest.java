@@ -28,7 +28,7 @@ import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** Log time on a node whose clock and agents the test drives. */
@@ -89,12 +89,9 @@ final class LogTimeTest {
 
     private final MemoryStorage storage = new MemoryStorage();
     private Alarms alarms = new Alarms();
-    private SteppedNode server;
 
-    @AfterEach
-    void close() {
-        server.close();
-    }
+    @AutoClose
+    private SteppedNode server;
 
     @Test
     void theFirstCommandOfANewClusterHasATime() {

@@ -36,7 +36,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
@@ -45,12 +45,8 @@ class MembershipAdminTest {
 
     private static final NodeId FOUR = NodeId.of(4);
 
+    @AutoClose
     private final SteppedNode node = new SteppedNode(3);
-
-    @AfterEach
-    void close() {
-        node.close();
-    }
 
     private MembershipAdmin leader() {
         node.start().lead();

@@ -15,19 +15,21 @@ import io.balsa.raft.runtime.feature.watch.Watchable;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Checks that requests to a group without other traffic do not wait for a heartbeat. No heartbeat falls due in these tests. */
 final class QuietGroupTest {
 
+    @AutoClose
     private final SteppedCluster cluster = new SteppedCluster(
             3,
             SteppedNode.config()
                     .forwardProposals(true)
                     .snapshots(SnapshotConfig.builder().trailingEntries(0).build())
                     .build());
+
     private long leader;
     private long follower;
 
@@ -37,11 +39,6 @@ final class QuietGroupTest {
         follower = cluster.follower();
         cluster.advance(Duration.ofSeconds(5));
         cluster.sent.clear();
-    }
-
-    @AfterEach
-    void close() {
-        cluster.close();
     }
 
     @Test

@@ -12,7 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -21,7 +21,9 @@ import org.junit.jupiter.api.Test;
 @DisplayName("Reads that come while others are about to be answered")
 class ReadBatchingTest {
 
+    @AutoClose
     private final SteppedNode follower = new SteppedNode(3);
+
     private final List<String> answers = new ArrayList<>();
     private CompletableFuture<String> next = new CompletableFuture<>();
 
@@ -36,11 +38,6 @@ class ReadBatchingTest {
         follower.agents.runAll();
         answer(follower.takeReadRequests().get(0));
         assertThat(followed).isNotDone();
-    }
-
-    @AfterEach
-    void close() {
-        follower.close();
     }
 
     /** The leader answers, but only the consensus agent does something then. */

@@ -22,7 +22,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -31,13 +31,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class RebuildTest {
 
     private final Map<Long, SumDatabase> databases = new TreeMap<>();
-    private SteppedCluster cluster;
-    private long leader;
 
-    @AfterEach
-    void close() {
-        cluster.close();
-    }
+    @AutoClose
+    private SteppedCluster cluster;
+
+    private long leader;
 
     private void start(int size) {
         SnapshotConfig snapshots =

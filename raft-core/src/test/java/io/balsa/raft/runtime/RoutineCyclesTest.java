@@ -29,7 +29,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -41,8 +41,10 @@ final class RoutineCyclesTest {
     private static final Duration HEARTBEAT = Duration.ofMillis(100);
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
+    @AutoClose
     private final SteppedCluster cluster = new SteppedCluster(
             3, SteppedNode.config().maxSyncDelay(TIMEOUT).checkQuorum(false).build());
+
     private long leader;
     private long early; // the follower whose acknowledgement arrives first
     private long late;
@@ -57,11 +59,6 @@ final class RoutineCyclesTest {
         cluster.pause(untilDeadline(leader));
         runCycle(leader);
         cluster.sent.clear();
-    }
-
-    @AfterEach
-    void close() {
-        cluster.close();
     }
 
     @Test

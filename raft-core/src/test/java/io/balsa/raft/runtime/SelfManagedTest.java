@@ -31,7 +31,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -52,6 +52,8 @@ final class SelfManagedTest {
     private final Map<Long, String> addresses = new HashMap<>();
     private final Map<Long, Membership> lists = new HashMap<>();
     private MembershipPolicy policy = policy(3);
+
+    @AutoClose
     private SteppedCluster cluster;
 
     private static MembershipPolicy policy(int voters) {
@@ -82,11 +84,6 @@ final class SelfManagedTest {
         cluster.advance(A_WHILE);
         assertThat(cluster.propose(leader, "first")).isCompleted();
         return leader;
-    }
-
-    @AfterEach
-    void close() {
-        cluster.close();
     }
 
     private static long voterAfter(long id) {

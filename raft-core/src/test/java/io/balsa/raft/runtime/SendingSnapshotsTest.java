@@ -19,7 +19,7 @@ import io.balsa.raft.storage.SnapshotInfo;
 import io.balsa.raft.transport.Lane;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -37,7 +37,9 @@ class SendingSnapshotsTest {
                     .build())
             .build();
 
+    @AutoClose
     private final SteppedNode leader = new SteppedNode(3, CONFIG).start().lead();
+
     private SnapshotInfo snapshot;
 
     SendingSnapshotsTest() {
@@ -68,11 +70,6 @@ class SendingSnapshotsTest {
                 leader.status().term(), THREE, ONE, leader.status().lastIndex(), LogPosition.ZERO));
         leader.receive(new AppendEntriesRejected(leader.status().term(), THREE, ONE, 0, LogPosition.ZERO));
         leader.advance(Duration.ofMillis(100));
-    }
-
-    @AfterEach
-    void close() {
-        leader.close();
     }
 
     private List<InstallSnapshot> pieces() {

@@ -18,7 +18,7 @@ import io.balsa.raft.SessionRetry;
 import io.balsa.raft.UnresolvedCommandException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -29,18 +29,15 @@ class SessionsTest {
 
     private static final long LONG = 1_000_000;
 
+    @AutoClose
     private final LocalCluster cluster = new LocalCluster(3);
+
     private RaftNode leader;
 
     @BeforeEach
     void start() {
         cluster.startAll();
         leader = cluster.node(cluster.awaitLeader());
-    }
-
-    @AfterEach
-    void close() {
-        cluster.close();
     }
 
     /** Has every request appended, and then does not say what came out. */

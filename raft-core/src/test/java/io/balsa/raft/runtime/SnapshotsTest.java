@@ -31,7 +31,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
@@ -41,7 +41,10 @@ class SnapshotsTest {
     private static final Membership THREE_VOTERS = voters(1, 2, 3);
 
     private final MemoryStorage store = new MemoryStorage();
+
+    @AutoClose
     private SteppedNode node = node(SnapshotConfig.builder().everyEntries(4).trailingEntries(0));
+
     private long lastIndex;
 
     private SteppedNode node(SnapshotConfig.Builder snapshots) {
@@ -52,11 +55,6 @@ class SnapshotsTest {
         SteppedNode made = new SteppedNode(THREE_VOTERS, config, store);
         made.recorder.takesSnapshots = true;
         return made;
-    }
-
-    @AfterEach
-    void close() {
-        node.close();
     }
 
     /** The leader has sent as many commands, all of them committed; nobody has done anything about them. */

@@ -17,7 +17,7 @@ import io.balsa.raft.message.ForwardedResult;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 final class ValidationTest {
@@ -28,15 +28,12 @@ final class ValidationTest {
         }
     };
 
+    @AutoClose
     private final SteppedCluster cluster =
             new SteppedCluster(3, RaftConfig.builder().forwardProposals(true).build());
+
     private final long leader = cluster.awaitLeader();
     private final long follower = cluster.follower();
-
-    @AfterEach
-    void close() {
-        cluster.close();
-    }
 
     @Test
     void theLeaderRefusesOnEveryPathAndAppendsNothing() {

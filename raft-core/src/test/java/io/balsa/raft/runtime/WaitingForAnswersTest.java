@@ -13,7 +13,7 @@ import io.balsa.raft.message.RequestVoteReply;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -24,6 +24,7 @@ class WaitingForAnswersTest {
 
     private static final Duration WRITE = Duration.ofMillis(3);
 
+    @AutoClose
     private final SteppedNode node = new SteppedNode(3);
 
     @BeforeEach
@@ -32,11 +33,6 @@ class WaitingForAnswersTest {
         node.trace.clear();
         var unused = node.propose("a");
         write(WRITE);
-    }
-
-    @AfterEach
-    void close() {
-        node.close();
     }
 
     /** What was proposed is written, which takes so long. */

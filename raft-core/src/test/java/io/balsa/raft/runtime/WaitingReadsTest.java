@@ -18,7 +18,7 @@ import io.balsa.raft.message.ReadRequest;
 import io.balsa.raft.storage.LogPosition;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -29,16 +29,12 @@ class WaitingReadsTest {
     private static final RaftConfig CONFIG =
             SteppedNode.config().maxPendingReads(2).build();
 
+    @AutoClose
     private final SteppedNode node = new SteppedNode(3, CONFIG).start();
 
     @BeforeEach
     void twoAreApplied() {
         node.receive(append(1, TWO, LogPosition.ZERO, 2, "a", "b", "c"));
-    }
-
-    @AfterEach
-    void close() {
-        node.close();
     }
 
     private List<String> applied() {

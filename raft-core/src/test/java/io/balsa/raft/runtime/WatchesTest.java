@@ -37,7 +37,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Flow;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
@@ -48,12 +48,8 @@ class WatchesTest {
     private static final Protocol<String, String, String, String> TEXT =
             new Protocol<>(Codec.utf8(), Codec.utf8(), Codec.utf8(), Codec.utf8());
 
+    @AutoClose
     private LocalCluster cluster;
-
-    @AfterEach
-    void close() {
-        cluster.close();
-    }
 
     /** Its queries return the number of commands. */
     private RaftNode single() {

@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,16 +22,13 @@ class LocalNetworkFaultsTest {
     private static final NodeId N2 = NodeId.of(2);
     private static final Duration DAY = Duration.ofDays(1);
 
+    @AutoClose
     private final LocalNetwork network = new LocalNetwork(1);
+
     private final LocalServerProbe one = server(1);
     private final LocalServerProbe two = server(2);
     private final LocalServerProbe three = server(3);
     private final LocalServerProbe four = server(4);
-
-    @AfterEach
-    void close() {
-        network.close();
-    }
 
     private LocalServerProbe server(long node) {
         return new LocalServerProbe(network, "orders", node);

@@ -12,7 +12,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,12 +21,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 @DisplayName("A local network")
 class LocalNetworkTest {
 
+    @AutoClose
     private final LocalNetwork network = new LocalNetwork(1);
-
-    @AfterEach
-    void close() {
-        network.close();
-    }
 
     private LocalServerProbe server(long node) {
         return new LocalServerProbe(network, "orders", node);

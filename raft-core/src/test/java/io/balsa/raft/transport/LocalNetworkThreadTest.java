@@ -9,20 +9,17 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 @DisplayName("The thread of a local network")
 class LocalNetworkThreadTest {
 
+    @AutoClose
     private final LocalNetwork network = new LocalNetwork(1);
-    private final CompletableFuture<Thread> thread = new CompletableFuture<>();
 
-    @AfterEach
-    void close() {
-        network.close();
-    }
+    private final CompletableFuture<Thread> thread = new CompletableFuture<>();
 
     private LocalServerProbe server(long node) {
         return server(node, it -> thread.complete(Thread.currentThread()));

@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -33,13 +33,10 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(30)
 final class FailingTasksTest {
 
+    @AutoClose
     private final Hosts hosts = new Hosts();
-    private final AtomicBoolean broken = new AtomicBoolean(true);
 
-    @AfterEach
-    void close() {
-        hosts.close();
-    }
+    private final AtomicBoolean broken = new AtomicBoolean(true);
 
     @Test
     void anEventListener() {

@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** Groups that share one apply thread. */
@@ -21,14 +21,11 @@ final class HostFairnessTest {
     private static final byte[] FAST = {0};
     private static final byte[] SLOW = {1};
 
+    @AutoClose
     private final Hosts hosts = new Hosts();
+
     private final CountDownLatch inBacklog = new CountDownLatch(1);
     private volatile boolean slow;
-
-    @AfterEach
-    void close() {
-        hosts.close();
-    }
 
     @Test
     void aBacklogOfSlowCommandsDoesNotStarveAnotherGroup() throws InterruptedException {

@@ -17,19 +17,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** Transfers, drains and balancing on real hosts. */
 class HostLeadershipTest {
 
+    @AutoClose
     private final GatedHosts cluster = new GatedHosts();
-    private final Hosts hosts = cluster.hosts;
 
-    @AfterEach
-    void close() {
-        cluster.close();
-    }
+    private final Hosts hosts = cluster.hosts;
 
     @Test
     void aHostThatIsDownInAQuiescentGroupCostsNoWrite() {

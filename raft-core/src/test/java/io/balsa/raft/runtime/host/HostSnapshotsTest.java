@@ -11,7 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -22,13 +22,10 @@ final class HostSnapshotsTest {
     private static final int LARGE = (int) Workers.SMALL_SNAPSHOT_BYTES + 1;
     private static final Duration PATIENCE = Duration.ofSeconds(10);
 
+    @AutoClose
     private final GatedHosts cluster = new GatedHosts();
-    private final Hosts hosts = cluster.hosts;
 
-    @AfterEach
-    void close() {
-        cluster.close();
-    }
+    private final Hosts hosts = cluster.hosts;
 
     @Test
     void aCompletedTransferFreesItsSlotWithoutATimeout() {

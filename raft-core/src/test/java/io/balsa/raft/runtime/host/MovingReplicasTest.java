@@ -19,7 +19,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
@@ -27,12 +27,8 @@ import org.junit.jupiter.api.Test;
 @DisplayName("When replicas move between hosts")
 class MovingReplicasTest {
 
+    @AutoClose
     private final Hosts hosts = new Hosts();
-
-    @AfterEach
-    void close() {
-        hosts.close();
-    }
 
     /** Repeats the change if an election interrupts it. */
     private void ensure(int group, MembershipChange change) {

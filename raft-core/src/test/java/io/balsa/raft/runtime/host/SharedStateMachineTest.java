@@ -11,7 +11,7 @@ import io.balsa.raft.StateMachine;
 import io.balsa.raft.TimedStateMachine;
 import java.util.List;
 import java.util.Optional;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -65,12 +65,8 @@ final class SharedStateMachineTest {
         public void advance(long now) {}
     }
 
+    @AutoClose
     private final Hosts hosts = new Hosts();
-
-    @AfterEach
-    void close() {
-        hosts.close();
-    }
 
     @Test
     void isRefusedIfItAnswersQueriesAndHasState() {

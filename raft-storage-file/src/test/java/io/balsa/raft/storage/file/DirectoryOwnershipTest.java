@@ -21,7 +21,7 @@ import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
@@ -39,6 +39,8 @@ class DirectoryOwnershipTest {
     private Path parent;
 
     private Path directory;
+
+    @AutoClose
     private FileStorage storage;
 
     /** Prints whether another process holds the lock. */
@@ -58,11 +60,6 @@ class DirectoryOwnershipTest {
         directory = parent.resolve("store");
         storage = newStorage();
         Samples.open(storage);
-    }
-
-    @AfterEach
-    void close() {
-        storage.close();
     }
 
     @Tag("long")

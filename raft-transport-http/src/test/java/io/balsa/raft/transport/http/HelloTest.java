@@ -14,7 +14,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,12 +24,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @DisplayName("A hello")
 class HelloTest {
 
+    @AutoClose
     private final Server server = Server.start(1);
-
-    @AfterEach
-    void close() {
-        server.close();
-    }
 
     @Test
     @DisplayName("is answered with the node's identity and a session")

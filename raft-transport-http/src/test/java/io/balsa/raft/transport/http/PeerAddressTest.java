@@ -17,7 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -30,12 +30,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Timeout(60)
 class PeerAddressTest {
 
+    @AutoClose
     private final Server one = Server.start(1);
-
-    @AfterEach
-    void close() {
-        one.close();
-    }
 
     @ParameterizedTest
     @CsvSource({

@@ -9,7 +9,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -25,12 +25,8 @@ class CoordinationDataIT {
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path directory;
 
+    @AutoClose
     private MixedCluster cluster;
-
-    @AfterEach
-    void stopCluster() {
-        cluster.close();
-    }
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("io.balsa.raft.compatibility.Build#sinceThirdRelease")

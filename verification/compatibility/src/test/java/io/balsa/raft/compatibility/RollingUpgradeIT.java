@@ -19,7 +19,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -40,13 +40,10 @@ class RollingUpgradeIT {
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path directory;
 
+    @AutoClose
     private MixedCluster cluster;
-    private boolean timed;
 
-    @AfterEach
-    void stopCluster() {
-        cluster.close();
-    }
+    private boolean timed;
 
     static List<Arguments> inCi() throws IOException {
         return List.of(arguments(Build.latestRelease(), Server.Kind.HOST));

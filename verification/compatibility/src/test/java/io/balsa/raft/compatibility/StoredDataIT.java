@@ -16,7 +16,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -36,12 +36,8 @@ class StoredDataIT {
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path directory;
 
+    @AutoClose
     private MixedCluster cluster;
-
-    @AfterEach
-    void stopCluster() {
-        cluster.close();
-    }
 
     /**
      * CI runs every kind of server of the latest release, and the second release's host. That host has each kind of

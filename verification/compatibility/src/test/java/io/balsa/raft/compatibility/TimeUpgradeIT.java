@@ -13,7 +13,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -36,12 +36,9 @@ class TimeUpgradeIT {
     private Path directory;
 
     private Server.Kind kind;
-    private MixedCluster cluster;
 
-    @AfterEach
-    void stopCluster() {
-        cluster.close();
-    }
+    @AutoClose
+    private MixedCluster cluster;
 
     @ParameterizedTest
     @EnumSource

@@ -9,7 +9,7 @@ import io.balsa.raft.compatibility.driver.Watcher;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -33,12 +33,8 @@ class WatchIT {
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path directory;
 
+    @AutoClose
     private MixedCluster cluster;
-
-    @AfterEach
-    void stopCluster() {
-        cluster.close();
-    }
 
     @ParameterizedTest(name = "client {0}, server {1}")
     @MethodSource("io.balsa.raft.compatibility.Build#pairs")

@@ -21,7 +21,6 @@ final class RocksLeasesTest extends LeasesContract<RocksStateMachine> {
         return new Leases(node).stateMachine(path);
     }
 
-
     private final class Leases extends RocksService<Long, Long, String, Long> implements TimedRocksCommands {
 
         private final long node;

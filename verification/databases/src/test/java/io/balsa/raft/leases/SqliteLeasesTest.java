@@ -22,7 +22,6 @@ final class SqliteLeasesTest extends LeasesContract<SqliteStateMachine> {
         return new Leases(node).stateMachine(path);
     }
 
-
     @Test
     void aNewTimedClusterIsStrict() {
         client.propose(HOUR).join();

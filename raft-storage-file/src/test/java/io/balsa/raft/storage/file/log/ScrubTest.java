@@ -15,7 +15,7 @@ import io.balsa.raft.storage.file.fixture.FaultyDisk;
 import io.balsa.raft.storage.file.fixture.Stores;
 import io.balsa.raft.storage.file.fixture.Workload;
 import java.util.Optional;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
@@ -27,6 +27,8 @@ class ScrubTest {
     private static final LogPosition COVERED = new LogPosition(4, 1);
 
     private final FaultyDisk disk = new FaultyDisk();
+
+    @AutoClose
     private final FileStorage storage = FileStorage.builder(disk)
             .segmentBytes(Workload.SEGMENT_BYTES)
             .scrubBytesPerSecond(1_000_000)
@@ -42,11 +44,6 @@ class ScrubTest {
         storage.append(runOfSize(4, 1, 3500));
         storage.append(run(5, 1, "e", "f"));
         storage.sync();
-    }
-
-    @AfterEach
-    void close() {
-        storage.close();
     }
 
     private Optional<Scrub.Damage> scrubUntilFinding() {

@@ -31,7 +31,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -48,15 +48,11 @@ class SharedHostTest {
             .heartbeatInterval(Duration.ofMillis(20))
             .build();
 
+    @AutoClose
     private final LocalNetwork network = new LocalNetwork(1);
 
     @TempDir
     private Path directory;
-
-    @AfterEach
-    void close() {
-        network.close();
-    }
 
     private RaftHost start() {
         RaftHost host = RaftHost.builder()

@@ -5,21 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.transport.http.LogCapture;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 @DisplayName("The refusal log")
 class RefusalLogTest {
 
+    @AutoClose
     private final LogCapture log = new LogCapture();
+
     private final RefusalLog refusals = new RefusalLog(NodeId.of(1));
     private long nowNanos = System.nanoTime();
-
-    @AfterEach
-    void close() {
-        log.close();
-    }
 
     private void refuse(String client) {
         refusals.onRefused(client, "a reason", nowNanos);

@@ -10,7 +10,7 @@ import io.balsa.raft.transport.http.Server;
 import io.balsa.raft.transport.http.SilentPeer;
 import java.io.IOException;
 import java.time.Duration;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -23,12 +23,8 @@ class GonePeerTest {
 
     private static final NodeId TWO = NodeId.of(2);
 
+    @AutoClose
     private final Server one = start(1);
-
-    @AfterEach
-    void close() {
-        one.close();
-    }
 
     private static Server start(long id) {
         return Server.start(id, GonePeerTest::patient);

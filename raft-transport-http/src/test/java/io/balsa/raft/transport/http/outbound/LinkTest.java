@@ -17,7 +17,7 @@ import io.balsa.raft.transport.http.wire.WireFrame;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -28,12 +28,8 @@ class LinkTest {
 
     private static final NodeId TWO = NodeId.of(2);
 
+    @AutoClose
     private final Server one = Server.start(1);
-
-    @AfterEach
-    void close() {
-        one.close();
-    }
 
     @Test
     @DisplayName("reconnects after its peer restarts on the same port")
