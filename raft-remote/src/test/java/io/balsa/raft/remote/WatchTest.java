@@ -34,7 +34,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -49,7 +49,6 @@ class WatchTest {
     private static final Duration LONG = Duration.ofMinutes(1);
     private static final Item READ = new Item(Item.Kind.LINEARIZABLE_READ, 0, 0, TOTAL);
 
-    @AutoClose
     private final Resources resources = new Resources();
 
     private final Account account = new Account();
@@ -58,6 +57,12 @@ class WatchTest {
 
     @RegisterExtension
     final RaftCluster<Account> cluster = Account.cluster(1, () -> account).beforeStart(started -> node = started);
+
+    /** Runs before the cluster stops, so that a blocked node is released first. */
+    @AfterEach
+    void stop() throws Exception {
+        resources.close();
+    }
 
     @Test
     void aWatchEndsWithAChangeAStaleAnswerOrItsWait() throws Exception {
