@@ -18,8 +18,8 @@ final class Findings {
                   %s
                   options: %s
                   %s
-                  to read it:     %s replay --seed %d
-                  to shrink it:   %s shrink --seed %d
+                  to read it:     %s replay --seed %d%s
+                  to shrink it:   %s shrink --seed %d%s
                 """,
                 failure.seed(),
                 failure.event(),
@@ -29,8 +29,10 @@ final class Findings {
                 VersionInfo.line(),
                 VersionInfo.COMMAND,
                 failure.seed(),
+                PlanOption.textFor(failure.plan()),
                 VersionInfo.COMMAND,
-                failure.seed());
+                failure.seed(),
+                PlanOption.textFor(failure.plan()));
     }
 
     /** Describes a failed run of multi-group hosts. Such a run cannot be shrunk. */

@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -63,6 +64,9 @@ final class ReplayCommand implements Callable<Integer> {
     @SuppressWarnings("NullAway.Init") // set by picocli
     private TestkitMain program;
 
+    @Mixin
+    private PlanOption cluster = new PlanOption();
+
     @Spec
     @SuppressWarnings("NullAway.Init") // set by picocli
     private CommandSpec spec;
@@ -75,7 +79,7 @@ final class ReplayCommand implements Callable<Integer> {
             return replayHosts();
         }
         Optional<Scenario> scenario = source.file.map(ReplayCommand::read);
-        Plan plan = scenario.map(Scenario::plan).orElseGet(() -> Plan.of(source.seed.orElse(0L)));
+        Plan plan = scenario.map(Scenario::plan).orElseGet(() -> cluster.planOf(source.seed.orElse(0L)));
         PrintWriter out = spec.commandLine().getOut();
         SequenceDiagram diagram = new SequenceDiagram(plan.size(), last);
         Trace trace = mermaid ? diagram : new TextTrace(out, messages);
@@ -98,6 +102,7 @@ final class ReplayCommand implements Callable<Integer> {
     }
 
     private int replayHosts() {
+        cluster.rejectForHosts();
         if (source.seed.isEmpty() || mermaid) {
             throw new IllegalArgumentException("--hosts needs --seed and does not support --mermaid");
         }

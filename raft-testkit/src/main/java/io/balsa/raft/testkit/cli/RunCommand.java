@@ -8,6 +8,7 @@ import io.balsa.raft.testkit.world.RunResult;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -24,6 +25,9 @@ final class RunCommand implements Callable<Integer> {
             description = "Cross-check all servers after every event. Slower; does not change the run.")
     private boolean checkEveryEvent;
 
+    @Mixin
+    private PlanOption cluster = new PlanOption();
+
     @Spec
     @SuppressWarnings("NullAway.Init") // set by picocli
     private CommandSpec spec;
@@ -33,7 +37,7 @@ final class RunCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         PrintWriter out = spec.commandLine().getOut();
-        Plan plan = Plan.of(seed);
+        Plan plan = cluster.planOf(seed);
         out.println("options: " + plan);
         ClusterRun run = new ClusterRun(plan);
         RunResult result = (checkEveryEvent ? run.checkingEveryEvent() : run).run();

@@ -1,6 +1,5 @@
 package io.balsa.raft.testkit.cli;
 
-import io.balsa.raft.testkit.plan.Plan;
 import io.balsa.raft.testkit.shrink.ScenarioText;
 import io.balsa.raft.testkit.shrink.Shrinker;
 import io.balsa.raft.testkit.sweep.Verdict;
@@ -13,6 +12,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -44,6 +44,9 @@ final class ShrinkCommand implements Callable<Integer> {
             description = "Maximum number of runs. The same limit always gives the same scenario.")
     private int runs;
 
+    @Mixin
+    private PlanOption cluster = new PlanOption();
+
     @Spec
     @SuppressWarnings("NullAway.Init") // set by picocli
     private CommandSpec spec;
@@ -59,7 +62,7 @@ final class ShrinkCommand implements Callable<Integer> {
             err.println(line);
             err.flush();
         });
-        Optional<Shrinker.Shrunk> found = shrinker.shrink(Plan.of(seed));
+        Optional<Shrinker.Shrunk> found = shrinker.shrink(cluster.planOf(seed));
         if (found.isEmpty()) {
             out.println("seed " + seed + " passes: there is nothing to shrink");
             out.flush();

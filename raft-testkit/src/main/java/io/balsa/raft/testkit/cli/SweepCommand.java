@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParentCommand;
@@ -60,6 +61,9 @@ final class SweepCommand implements Callable<Integer> {
     @SuppressWarnings("NullAway.Init") // set by picocli
     private TestkitMain program;
 
+    @Mixin
+    private PlanOption cluster = new PlanOption();
+
     @Spec
     @SuppressWarnings("NullAway.Init") // set by picocli
     private CommandSpec spec;
@@ -68,6 +72,9 @@ final class SweepCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        if (hosts) {
+            cluster.rejectForHosts();
+        }
         PrintWriter out = spec.commandLine().getOut();
         long first = from.orElseGet(() -> Math.floorMod(new SecureRandom().nextLong(), MAX_FIRST_SEED));
         Sweep.Request request = new Sweep.Request(
@@ -78,7 +85,12 @@ final class SweepCommand implements Callable<Integer> {
                 minutes.map(TimeUnit.MINUTES::toNanos).orElse(Long.MAX_VALUE));
         out.printf(
                 "%d seeds from %d on, on %d threads (sweep --from %d --count %d%s)%n",
-                count, first, threads, first, count, (hosts ? " --hosts" : "") + (timed ? " --timed" : ""));
+                count,
+                first,
+                threads,
+                first,
+                count,
+                (hosts ? " --hosts" : PlanOption.textFor(cluster.planOf(first))) + (timed ? " --timed" : ""));
         out.println(VersionInfo.line());
         out.flush();
         Progress progress = new Progress(spec.commandLine().getErr(), count);
@@ -93,7 +105,7 @@ final class SweepCommand implements Callable<Integer> {
     private RunResult run(long seed) {
         return hosts
                 ? program.hostRunFactory.newRun().apply(seed, Optional.empty()).run()
-                : new ClusterRun(seed).run();
+                : new ClusterRun(cluster.planOf(seed)).run();
     }
 
     private Sweep.Listener listener(PrintWriter out, Progress progress) {

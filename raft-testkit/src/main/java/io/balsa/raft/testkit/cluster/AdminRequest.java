@@ -38,6 +38,15 @@ record AdminRequest(
         boolean stopsRemoved,
         Optional<MembershipChange> repeatable) {
 
+    /** A call that sends this change. A self-managed run must recognize the change, to tell it from those of the policy. */
+    record ChangeCall(MembershipChange change) implements Function<RaftNode, CompletableFuture<?>> {
+
+        @Override
+        public CompletableFuture<?> apply(RaftNode node) {
+            return node.membership().change(change);
+        }
+    }
+
     /** A request that may succeed and does not change the membership. */
     static AdminRequest plain(String description, Function<RaftNode, CompletableFuture<?>> call) {
         return of(description, call, Optional.empty(), Set.of(), /* isLegal= */ true);

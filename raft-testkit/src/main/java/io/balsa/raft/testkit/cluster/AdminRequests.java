@@ -12,6 +12,8 @@ import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.testkit.Draws;
 import io.balsa.raft.testkit.plan.ActionKind;
 import io.balsa.raft.testkit.plan.AdminAction;
+import io.balsa.raft.testkit.plan.Plan;
+import io.balsa.raft.testkit.plan.Trait;
 import io.balsa.raft.testkit.world.SimulatedNetwork;
 import java.io.ByteArrayOutputStream;
 import java.time.Duration;
@@ -35,11 +37,13 @@ final class AdminRequests {
     private final ServerSupervisor supervisor;
     private final RaftConfig config;
     private final IllegalRequests illegal;
+    private final boolean selfManaged;
 
-    AdminRequests(List<SimulatedServer> servers, ServerSupervisor supervisor, RaftConfig config) {
+    AdminRequests(List<SimulatedServer> servers, ServerSupervisor supervisor, Plan plan) {
         this.servers = servers;
         this.supervisor = supervisor;
-        this.config = config;
+        config = plan.config();
+        selfManaged = plan.has(Trait.SELF_MANAGED);
         illegal = new IllegalRequests(servers, config.maxCommandBytes());
     }
 
@@ -124,14 +128,15 @@ final class AdminRequests {
         removed.removeAll(target.get().members().keySet());
         boolean conditional = draws.nextBoolean() || kind == ActionKind.SEVERAL;
         long index = status.membershipIndex();
-        boolean direct = !conditional && intended.change().steps().size() == 1;
+        boolean direct =
+                !selfManaged && !conditional && intended.change().steps().size() == 1;
         return Optional.of(new AdminRequest(
                 String.join(" and ", descriptions) + (conditional ? ", if the membership index is still " + index : ""),
-                node -> direct
-                        ? DirectCalls.send(
+                direct
+                        ? node -> DirectCalls.send(
                                 node.membership(), intended.change().steps().get(0), status.membership())
-                        : node.membership()
-                                .change(conditional ? intended.change().onlyIfAt(index) : intended.change()),
+                        : new AdminRequest.ChangeCall(
+                                conditional ? intended.change().onlyIfAt(index) : intended.change()),
                 target,
                 conditional,
                 uniqueAddress(intended),

@@ -91,6 +91,9 @@ final class AdminResultChecks {
         PendingRequest sent = new PendingRequest(request, server, node);
         pending.add(sent);
         long term = server.term();
+        if (request.call() instanceof AdminRequest.ChangeCall call) {
+            server.onOperatorRequest(call.change());
+        }
         CompletableFuture<?> future = request.call().apply(node);
         var unused = future.whenComplete((Object result, @Nullable Throwable failure) -> {
             try {

@@ -1,5 +1,8 @@
 package io.balsa.raft.testkit.cluster;
 
+import io.balsa.raft.Applied;
+import io.balsa.raft.RaftConfig;
+import io.balsa.raft.RaftNode;
 import io.balsa.raft.testkit.ClientRun;
 import io.balsa.raft.testkit.Draws;
 import io.balsa.raft.testkit.SimulatedDisk;
@@ -13,22 +16,19 @@ import io.balsa.raft.testkit.plan.Decisions;
 import io.balsa.raft.testkit.plan.Plan;
 import io.balsa.raft.testkit.plan.SeededDecisions;
 import io.balsa.raft.testkit.plan.Trait;
-import io.balsa.raft.testkit.scenario.DatabaseScenario;
-import io.balsa.raft.testkit.scenario.HistoryScenario;
-import io.balsa.raft.testkit.scenario.LifecycleCluster;
-import io.balsa.raft.testkit.scenario.LostDisksScenario;
-import io.balsa.raft.testkit.scenario.LostMajorityScenario;
-import io.balsa.raft.testkit.scenario.UpgradeScenario;
 import io.balsa.raft.testkit.workload.OutcomeCounts;
 import io.balsa.raft.testkit.workload.RegisterWorkload;
 import io.balsa.raft.testkit.workload.Workload;
+import io.balsa.raft.testkit.world.DiskLosses;
 import io.balsa.raft.testkit.world.RunResult;
 import io.balsa.raft.testkit.world.SimulatedNetwork;
 import io.balsa.raft.testkit.world.Trace;
 import io.balsa.raft.testkit.world.World;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
@@ -56,10 +56,13 @@ public final class ClusterRun {
     private final Operator operator;
     private final TimerClient timerClient;
     private final TimeRollout rollout;
+    private final RunObserver observer;
+    private final Optional<SelfManagement> selfManagement;
     private int fullCheckEvery = FULL_CHECK_INTERVAL; // in events; most checks run after every event
     private Optional<Violation> violationWhileBlocked = Optional.empty();
     private Optional<UserClients> userClients = Optional.empty();
     private boolean serverIsBlocked;
+    private boolean checksClients = true;
     private Optional<Watchers> watchers = Optional.empty();
 
     /** The run of the plan drawn from this seed. */
@@ -91,7 +94,7 @@ public final class ClusterRun {
         coverage = counters.coverage();
         tracker = new MembershipTracker(plan.initialMembership());
         ServerEvents events = recorder.orElse(oracle);
-        RunObserver observer = new RunObserver(world, events, oracle.time(), counters, tracker, plan);
+        observer = new RunObserver(world, events, oracle.time(), counters, tracker, plan);
         network = new SimulatedNetwork(world, decisions, plan.networkProfile(), plan.size(), observer);
         SimulatedServer.Setup setup =
                 new SimulatedServer.Setup(world, network, observer, plan, workload, coverage, this::runWhileBlocked);
@@ -111,6 +114,8 @@ public final class ClusterRun {
         rollout = new TimeRollout(this);
         nemesis.floodWith(
                 (server, draws) -> clients.get(draws.nextInt(clients.size())).flood(server, draws));
+        selfManagement = plan.has(Trait.SELF_MANAGED) ? Optional.of(new SelfManagement(this)) : Optional.empty();
+        selfManagement.ifPresent(observer::connect);
     }
 
     /**
@@ -143,6 +148,54 @@ public final class ClusterRun {
         userClients = Optional.of(new UserClients(this, setup));
     }
 
+    /** Restores the settings that the operator changed. */
+    void restoreSettings() {
+        for (SimulatedServer server : servers) {
+            server.node().ifPresent(node -> {
+                RaftConfig config = plan.config();
+                node.preVote(config.preVote());
+                node.pipelining(config.pipelining());
+                node.batching(config.batching());
+            });
+        }
+    }
+
+    /** Proposes a command that changes none of the clients' registers. */
+    CompletableFuture<Applied> write(RaftNode node) {
+        String command = "put " + RegisterWorkload.UNUSED_KEY + " at" + world.nowNanos();
+        return workload.ledger().propose(node, command.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Completes the checks of the oracle and of the clients' results, and turns both off. The clients stop. */
+    void stopChecking() {
+        if (isChecked()) {
+            clients.forEach(SimulatedClient::stop);
+            throwPendingViolation();
+            oracle.fullCheck();
+            workload.finish();
+            observer.stopChecking();
+            checksClients = false;
+        }
+    }
+
+    /**
+     * Prepares for a forced membership: stops all servers and turns the oracle off. The clients' results are still checked.
+     *
+     * @param keptIndex the index up to which the commands must survive
+     */
+    void forkAt(long keptIndex) {
+        servers.forEach(nemesis.supervisor()::stopIndefinitely);
+        advance(plan.config().electionTimeout().toNanos());
+        stopChecking();
+        workload.forkAt(keptIndex);
+        checksClients = true;
+    }
+
+    /** Whether the oracle still follows the servers. */
+    boolean isChecked() {
+        return observer.isChecking();
+    }
+
     /** Runs the checks that need the whole cluster, once it has recovered from the faults. */
     void checkRecovered() {
         userClients.ifPresent(UserClients::finish);
@@ -153,19 +206,38 @@ public final class ClusterRun {
 
     /** Runs until the end or the first violation. */
     public RunResult run() {
+        return run(() -> {
+            runChaosPhase();
+            selfManagement.ifPresentOrElse(
+                    cluster -> new SettlingPhase(this, cluster).run(), () -> new LivenessPhase(this).run());
+            finish();
+            runScenario();
+        });
+    }
+
+    /** Runs the checks that are only possible at the end. */
+    void finish() {
+        if (checksClients) {
+            workload.finish();
+        }
+        operator.finish();
+        if (selfManagement.isPresent()) {
+            servers.forEach(nemesis.supervisor()::stopIndefinitely); // N9 is checked when a process ends
+        }
+    }
+
+    /** Runs these steps in place of the usual phases. */
+    RunResult run(Runnable steps) {
         Optional<Violation> violation = Optional.empty();
         try {
-            runChaosPhase();
-            new LivenessPhase(this).run();
-            workload.finish();
-            operator.finish();
-            runLifecycleScenario();
+            steps.run();
         } catch (Violation found) {
             violation = Optional.of(found);
         } catch (RuntimeException | AssertionError escaped) {
             violation = Optional.of(new Violation("A1", "uncaught exception: " + escaped, escaped));
         }
         counters.finish();
+        selfManagement.ifPresent(cluster -> cluster.end(workload.ledger().outcomes()));
         countOutcomes(workload.ledger().outcomes());
         return new RunResult(
                 plan,
@@ -180,36 +252,37 @@ public final class ClusterRun {
                 violation);
     }
 
-    /**
-     * For some seeds, also runs a scripted scenario, such as an upgrade, on a separate cluster. Runs with a user's
-     * workload skip this.
-     */
-    private void runLifecycleScenario() {
+    /** For some seeds, also runs a scripted scenario, such as an upgrade, in a second run. Runs with a user's workload skip this. */
+    private void runScenario() {
         if (!(workload instanceof RegisterWorkload)) {
             return;
         }
         try {
-            runLifecycleScenario(Optional.empty());
+            runScenario(Optional.empty());
         } catch (Violation found) {
             if (trace.isPresent()) {
-                runLifecycleScenario(trace); // repeat it with tracing; passing scenarios are not traced
+                runScenario(trace); // repeat it with tracing; passing scenarios are not traced
             }
             throw found;
         }
     }
 
-    private void runLifecycleScenario(Optional<Trace> trace) {
+    private void runScenario(Optional<Trace> trace) {
         Draws draws = Draws.stream(plan.seed(), "lifecycle");
-        if (draws.chance(0.1)) {
-            new HistoryScenario(new LifecycleCluster(plan.seed(), trace), draws).run(coverage);
+        if (selfManagement.isPresent()) {
+            if (draws.chance(DiskLosses.SHARE)) {
+                world.addToHash(new LastCopyScenario(plan.seed(), trace).run(coverage));
+            }
+        } else if (draws.chance(0.1)) {
+            new HistoryScenario(plan.seed(), trace).run(coverage);
         } else if (draws.chance(0.06)) {
-            new UpgradeScenario(new LifecycleCluster(plan.seed(), trace), draws).run(coverage);
+            new UpgradeScenario(plan.seed(), trace).run(coverage);
         } else if (plan.has(Trait.DURABLE) && draws.chance(0.4)) {
-            new DatabaseScenario(new LifecycleCluster(plan.seed(), trace), draws, coverage).run();
+            new DatabaseScenario(plan.seed(), trace, coverage).run();
         } else if (draws.chance(0.05)) {
-            new LostMajorityScenario(new LifecycleCluster(plan.seed(), trace), draws).run(coverage);
+            new LostMajorityScenario(plan.seed(), trace).run(coverage);
         } else if (draws.chance(0.2)) {
-            new LostDisksScenario(new LifecycleCluster(plan.seed(), trace), draws).run(coverage);
+            new LostDisksScenario(plan.seed(), trace).run(coverage);
         }
     }
 
@@ -226,7 +299,10 @@ public final class ClusterRun {
     }
 
     private void startChaosPhase() {
-        servers.forEach(server -> world.in(0, () -> nemesis.supervisor().start(server)));
+        selfManagement.ifPresentOrElse(
+                cluster -> cluster.faults.startServers(),
+                () -> servers.forEach(
+                        server -> world.in(0, () -> nemesis.supervisor().start(server))));
         clients.forEach(SimulatedClient::start);
         userClients.ifPresent(UserClients::start);
         nemesis.start(decisions.scheduledFaults());
@@ -289,7 +365,7 @@ public final class ClusterRun {
                 return condition.getAsBoolean();
             }
             throwPendingViolation();
-            if (i % fullCheckEvery == 0) {
+            if (i % fullCheckEvery == 0 && isChecked()) {
                 oracle.fullCheck();
             }
             if (i % FULL_CHECK_INTERVAL == 0 && condition.getAsBoolean()) {
@@ -302,7 +378,9 @@ public final class ClusterRun {
     private void throwPendingViolation() {
         throwIfPresent(violationWhileBlocked);
         throwIfPresent(nemesis.supervisor().violation());
-        throwIfPresent(workload.ledger().violation());
+        if (checksClients) {
+            throwIfPresent(workload.ledger().violation());
+        }
         throwIfPresent(operator.violation());
     }
 
@@ -344,6 +422,10 @@ public final class ClusterRun {
             nemesis.supervisor().onPowerCut();
             return true;
         }
+    }
+
+    Optional<SelfManagement> selfManagement() {
+        return selfManagement;
     }
 
     Optional<Watchers> watchers() {

@@ -20,6 +20,7 @@ final class DataIntegrity {
     private final BitSet corrupted = new BitSet(); // servers that lost durable data and have not restarted since
     private final BitSet unstartable = new BitSet(); // corrupted servers that refused to start
     private final BitSet lostData = new BitSet(); // at any time in the run
+    private final BitSet lost = new BitSet(); // machines that are gone for good
 
     DataIntegrity(
             MembershipTracker tracker,
@@ -56,6 +57,20 @@ final class DataIntegrity {
         unstartable.clear(server.number());
     }
 
+    /** Records that a machine will not return, even with a new disk. */
+    void onLost(SimulatedServer server) {
+        lost.set(server.number());
+    }
+
+    /** Records that a new machine takes the place of this one, which may have been lost. */
+    void onReplaced(SimulatedServer server) {
+        lost.clear(server.number());
+    }
+
+    boolean isLost(SimulatedServer server) {
+        return lost.get(server.number());
+    }
+
     /** Whether a server lost data and has not restarted since. */
     boolean isCorrupted(SimulatedServer server) {
         return corrupted.get(server.number());
@@ -63,7 +78,8 @@ final class DataIntegrity {
 
     /** Whether a server lost durable data that has not been repaired. */
     boolean hasUnrepairedLoss(SimulatedServer server) {
-        return isCorrupted(server)
+        return isLost(server)
+                || isCorrupted(server)
                 || underRepair.test(server.id())
                 || server.database().corruption.awaitsSnapshot();
     }
@@ -74,7 +90,7 @@ final class DataIntegrity {
 
     /** Whether this server will not start again. */
     boolean cannotStart(SimulatedServer server) {
-        return unstartable.get(server.number());
+        return isLost(server) || unstartable.get(server.number());
     }
 
     // --- queries ---

@@ -155,6 +155,7 @@ final class FollowUps {
         List<Member> wiped = wiped(newVoters(change));
         String description = "ensure " + change.steps();
         world.log("operator", () -> "asks " + server + " to " + description);
+        server.onOperatorRequest(change);
         CompletableFuture<Membership> reply = node.get().membership().ensure(change);
         AdminRequest request = AdminRequest.of(description, ignored -> reply, target, Set.of(), /* isLegal= */ true);
         resultChecks.send(request, server, node.get(), succeeded -> {

@@ -142,8 +142,7 @@ final class IllegalRequests {
             return List.of();
         }
         MembershipChange checked = change.onlyIfAt(status.membershipIndex());
-        return List.of(AdminRequest.illegal(
-                description, EnumSet.of(reason), node -> node.membership().change(checked)));
+        return List.of(AdminRequest.illegal(description, EnumSet.of(reason), new AdminRequest.ChangeCall(checked)));
     }
 
     private static AdminRequest withWrongMembershipIndex(RaftStatus status, NodeId voter, String address) {
@@ -154,7 +153,7 @@ final class IllegalRequests {
         return AdminRequest.illegal(
                         "move " + voter + " if the membership index is " + index,
                         EnumSet.noneOf(ChangeRefusal.class),
-                        node -> node.membership().change(change))
+                        new AdminRequest.ChangeCall(change))
                 .withUniqueAddress(address);
     }
 

@@ -1,6 +1,5 @@
 package io.balsa.raft.testkit.cluster;
 
-import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.cluster.Membership;
@@ -57,7 +56,7 @@ final class LivenessPhase {
     void run() {
         run.coverage().count(Counter.LIVENESS_RUN);
         run.clients().forEach(SimulatedClient::beginLivenessPhase);
-        restoreSettings();
+        run.restoreSettings();
         if (!chooseSurvivors()) {
             run.coverage().count(Counter.LIVENESS_INCONCLUSIVE);
             return;
@@ -89,18 +88,6 @@ final class LivenessPhase {
             run.clients().forEach(SimulatedClient::start);
         }
         minority.checkAfterRecovery();
-    }
-
-    /** Restores the settings that the operator changed. */
-    private void restoreSettings() {
-        for (SimulatedServer server : run.servers()) {
-            server.node().ifPresent(node -> {
-                RaftConfig config = run.plan().config();
-                node.preVote(config.preVote());
-                node.pipelining(config.pipelining());
-                node.batching(config.batching());
-            });
-        }
     }
 
     /**

@@ -41,6 +41,7 @@ final class Nemesis {
     private Optional<FigureEight> figureEight = Optional.empty();
     private long attackLeadersUntilNanos;
     private long isolateAfterCommitUntilNanos;
+    private Optional<SelfManagement> selfManagement = Optional.empty();
     private int scheduledFaults;
     private boolean ended;
     private BiConsumer<SimulatedServer, Draws> flood = (server, faultDraws) -> {};
@@ -81,7 +82,7 @@ final class Nemesis {
 
     void start(List<ScheduledFault> planned) {
         for (ScheduledFault scheduled : planned) {
-            world.in(scheduled.atNanos() - world.nowNanos(), () -> inject(scheduled));
+            later(scheduled.atNanos() - world.nowNanos(), () -> inject(scheduled));
         }
     }
 
@@ -91,6 +92,19 @@ final class Nemesis {
         figureEight = Optional.empty();
         network.endFaults();
         supervisor.endFaults();
+    }
+
+    void connect(SelfManagement runSelfManagement) {
+        selfManagement = Optional.of(runSelfManagement);
+    }
+
+    /** Runs the action after the delay, unless the faults have ended by then. */
+    void later(long nanos, Runnable action) {
+        world.in(nanos, () -> {
+            if (!ended) {
+                action.run();
+            }
+        });
     }
 
     /** Sets the action that floods a partitioned leader with requests. */
@@ -113,12 +127,12 @@ final class Nemesis {
         }
     }
 
-    private void inject(ScheduledFault scheduled) {
-        if (ended) {
-            return;
-        }
+    void inject(ScheduledFault scheduled) {
         SimulatedServer victim = victimOf(scheduled);
-        if (victim == null || (scheduled.fault().isCrash() && !canTakeDown(scheduled.fault(), victim))) {
+        if (victim == null
+                || (scheduled.fault().isCrash()
+                        && !isForPolicyFaults(scheduled)
+                        && !canTakeDown(scheduled.fault(), victim))) {
             return;
         }
         scheduledFaults++;
@@ -128,8 +142,18 @@ final class Nemesis {
             Cut cut = partitions.begin(scheduled, victim, faultDraws);
             requireToStepDown(victim, cut);
             flood(victim, faultDraws);
-            return;
+        } else if (isForPolicyFaults(scheduled)) {
+            selfManagement.ifPresent(cluster -> cluster.faults.inject(scheduled, cluster.server(victim.id())));
+        } else {
+            disturb(scheduled, victim, faultDraws);
         }
+    }
+
+    private boolean isForPolicyFaults(ScheduledFault scheduled) {
+        return scheduled.fault().needsPolicy() || (scheduled.fault() == Fault.WIPE && selfManagement.isPresent());
+    }
+
+    private void disturb(ScheduledFault scheduled, SimulatedServer victim, Draws faultDraws) {
         switch (scheduled.fault()) {
             case HUNT -> { // crashes or partitions each new leader
                 attackLeadersUntilNanos = world.nowNanos() + scheduled.durationNanos();
@@ -355,7 +379,11 @@ final class Nemesis {
         return (isWipe || (victim.isUp() && !victim.hasFailed()))
                 && !(plan.hasMildFaults() && integrity.isAtFailureLimit())
                 && !blockedOnDisk
-                && (fault != Fault.BIT_ROT || integrity.canLose(victim))
+                && (fault != Fault.BIT_ROT
+                        || (integrity.canLose(victim)
+                                && selfManagement
+                                        .map(cluster -> cluster.faults.areStoreIdsKnown())
+                                        .orElse(true)))
                 && (!isWipe || integrity.canBeWiped(victim));
     }
 

@@ -6,6 +6,7 @@ import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.core.Notice;
 import io.balsa.raft.testkit.Draws;
+import io.balsa.raft.testkit.coverage.PolicyCounter;
 import io.balsa.raft.testkit.oracle.Violation;
 import io.balsa.raft.testkit.plan.ActionKind;
 import io.balsa.raft.testkit.plan.AdminAction;
@@ -45,6 +46,7 @@ final class Operator {
     private final FollowUps followUps;
     private final List<WaitingAction> waiting = new ArrayList<>();
     private final List<JointPhaseFault> awaitingJoint = new ArrayList<>();
+    private Optional<SelfManagement> selfManagement = Optional.empty();
     private Optional<AdminAction> lastIllegalAction = Optional.empty();
     private final boolean hasMildFaults; // the cluster must keep making progress, so it must not be disrupted further
     private boolean ended;
@@ -57,7 +59,7 @@ final class Operator {
         this.tracker = tracker;
         hasMildFaults = plan.hasMildFaults();
         resultChecks = new AdminResultChecks(world, tracker, supervisor.counters()::onAdminRequestRefused);
-        requests = new AdminRequests(servers, supervisor, plan.config());
+        requests = new AdminRequests(servers, supervisor, plan);
         followUps = new FollowUps(
                 world,
                 nemesis,
@@ -66,6 +68,10 @@ final class Operator {
                 resultChecks,
                 /* mayPartition= */ !hasMildFaults && !plan.faults().isEmpty());
         supervisor.onCrash(() -> onTrigger(Trigger.AFTER_CRASH));
+    }
+
+    void connect(SelfManagement runSelfManagement) {
+        selfManagement = Optional.of(runSelfManagement);
     }
 
     void start(List<AdminAction> planned) {
@@ -178,6 +184,10 @@ final class Operator {
     // --- actions ---
 
     private void run(AdminAction adminAction) {
+        if (adminAction.kind().needsPolicy()) {
+            selfManagement.filter(cluster -> !ended).ifPresent(cluster -> cluster.operator.run(adminAction));
+            return;
+        }
         Optional<SimulatedServer> recipient = adminAction.target() == AdminAction.LEADER
                 ? nemesis.leader()
                 : Optional.of(servers.get(adminAction.target() - 1));
@@ -199,11 +209,14 @@ final class Operator {
         injectFaultAfter(adminAction, recipient.get(), draws);
     }
 
-    private void send(AdminAction adminAction, AdminRequest request, SimulatedServer server, RaftNode node) {
+    void send(AdminAction adminAction, AdminRequest request, SimulatedServer server, RaftNode node) {
         world.log("operator", () -> adminAction.number() + ": asks " + server + " to " + request.description());
         resultChecks.send(request, server, node, succeeded -> {
             if (succeeded) {
                 stopRemovedServers(request);
+                selfManagement
+                        .filter(cluster -> adminAction.kind() == ActionKind.TRANSFER)
+                        .ifPresent(cluster -> cluster.count(PolicyCounter.TRANSFER));
             }
         });
     }

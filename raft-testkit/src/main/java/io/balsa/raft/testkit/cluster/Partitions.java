@@ -86,10 +86,12 @@ final class Partitions {
         int size = servers.size();
         int[] positions = drawPositions(size, victim, draws);
         int minoritySize = 1 + draws.nextInt(Math.max(1, size / 2));
+        int senders = scheduled.fault() == Fault.ONE_WAY_SPLIT ? 1 + draws.nextInt(size) : 0;
         for (int i = 1; i <= size; i++) {
             for (int j = 1; j <= size; j++) {
                 boolean cuts = switch (scheduled.fault()) {
                     case SPLIT -> positions[i] < minoritySize != positions[j] < minoritySize;
+                    case ONE_WAY_SPLIT -> positions[i] < senders && positions[j] >= senders;
                     case DEAFNESS -> j == victim;
                     case MUTENESS -> i == victim;
                     case BRIDGE ->

@@ -6,6 +6,7 @@ import io.balsa.raft.core.Input;
 import io.balsa.raft.core.Notice;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.core.Ready;
+import io.balsa.raft.message.HeartbeatReply;
 import io.balsa.raft.message.InstallSnapshot;
 import io.balsa.raft.message.Message;
 import io.balsa.raft.message.NodeMessage;
@@ -56,6 +57,8 @@ final class RunObserver implements SimulatedNetwork.Watcher {
     private final Plan plan;
     private @Nullable Nemesis nemesis;
     private @Nullable Operator operator;
+    private Optional<PolicyRules> policyRules = Optional.empty();
+    private boolean checking = true;
 
     RunObserver(
             World world,
@@ -84,6 +87,21 @@ final class RunObserver implements SimulatedNetwork.Watcher {
         operator = runOperator;
     }
 
+    void connect(SelfManagement cluster) {
+        policyRules = Optional.of(cluster.rules);
+        nemesis().connect(cluster);
+        operator().connect(cluster);
+    }
+
+    /** Hides the servers from the oracle, the tracker and the counters from now on. */
+    void stopChecking() {
+        checking = false;
+    }
+
+    boolean isChecking() {
+        return checking;
+    }
+
     private Operator operator() {
         return Objects.requireNonNull(operator);
     }
@@ -98,9 +116,11 @@ final class RunObserver implements SimulatedNetwork.Watcher {
         if (world.isTraced()) {
             traceWriter.start(server, stored);
         }
-        tracker.onStart(server.id(), stored);
-        oracle.onStart(server.id(), stored, runs);
-        counters.onStart(server.id(), stored, runs);
+        if (checking) {
+            tracker.onStart(server.id(), stored);
+            oracle.onStart(server.id(), stored, runs);
+            counters.onStart(server.id(), stored, runs);
+        }
     }
 
     void onRecovered(SimulatedServer server, Recovery recovery) {
@@ -145,7 +165,9 @@ final class RunObserver implements SimulatedNetwork.Watcher {
 
     /** The state machine is being captured for a snapshot. */
     void onCaptured(SimulatedServer server) {
-        oracle.onCaptured(server.id());
+        if (checking) {
+            oracle.onCaptured(server.id());
+        }
     }
 
     /** The server's disk is about to lose durable data. */
@@ -163,14 +185,18 @@ final class RunObserver implements SimulatedNetwork.Watcher {
 
     /** The database is about to commit applied entries. */
     void onTransaction(SimulatedServer server) {
-        oracle.onTransaction(server.id());
+        if (checking) {
+            oracle.onTransaction(server.id());
+        }
     }
 
     /**
      * Checks a database that holds these library records, and application data up to the command at {@code dataIndex}.
      */
     void onDatabaseRead(SimulatedServer server, Map<Long, byte[]> records, long dataIndex) {
-        replay.orElseThrow().check(server.id(), records, dataIndex);
+        if (checking) {
+            replay.orElseThrow().check(server.id(), records, dataIndex);
+        }
     }
 
     void onFailed(SimulatedServer server, Throwable cause) {
@@ -181,6 +207,7 @@ final class RunObserver implements SimulatedNetwork.Watcher {
     void onDelayedByPause(SimulatedServer server, Agent agent, long nanos) {
         if (agent.name().equals("consensus")) {
             counters.onPaused(server.id(), nanos);
+            server.managed().flatMap(ManagedServer::leaderTerm).ifPresent(term -> term.onPaused(nanos));
         }
     }
 
@@ -189,8 +216,9 @@ final class RunObserver implements SimulatedNetwork.Watcher {
         return new Timers(machine, time, world::nowNanos, plan.driftPpm(), coverage);
     }
 
-    Probe probeOf(SimulatedServer server) {
-        return new ServerProbe(server);
+    /** The probe of a new process. It also reports to {@code policyProbe}, even when the oracle no longer checks the servers. */
+    Probe probeOf(SimulatedServer server, Probe policyProbe) {
+        return new ServerProbe(server, policyProbe);
     }
 
     // --- messages ---
@@ -204,6 +232,8 @@ final class RunObserver implements SimulatedNetwork.Watcher {
         }
         if (message instanceof NodeMessage nodeMessage) {
             counters.onDelivered(nodeMessage);
+        } else if (message instanceof HeartbeatReply reply) {
+            policyRules.ifPresent(rules -> rules.onReply(reply));
         }
         world.log(Trace.MessageEvent.DELIVERED, message);
     }
@@ -244,20 +274,28 @@ final class RunObserver implements SimulatedNetwork.Watcher {
     private final class ServerProbe implements Probe {
 
         private final SimulatedServer server;
+        private final Probe policyProbe;
         private final TimePace pace = new TimePace();
 
-        ServerProbe(SimulatedServer server) {
+        ServerProbe(SimulatedServer server, Probe policyProbe) {
             this.server = server;
+            this.policyProbe = policyProbe;
         }
 
         @Override
         public void onStep(RaftCore core, Input input) {
+            server.onStep(core);
             if (input instanceof Input.TimePassed time) {
                 server.onClockRead();
                 if (server.nanoTime() != time.nowNanos()) {
                     oracle.onPausedInCycle(server.id(), server.nanoTime());
                 }
             }
+            policyProbe.onStep(core, input);
+            if (!checking) {
+                return;
+            }
+
             pace.onStep(core, input, server.nanoTime());
             oracle.onStep(server.id(), core, input);
             counters.onStep(server.id(), core, input);
@@ -266,6 +304,9 @@ final class RunObserver implements SimulatedNetwork.Watcher {
         @Override
         public void onSend(Message message) {
             world.log(Trace.MessageEvent.SENT, message);
+            if (!checking) {
+                return;
+            }
             oracle.onSent(message);
             counters.onSent(message);
             nemesis().onSent(message);
@@ -280,6 +321,11 @@ final class RunObserver implements SimulatedNetwork.Watcher {
             if (world.isTraced()) {
                 traceWriter.ready(server, ready);
             }
+            policyProbe.onReady(core, ready);
+            if (!checking) {
+                return;
+            }
+
             tracker.onReady(server.id(), core, ready);
             oracle.onReady(server.id(), core, ready);
             if (plan.has(Trait.VALIDATOR)) {
@@ -304,6 +350,9 @@ final class RunObserver implements SimulatedNetwork.Watcher {
 
         @Override
         public void onDurable(long number) {
+            if (!checking) {
+                return;
+            }
             repairs.onDurable(server.id());
             tracker.onDurable(server.id(), number);
             oracle.onDurable(server.id(), number);
@@ -314,6 +363,9 @@ final class RunObserver implements SimulatedNetwork.Watcher {
         public void onResumed(LogPosition last) {
             world.addToHash(last.index());
             world.log(server, () -> "resumes its database after " + last);
+            if (!checking) {
+                return;
+            }
             oracle.onResumed(server.id(), last);
             coverage.count(server.isStarting() ? Counter.DATABASES_RESUMED : Counter.DATABASES_HELD);
         }
@@ -321,12 +373,14 @@ final class RunObserver implements SimulatedNetwork.Watcher {
         @Override
         public void onCleared() {
             world.log(server, () -> "clears its database");
-            oracle.onCleared(server.id());
+            if (checking) {
+                oracle.onCleared(server.id());
+            }
         }
 
         @Override
         public void onApplying(EntryRun run, long first, long last) {
-            if (replay.isPresent() && run.kind() != EntryKind.COMMAND && run.kind() != EntryKind.SESSION) {
+            if (checking && replay.isPresent() && run.kind() != EntryKind.COMMAND && run.kind() != EntryKind.SESSION) {
                 for (long index = first; index <= last; index++) {
                     replay.get().onApplied(run, index, new byte[0]);
                 }
@@ -341,6 +395,9 @@ final class RunObserver implements SimulatedNetwork.Watcher {
         @Override
         public void onApplied(EntryRun run, long index, byte[] result) {
             world.addToHash(index);
+            if (!checking) {
+                return;
+            }
             oracle.onApplied(server.id(), run, index, result);
             counters.onApplied(run, index, result);
             replay.ifPresent(full -> full.onApplied(run, index, result));
@@ -348,6 +405,11 @@ final class RunObserver implements SimulatedNetwork.Watcher {
 
         @Override
         public void onSnapshot(SnapshotStage stage, SnapshotInfo snapshot) {
+            policyProbe.onSnapshot(stage, snapshot);
+            if (!checking) {
+                return;
+            }
+
             switch (stage) {
                 case TAKEN -> onSnapshotTaken(snapshot);
                 case RECEIVED -> onSnapshotReceived(snapshot);
@@ -380,6 +442,9 @@ final class RunObserver implements SimulatedNetwork.Watcher {
 
         @Override
         public void onLeaseRead(long index) {
+            if (!checking) {
+                return;
+            }
             oracle.onLeaseRead(server.id(), index);
             oracle.onLeaseUsed(server.id(), server.nanoTime());
             counters.onLeaseRead();

@@ -38,6 +38,7 @@ final class ServerSupervisor {
     private Optional<Violation> violation = Optional.empty();
     private Runnable onCrash = () -> {};
     private IntConsumer onProcessExit = server -> {};
+    private Predicate<SimulatedServer> mayStop = server -> false;
     private int crashes;
     private boolean faultsEnded;
 
@@ -81,6 +82,11 @@ final class ServerSupervisor {
      */
     void onProcessExit(IntConsumer listener) {
         onProcessExit = listener;
+    }
+
+    /** Allows the nodes of these servers to stop, or to refuse their databases, without an injected fault. Such a server is not restarted. */
+    void expectStops(Predicate<SimulatedServer> expected) {
+        mayStop = expected;
     }
 
     /** The number of process and machine crashes so far. */
@@ -135,9 +141,14 @@ final class ServerSupervisor {
 
     /** Takes a server down until {@link #restart} is called. */
     void stopIndefinitely(SimulatedServer server) {
-        keptDown.set(server.number());
+        keepDown(server);
         server.crash(SimulatedDisk.Crash.PROCESS_ONLY);
         onProcessExit.accept(server.number());
+    }
+
+    /** Cancels the restart of a server that is down, until {@link #restart} is called. */
+    void keepDown(SimulatedServer server) {
+        keptDown.set(server.number());
     }
 
     /** Starts all servers that are down. */
@@ -175,8 +186,10 @@ final class ServerSupervisor {
     /** Handles a node that stopped on a failure. It is restarted if an injected fault explains the failure. */
     void onFailed(SimulatedServer victim, Throwable cause) {
         if (!FailureCauses.isStorageFailure(cause) || !victim.diskFaults().hasInjectedError()) {
-            violation = Optional.of(FailureCauses.violationIn(cause)
-                    .orElseGet(() -> new Violation("A1", victim + " stopped unexpectedly: " + cause, cause)));
+            if (FailureCauses.violationIn(cause).isPresent() || !mayStop.test(victim)) {
+                violation = Optional.of(FailureCauses.violationIn(cause)
+                        .orElseGet(() -> new Violation("A1", victim + " stopped unexpectedly: " + cause, cause)));
+            }
             return;
         }
         world.log(victim, () -> "stops: " + cause.getMessage());
@@ -255,8 +268,15 @@ final class ServerSupervisor {
             integrity.onStarted(server);
             return;
         }
+        if (mayStop.test(server) && server.database().contents.size() > 0) {
+            world.log(server, () -> "refuses its database: " + failure.get().reason());
+            return;
+        }
         if (!integrity.isCorrupted(server)) {
-            throw new Violation("D7", server + " cannot start: " + failure.get().reason());
+            throw new Violation(
+                    "D7",
+                    server + " cannot start: " + failure.get().reason(),
+                    failure.get().cause());
         }
         world.log(server, () -> "refuses to start: " + failure.get().reason());
         coverage.count(Counter.BIT_ROT_DETECTED);

@@ -6,19 +6,23 @@ import io.balsa.raft.StateMachine;
 import io.balsa.raft.SupportedLevels;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
+import io.balsa.raft.cluster.MembershipChange;
 import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.event.EventEmitter;
 import io.balsa.raft.message.InstallSnapshot;
 import io.balsa.raft.message.SnapshotBytes;
 import io.balsa.raft.runtime.NodeRuntime;
 import io.balsa.raft.runtime.agent.Agent;
 import io.balsa.raft.runtime.agent.NodeParts;
+import io.balsa.raft.runtime.agent.Probe;
 import io.balsa.raft.runtime.agent.Seams;
 import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.SnapshotInfo;
 import io.balsa.raft.storage.StorageException;
 import io.balsa.raft.storage.file.CorruptionException;
 import io.balsa.raft.storage.file.FileStorage;
+import io.balsa.raft.storage.file.OfflineStore;
 import io.balsa.raft.testkit.Draws;
 import io.balsa.raft.testkit.SimulatedDisk;
 import io.balsa.raft.testkit.coverage.Coverage;
@@ -42,6 +46,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.LongConsumer;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** A simulated server: the real node and file storage on a simulated disk, across crashes and restarts. */
@@ -87,7 +92,13 @@ final class SimulatedServer extends SimulatedProcess {
     private final Draws draws;
     private final ServerDatabase database;
     private Membership initialMembership; // passed at every start, whatever the disk holds
+    private Optional<ManagedServer> managed = Optional.empty();
+    private Optional<ManagedProcess> managedProcess = Optional.empty();
+    private boolean explicitBootstrap;
+    private UnaryOperator<StateMachine> wrapper = UnaryOperator.identity();
+    private List<String> journal = List.of();
     private @Nullable NodeRuntime node;
+    private @Nullable RaftCore core; // of the running process, from its first step on
     private @Nullable StateMachine machine;
     private @Nullable FileStorage fileStorage;
     private @Nullable Timers timers;
@@ -121,10 +132,45 @@ final class SimulatedServer extends SimulatedProcess {
         this.id = id;
         this.draws = draws;
         number = (int) id.value();
-        initialMembership = setup.plan.initialMembership().contains(id)
+        initialMembership = startsWithInitialMembership()
                 ? setup.plan.initialMembership()
                 : joinContactsAmong(setup.plan.initialMembership());
         database = new ServerDatabase(this, setup);
+    }
+
+    /** Other servers start with members to contact. All self-managed servers start with the same settings. */
+    private boolean startsWithInitialMembership() {
+        return setup.plan.initialMembership().contains(id) || setup.plan.has(Trait.SELF_MANAGED);
+    }
+
+    /** Makes every later process self-managed. */
+    void manageAs(ManagedServer view) {
+        managed = Optional.of(view);
+    }
+
+    Optional<ManagedServer> managed() {
+        return managed;
+    }
+
+    /** Called before the operator sends this change. */
+    void onOperatorRequest(MembershipChange change) {
+        managed.ifPresent(view -> view.onOperatorRequest(change));
+    }
+
+    /** Makes this server the only voter, as in the recovery from a lost quorum. The server must be down. */
+    Membership forceMembership() {
+        setup.world.log("operator", () -> "forces a membership on " + this);
+        Membership forced = Membership.ofVoters(List.of(Plan.member(number)));
+        restoreDiskSpace();
+        return diskFaults().withoutFaults(() -> {
+            OfflineStore.on(disk()).forceMembership(forced);
+            return forced;
+        });
+    }
+
+    /** Sets whether its later processes wait for an operator to bootstrap the cluster. */
+    void explicitBootstrap(boolean explicit) {
+        explicitBootstrap = explicit;
     }
 
     /** Its number, from 1. */
@@ -163,13 +209,25 @@ final class SimulatedServer extends SimulatedProcess {
      * @param joinContacts the members from which to choose the ones that it contacts in order to join
      */
     void wipe(boolean joins, Membership joinContacts) {
-        disks++;
-        database.contents.delete();
-        replaceDisk("disk " + disks + " of " + id);
-        storeId = 0;
-        newestSnapshot = LogPosition.ZERO;
-        boolean bootstraps = !joins && setup.plan.initialMembership().contains(id);
-        initialMembership = bootstraps ? setup.plan.initialMembership() : joinContactsAmong(joinContacts);
+        mount(new SimulatedDisk("disk " + (disks + 1) + " of " + id, diskFaults()), setup.plan.initialMembership());
+        if (joins || !startsWithInitialMembership()) {
+            initialMembership = joinContactsAmong(joinContacts);
+        }
+    }
+
+    /** Sets the disk and the initial membership of the next start. Another disk comes with an empty database. The server must be down. */
+    void mount(SimulatedDisk disk, Membership initial) {
+        initialMembership = initial;
+        if (!disk.equals(disk())) {
+            if (incarnations > 0 || !setup.plan.has(Trait.SCRIPTED)) { // the first disk of a script replaces no other
+                disks++;
+            }
+            database.contents.delete();
+            replaceDisk(disk);
+            storeId = 0;
+            newestSnapshot = LogPosition.ZERO;
+            managed.ifPresent(ManagedServer::onDiskReplaced);
+        }
     }
 
     /**
@@ -227,10 +285,39 @@ final class SimulatedServer extends SimulatedProcess {
         return failed ? Optional.empty() : Optional.ofNullable(node);
     }
 
+    /** The node, while the process runs. */
+    Optional<RaftNode> nodeEvenIfFailed() {
+        return Optional.ofNullable(node);
+    }
+
+    /** The lines of the latest incarnation's {@link Journal}. */
+    List<String> journal() {
+        return journal;
+    }
+
+    /** Sets a wrapper around the state machines of its later processes. */
+    void wrapMachines(UnaryOperator<StateMachine> newWrapper) {
+        wrapper = newWrapper;
+    }
+
     /** Whether it is up and considers itself leader. */
     boolean leads() {
         NodeRuntime running = node;
         return running != null && !failed && running.status().isLeader();
+    }
+
+    void onStep(RaftCore stepping) {
+        core = stepping;
+    }
+
+    /** Whether its node runs, and has made its first step. */
+    boolean hasStepped() {
+        return core != null && !failed;
+    }
+
+    /** The last index that its node knows to be durable; 0 while it is down. */
+    long durableIndex() {
+        return core == null ? 0 : core.durableIndex();
     }
 
     /** Its current term; 0 while it is down. */
@@ -309,25 +396,11 @@ final class SimulatedServer extends SimulatedProcess {
         StateMachine newMachine = setup.workload.machine(number);
         timers = setup.plan.has(Trait.TIMED) ? setup.observer.withTimers(newMachine) : null;
         runningLevels = installedLevels;
-        NodeParts parts = new NodeParts(
-                "simulated",
-                id,
-                initialMembership,
-                adapt(timers == null ? newMachine : timers),
-                new ObservedStorage(storage, this, setup.observer, setup.coverage),
-                setup.network.transport(),
-                setup.plan.config(),
-                Runnable::run,
-                new EventEmitter(id),
-                new NodeParts.Options(
-                        /* counts= */ true,
-                        Map.of(),
-                        newMachine instanceof CommandValidator own
-                                ? List.of(own)
-                                : InvalidCommands.validators(setup.plan, number),
-                        database.contents.takeRebuildRequest()));
+        managedProcess = managed.map(ManagedServer::newProcess);
+        Probe probe = setup.observer.probeOf(this, managedProcess.isPresent() ? managedProcess.get() : Probe.NONE);
         NodeRuntime started = new NodeRuntime(
-                parts, new Seams(clock, ownDraws, scheduler, setup.observer.probeOf(this)), runningLevels);
+                partsOf(newMachine, storage), new Seams(clock, ownDraws, scheduler, probe), runningLevels);
+        managedProcess.ifPresent(process -> process.onCreated(started));
         fileStorage = storage;
         node = started;
         machine = newMachine;
@@ -345,6 +418,42 @@ final class SimulatedServer extends SimulatedProcess {
         storeId = started.identity().storeId();
         var unused = started.terminated().whenComplete((done, cause) -> onNodeTerminated(started, cause));
         return Optional.empty();
+    }
+
+    private NodeParts partsOf(StateMachine newMachine, FileStorage storage) {
+        NodeParts.Options options = new NodeParts.Options(
+                        /* counts= */ true,
+                        Map.of(),
+                        newMachine instanceof CommandValidator own
+                                ? List.of(own)
+                                : InvalidCommands.validators(setup.plan, number),
+                        database.contents.takeRebuildRequest())
+                .withExplicitBootstrap(explicitBootstrap);
+        boolean hasPolicy = !runningLevels.equals(SupportedLevels.BASELINE); // the first release lacks it
+        return new NodeParts(
+                "simulated",
+                id,
+                initialMembership,
+                wrapper.apply(adapt(timers == null ? withJournal(newMachine) : timers)),
+                new ObservedStorage(storage, this, setup.observer, setup.coverage),
+                managedProcess.isPresent() ? managedProcess.get().transport : setup.network.transport(),
+                setup.plan.config(),
+                Runnable::run,
+                managedProcess.map(process -> process.decisions.events).orElseGet(() -> new EventEmitter(id)),
+                managedProcess
+                        .filter(process -> hasPolicy)
+                        .map(process -> process.manage(options))
+                        .orElse(options));
+    }
+
+    /** The scenario of self-managed nodes uses only the workload's commands, so it needs no journal. */
+    private StateMachine withJournal(StateMachine newMachine) {
+        if (!setup.plan.has(Trait.SCRIPTED) || managed.isPresent()) {
+            return newMachine;
+        }
+        Journal created = new Journal(newMachine, setup.observer::isChecking);
+        journal = created.lines;
+        return created;
     }
 
     private StateMachine adapt(StateMachine newMachine) {
@@ -428,6 +537,7 @@ final class SimulatedServer extends SimulatedProcess {
             cyclePause = () -> {
                 setup.world.log(this, () -> "pauses for " + nanos / 1e9 + " s inside a duty cycle");
                 onPause.run();
+                managed.flatMap(ManagedServer::leaderTerm).ifPresent(term -> term.onPaused(nanos));
                 pause(nanos);
                 setup.world.in(nanos, () -> {});
                 block(current, nanos);
@@ -474,6 +584,9 @@ final class SimulatedServer extends SimulatedProcess {
         if (node != null) {
             setup.observer.onGone(this);
         }
+        managedProcess.ifPresent(ManagedProcess::end);
+        managedProcess = Optional.empty();
+        core = null;
         node = null;
         machine = null;
         timers = null;

@@ -5,13 +5,11 @@ import io.balsa.raft.RaftNode;
 import io.balsa.raft.testkit.Draws;
 import io.balsa.raft.testkit.coverage.Counter;
 import io.balsa.raft.testkit.oracle.TimeEntries;
-import io.balsa.raft.testkit.workload.Ledger;
 import io.balsa.raft.testkit.workload.RegisterWorkload;
 import io.balsa.raft.testkit.workload.Timers;
 import io.balsa.raft.testkit.world.World;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 
 /** A client that sets timers during the faults of a timed run, also while the leader is paused inside a duty cycle. */
 final class TimerClient {
@@ -81,15 +79,6 @@ final class TimerClient {
         byte[] command = ("put " + RegisterWorkload.UNUSED_KEY + " "
                         + Timers.suffix(world.nowNanos(), delayMillis, count))
                 .getBytes(StandardCharsets.UTF_8);
-        Ledger ledger = run.workload().ledger();
-        long minIndex = ledger.propose(command);
-        return node.propose(command.clone())
-                .whenComplete((Applied applied, @Nullable Throwable failure) -> ledger.runRecordingViolation(() -> {
-                    if (failure == null) {
-                        ledger.onAcknowledged(minIndex, command, applied);
-                    } else {
-                        ledger.onFailed(command, failure);
-                    }
-                }));
+        return run.workload().ledger().propose(node, command);
     }
 }

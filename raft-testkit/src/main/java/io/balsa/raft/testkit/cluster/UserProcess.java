@@ -115,20 +115,8 @@ final class UserProcess implements ClientProcess {
     @Override
     public CompletableFuture<Applied> propose(byte[] command) {
         Objects.requireNonNull(command, "command");
-        return new Request<>(node -> propose(node, command), /* changesState= */ true).start(TIMEOUT_NANOS);
-    }
-
-    private CompletableFuture<Applied> propose(RaftNode node, byte[] command) {
-        Ledger ledger = run.workload().ledger();
-        long minIndex = ledger.propose(command);
-        return node.propose(command.clone())
-                .whenComplete((Applied applied, @Nullable Throwable failure) -> ledger.runRecordingViolation(() -> {
-                    if (failure == null) {
-                        ledger.onAcknowledged(minIndex, command, applied);
-                    } else {
-                        ledger.onFailed(command, failure);
-                    }
-                }));
+        return new Request<>(node -> run.workload().ledger().propose(node, command), /* changesState= */ true)
+                .start(TIMEOUT_NANOS);
     }
 
     @Override

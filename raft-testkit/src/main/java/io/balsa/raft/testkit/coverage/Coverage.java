@@ -1,8 +1,11 @@
 package io.balsa.raft.testkit.coverage;
 
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.StringJoiner;
+import java.util.stream.Stream;
 
 /** The coverage counts of one run or of a whole sweep. Not thread-safe. */
 public final class Coverage {
@@ -13,6 +16,7 @@ public final class Coverage {
     private final Tally<Counter> counts = new Tally<>(COUNTERS);
     private final Tally<Mark> marks = new Tally<>(MARKS);
     private final Tally<HostCounter> hostCounts = new Tally<>(HostCounter.values());
+    private final Tally<PolicyCounter> policyCounts = new Tally<>(PolicyCounter.values());
 
     public Coverage() {}
 
@@ -34,6 +38,11 @@ public final class Coverage {
         hostCounts.add(counter, 1);
     }
 
+    /** Counts occurrences in a self-managed cluster. */
+    public void count(PolicyCounter counter, long times) {
+        policyCounts.add(counter, times);
+    }
+
     /** Counts one occurrence of a mark. */
     public void see(Mark mark) {
         marks.add(mark, 1);
@@ -51,9 +60,22 @@ public final class Coverage {
         return hostCounts.of(counter);
     }
 
-    /** Whether these are runs of multi-group hosts, to which only the floors of {@link HostCounter} apply. */
-    public boolean isOfHosts() {
-        return of(HostCounter.RUNS) > 0;
+    public long of(PolicyCounter counter) {
+        return policyCounts.of(counter);
+    }
+
+    /**
+     * Runs of hosts and of self-managed clusters have their own floors, which replace those of {@link Counter}. Returns each of these
+     * floors with its count, or nothing for other runs.
+     */
+    public Map<Floor, Long> ownFloors() {
+        Map<Floor, Long> floors = new LinkedHashMap<>();
+        if (of(HostCounter.RUNS) > 0) {
+            Stream.of(HostCounter.values()).forEach(counter -> floors.put(counter, of(counter)));
+        } else if (of(PolicyCounter.RUNS) > 0) {
+            Stream.of(PolicyCounter.values()).forEach(counter -> floors.put(counter, of(counter)));
+        }
+        return floors;
     }
 
     /** Adds what another run has counted. */
@@ -61,6 +83,7 @@ public final class Coverage {
         counts.addAll(other.counts);
         marks.addAll(other.marks);
         hostCounts.addAll(other.hostCounts);
+        policyCounts.addAll(other.policyCounts);
     }
 
     /** All non-zero counters, in one line. */
@@ -113,11 +136,10 @@ public final class Coverage {
     /** A table of every counter with its bound for this many seeds, and of the unreachable and unseen marks. */
     public String table(long seeds) {
         StringBuilder table = new StringBuilder();
-        if (isOfHosts()) {
-            for (HostCounter counter : HostCounter.values()) {
-                table.append(
-                        String.format("%-52s %12d   >= %d%n", counter.label(), of(counter), counter.floorFor(seeds)));
-            }
+        if (!ownFloors().isEmpty()) {
+            ownFloors()
+                    .forEach((floor, count) -> table.append(
+                            String.format("%-52s %12d   >= %d%n", floor.label(), count, floor.floorFor(seeds))));
             return table.toString();
         }
         for (Counter counter : COUNTERS) {

@@ -1,7 +1,7 @@
 package io.balsa.raft.testkit.coverage;
 
 /** The events that runs of multi-group hosts count, with floors for {@value Counter#SEEDS} seeds. */
-public enum HostCounter {
+public enum HostCounter implements Floor {
     /** One for each seed. */
     RUNS("host runs", 1),
     /** A client received the result of a session command. */
@@ -124,12 +124,12 @@ public enum HostCounter {
         this.floor = floor;
     }
 
-    /** The label in reports. */
+    @Override
     public String label() {
         return label;
     }
 
-    /** The floor for this many seeds; 0 if there are too few seeds to expect the event reliably. */
+    @Override
     public long floorFor(long seeds) {
         return seeds < 100 ? 0 : floor * seeds / Counter.SEEDS;
     }

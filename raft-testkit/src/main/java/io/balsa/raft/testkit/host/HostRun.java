@@ -4,7 +4,7 @@ import io.balsa.raft.testkit.Draws;
 import io.balsa.raft.testkit.coverage.HostCounter;
 import io.balsa.raft.testkit.oracle.Violation;
 import io.balsa.raft.testkit.plan.Plan;
-import io.balsa.raft.testkit.scenario.DiskLosses;
+import io.balsa.raft.testkit.world.DiskLosses;
 import io.balsa.raft.testkit.world.FailureCauses;
 import io.balsa.raft.testkit.world.RunResult;
 import io.balsa.raft.testkit.world.Trace;

@@ -2,6 +2,7 @@ package io.balsa.raft.testkit.oracle;
 
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.runtime.state.GroupState;
 import io.balsa.raft.runtime.state.RecordJournal;
 import io.balsa.raft.runtime.state.RollingHash;
 import io.balsa.raft.session.SessionAnswer;
@@ -61,7 +62,10 @@ public final class FullReplay {
             return;
         }
         if (index == 1 || TimeEntries.isActivation(run, index)) {
-            groupState = run.payload(index); // see GroupStates
+            // The first entry of the first release is empty, but a database records the baseline state explicitly.
+            groupState = run.payload(index).hasRemaining()
+                    ? run.payload(index)
+                    : ByteBuffer.wrap(GroupState.BASELINE.encode());
         } else if (TimeEntries.isAt(run, index)) {
             time = TimeEntries.timeAfter(time, TimeEntries.elapsedMillis(run.payload(index)));
         } else if (run.kind() == EntryKind.SESSION) {

@@ -29,5 +29,18 @@ public enum ActionKind {
     /** Turns PreVote and pipelining off and makes commands wait for a batch, or restores the plan's settings. */
     SWITCH_SETTINGS,
     /** Sends a request that must be refused without any effect. */
-    ILLEGAL
+    ILLEGAL,
+    /** Pauses the membership policy, and resumes it later. */
+    PAUSE_POLICY,
+    /** Adds a server that is down as a voter. The change waits until the server starts, or until it times out. */
+    ADD_ABSENT_VOTER,
+    /** Removes a random server and leaves it running, even if the remaining voters have lost their quorum. */
+    EVICT,
+    /** Crashes a server, removes it, and restarts it while the leader still replicates the removal to it. */
+    EVICT_AND_RESTART;
+
+    /** Whether only runs of self-managed nodes have this action. */
+    public boolean needsPolicy() {
+        return compareTo(PAUSE_POLICY) >= 0;
+    }
 }

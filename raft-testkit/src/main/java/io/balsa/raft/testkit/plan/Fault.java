@@ -58,12 +58,29 @@ public enum Fault {
      * A transport falsely reports that a peer's process is gone, often the leader's. Much more frequent than other
      * faults.
      */
-    FALSE_DEATH;
+    FALSE_DEATH,
+    /** A random set of servers cannot send to the others. */
+    ONE_WAY_SPLIT,
+    /** A server is partitioned several times, each time for nearly as long as the membership policy tolerates. */
+    ABSENCES,
+    /** All servers crash at once. */
+    BLACKOUT,
+    /** A machine never returns. */
+    LOSS,
+    /** A voter returns with an empty disk, and crashes again as soon as it is demoted. */
+    WIPE_AND_ABANDON,
+    /** All initial members but one or two lose their disks. It happens at most once, late in the chaos phase. */
+    WIPE_MAJORITY;
+
+    /** Whether only runs of self-managed nodes have this fault. */
+    public boolean needsPolicy() {
+        return compareTo(ONE_WAY_SPLIT) >= 0;
+    }
 
     /** Whether it cuts links between servers. */
     public boolean isPartition() {
         return switch (this) {
-            case SPLIT, ISOLATION, DEAFNESS, MUTENESS, BRIDGE, RING, HOLES, FLAPPING -> true;
+            case SPLIT, ISOLATION, DEAFNESS, MUTENESS, BRIDGE, RING, HOLES, FLAPPING, ONE_WAY_SPLIT -> true;
             default -> false;
         };
     }

@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 
 /**
  * The options of a run, drawn from its seed. This is swarm testing: each run enables only some kinds of faults, at its
@@ -58,8 +59,22 @@ public record Plan(
     private static final long SECOND = 1_000_000_000L;
     private static final Set<Fault> MILD_FAULTS =
             EnumSet.of(Fault.CRASH, Fault.RESTART, Fault.FALSE_ALARM, Fault.FALSE_DEATH);
+    private static final Set<Fault> POLICY_FAULTS = EnumSet.of(
+            Fault.PAUSE,
+            Fault.ISOLATION,
+            Fault.DEAFNESS,
+            Fault.SPLIT,
+            Fault.ONE_WAY_SPLIT,
+            Fault.ABSENCES,
+            Fault.BLACKOUT,
+            Fault.WIPE,
+            Fault.WIPE_AND_ABANDON,
+            Fault.LOSS);
+    private static final Set<ActionKind> POLICY_ACTIONS = EnumSet.of(
+            ActionKind.PAUSE_POLICY, ActionKind.ADD_ABSENT_VOTER, ActionKind.EVICT, ActionKind.EVICT_AND_RESTART);
     private static final int TIMED_ONE_IN = 7;
     private static final int TIMED_REMAINDER = 3;
+    private static final int MAX_DRIFT_PPM = 50_000;
     private static final int MAX_DRIFT_PPM_WITH_LEASES = 40_000;
 
     /** Puts the faults in enum order, because the schedule is drawn from this set. */
@@ -78,6 +93,111 @@ public record Plan(
         return plan.withTraits(traits);
     }
 
+    /**
+     * The options of this seed's self-managed cluster: three or five initial members, up to four further servers, and a last server that
+     * never starts. The settings, the network and the traits are drawn as for {@link #of}. Faults and admin actions favour the kinds that
+     * make the membership policy act.
+     */
+    public static Plan selfManaged(long seed) {
+        Draws draws = Draws.stream(seed, "self-managed");
+        Plan plain = drawOptions(seed, config -> {
+            config.electionTimeout(Duration.ofMillis(400)).catchUpTimeout(Duration.ofSeconds(4));
+            if (draws.nextBoolean()) {
+                config.checkQuorum(true).leaseReads(true).maxClockDrift(relativeDriftBound(MAX_DRIFT_PPM));
+            }
+            if (draws.chance(0.7)) { // so that even a short log takes several messages or a snapshot to copy
+                config.pipelining(new PipelineConfig(4, 1 + draws.nextInt(8)))
+                        .snapshots(SnapshotConfig.builder()
+                                .everyEntries(draws.nextInt(3) * 12L)
+                                .trailingEntries(draws.nextInt(2) * 4L)
+                                .build());
+            }
+        });
+        Set<Fault> faults = subset(plain.faults, 0.3, draws);
+        faults.add(Fault.CRASH);
+        faults.addAll(subset(POLICY_FAULTS, 0.5, draws));
+        faults.addAll(subset(Set.of(Fault.WIPE_MAJORITY), 0.3, draws));
+        Set<ActionKind> actions = subset(plain.operatorProfile.actionKinds(), draws.chance(0.3) ? 0.5 : 0, draws);
+        actions.addAll(subset(POLICY_ACTIONS, 0.5, draws));
+        actions.addAll(subset(Set.of(ActionKind.TRANSFER), 0.8, draws));
+        Set<Trait> traits = traits(seed);
+        traits.addAll(isTimed(seed) ? Set.of(Trait.SELF_MANAGED, Trait.TIMED) : Set.of(Trait.SELF_MANAGED));
+        RunTiming timing = new RunTiming(
+                24 * SECOND + PolicyProfile.of(plain).extraListeningNanos(),
+                draws.logUniform(SECOND / 2, 2 * SECOND),
+                /* clients= */ 3,
+                /* clientPauseNanos= */ SECOND / 3,
+                plain.timing.sessionPercent(),
+                plain.timing.quietTail(),
+                /* checksStability= */ false);
+        return plain.with(members(draws.chance(0.7) ? 3 : 5, 0))
+                .with(new OperatorProfile(1 + draws.nextInt(5), actions, draws.logUniform(SECOND / 2, 3 * SECOND)))
+                .with(faults)
+                .with(timing)
+                .withTraits(traits);
+    }
+
+    /**
+     * The options of a scenario with three initial voters and a fourth server. It has no scheduled faults, and its network loses few
+     * messages and delays none for long.
+     */
+    public static Plan scripted(long seed, Consumer<RaftConfig.Builder> adjustment) {
+        Draws draws = Draws.stream(seed, "scripted");
+        NetworkProfile network = new NetworkProfile(
+                /* minDelayNanos= */ 100_000,
+                /* maxDelayNanos= */ 20_000_000,
+                draws.nextBoolean(),
+                draws.nextInt(2) * 0.05,
+                /* duplication= */ 0.02,
+                /* lateness= */ 0,
+                /* staleness= */ 0);
+        RaftConfig.Builder config = RaftConfig.builder()
+                .memoryBudget(MEMORY_BUDGET)
+                .preVote(draws.chance(0.7))
+                .catchUpTimeout(Duration.ofSeconds(3))
+                .pipelining(new PipelineConfig(4, 1 + draws.nextInt(8)))
+                .snapshots(SnapshotConfig.builder()
+                        .everyEntries(draws.nextInt(2) * 3L)
+                        .trailingEntries(0)
+                        .build());
+        adjustment.accept(config);
+        RunTiming timing = new RunTiming(
+                /* chaosNanos= */ 20 * SECOND,
+                /* faultIntervalNanos= */ 2 * SECOND,
+                /* clients= */ 2,
+                /* clientPauseNanos= */ SECOND / 2,
+                /* sessionPercent= */ 0,
+                /* quietTail= */ false,
+                /* checksStability= */ false);
+        Set<Trait> traits = traits(seed);
+        traits.retainAll(EnumSet.of(Trait.DURABLE, Trait.FILE_SNAPSHOTS, Trait.BATCH_APPLY));
+        traits.add(Trait.SCRIPTED);
+        return new Plan(
+                seed,
+                members(3, 0),
+                config.build(),
+                Set.of(),
+                network,
+                timing,
+                draws.nextInt(2) * 20_000,
+                new Sizes(4 << 10, 0),
+                new OperatorProfile(1, Set.of(), SECOND),
+                traits);
+    }
+
+    /** Returns a copy with the faults of this seed, except those that destroy stored data or hold messages back for long. */
+    public Plan withTransientFaults() {
+        Set<Fault> others = new TreeSet<>(of(seed).faults);
+        others.removeAll(EnumSet.of(Fault.BIT_ROT, Fault.WIPE, Fault.CLOG));
+        return with(others);
+    }
+
+    private static <E extends Enum<E>> Set<E> subset(Set<E> all, double probability, Draws draws) {
+        Set<E> subset = new TreeSet<>(all);
+        subset.removeIf(kind -> !draws.chance(probability));
+        return subset;
+    }
+
     /** Whether this seed runs timed state machines. That is not drawn, so that a sweep can step through such seeds. */
     public static boolean isTimed(long seed) {
         return timedSeed(seed, 0) == seed;
@@ -94,7 +214,7 @@ public record Plan(
     }
 
     private static Plan draw(long seed, Set<Trait> traits) {
-        Plan plan = drawOptions(seed);
+        Plan plan = drawOptions(seed, config -> {});
         Draws profile = Draws.stream(seed, "profile");
         return profile.chance(0.08)
                 ? plan.withLeaderChurn()
@@ -122,7 +242,7 @@ public record Plan(
         Set<Trait> traits = EnumSet.noneOf(Trait.class);
         if (draws.chance(0.2)) {
             for (Trait trait : Trait.values()) {
-                if (trait != Trait.TIMED && draws.chance(trait == Trait.DURABLE ? 0.75 : 0.5)) {
+                if (trait.isDrawn() && draws.chance(trait == Trait.DURABLE ? 0.75 : 0.5)) {
                     traits.add(trait);
                 }
             }
@@ -162,7 +282,8 @@ public record Plan(
 
     /** Whether at most a minority is down and at most one message in twenty is lost, so that progress must continue. */
     public boolean hasMildFaults() {
-        return networkProfile.loss() <= 0.05
+        return !has(Trait.SELF_MANAGED)
+                && networkProfile.loss() <= 0.05
                 && networkProfile.lateness() == 0
                 && !timing.quietTail()
                 && MILD_FAULTS.containsAll(faults);
@@ -210,7 +331,7 @@ public record Plan(
                 Set.of());
     }
 
-    private static Plan drawOptions(long seed) {
+    private static Plan drawOptions(long seed, Consumer<RaftConfig.Builder> adjustment) {
         Draws options = Draws.stream(seed, "options");
         // A stream's name is only a salt. Renaming it would change every recorded seed.
         Draws maintenance = Draws.stream(seed, "upkeep");
@@ -222,7 +343,7 @@ public record Plan(
         }
         NetworkProfile networkProfile = networkProfile(options);
         RunTiming timing = timing(options);
-        int driftPpm = options.chance(0.3) ? (int) options.logUniform(1_000, 50_000) : 100;
+        int driftPpm = options.chance(0.3) ? (int) options.logUniform(1_000, MAX_DRIFT_PPM) : 100;
         int segmentBytes = options.chance(0.5) ? 4 << 10 : 64 << 10;
         if (maintenance.chance(0.35)) {
             driftPpm = Math.min(driftPpm, MAX_DRIFT_PPM_WITH_LEASES);
@@ -240,6 +361,7 @@ public record Plan(
         Draws features = Draws.stream(seed, "beside Raft");
         config.forwardProposals(features.chance(0.3))
                 .divergenceInterval(features.chance(0.2) ? 0 : (int) features.logUniform(4, 200));
+        adjustment.accept(config);
         int padding = maintenance.chance(0.3) ? 0 : (int) maintenance.logUniform(1 << 10, 16 << 10);
         return new Plan(
                 seed,
@@ -278,7 +400,7 @@ public record Plan(
         EnumSet<ActionKind> kinds = EnumSet.noneOf(ActionKind.class);
         double probability = options.logUniform(20, 100) / 100.0;
         for (ActionKind kind : ActionKind.values()) {
-            if (options.chance(probability)) {
+            if (!kind.needsPolicy() && options.chance(probability)) {
                 kinds.add(kind);
             }
         }
@@ -381,11 +503,16 @@ public record Plan(
         TreeSet<NodeId> voting = new TreeSet<>();
         TreeSet<NodeId> learning = new TreeSet<>();
         for (int id = 1; id <= voters + learners; id++) {
-            Member member = Member.of(id, "simulated:" + id);
+            Member member = member(id);
             members.put(member.id(), member);
             (id <= voters ? voting : learning).add(member.id());
         }
         return new Membership(members, voting, new TreeSet<>(), learning);
+    }
+
+    /** A server at its usual address. */
+    public static Member member(int id) {
+        return Member.of(id, "simulated:" + id);
     }
 
     /** The members that a joining node is told to contact: the other voters, with only their ids and addresses. */
@@ -435,6 +562,7 @@ public record Plan(
                 options.logUniform(5, 70) / 100.0; // the fewer kinds a run enables, the more often each occurs
         List<Fault> all = new ArrayList<>(List.of(Fault.values()));
         all.remove(Fault.FALSE_DEATH); // drawn separately
+        all.removeIf(Fault::needsPolicy);
         for (Fault fault : all) {
             if (options.chance(probability)) {
                 faults.add(fault);
@@ -500,7 +628,8 @@ public record Plan(
                         timing.quietTail() ? ", with a quiet tail" : "",
                         timing.sessionPercent(),
                         driftPpm,
-                        traits.isEmpty() ? "" : "; " + traits);
+                        (traits.isEmpty() ? "" : "; " + traits)
+                                + (has(Trait.SELF_MANAGED) ? "; " + PolicyProfile.of(this) : ""));
     }
 
     private static String describe(RaftConfig config) {

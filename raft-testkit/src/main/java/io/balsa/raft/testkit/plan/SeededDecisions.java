@@ -4,6 +4,7 @@ import io.balsa.raft.testkit.Draws;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 
 /** Derives all decisions from a plan's seed. */
 public final class SeededDecisions implements Decisions {
@@ -13,9 +14,11 @@ public final class SeededDecisions implements Decisions {
     private static final long STEP_STREAM = 2;
 
     private final Plan plan;
+    private final Optional<PolicyProfile> policy;
 
     public SeededDecisions(Plan plan) {
         this.plan = plan;
+        policy = plan.has(Trait.SELF_MANAGED) ? Optional.of(PolicyProfile.of(plan)) : Optional.empty();
     }
 
     @Override
@@ -23,13 +26,14 @@ public final class SeededDecisions implements Decisions {
         List<ScheduledFault> scheduledFaults = new ArrayList<>();
         List<Fault> faults = new ArrayList<>(plan.faults());
         faults.remove(Fault.FALSE_DEATH);
+        faults.remove(Fault.WIPE_MAJORITY);
         if (faults.contains(Fault.POWER_CUT)) {
             // weighted up, because few power cuts find unsynced data
             faults.addAll(List.of(Fault.POWER_CUT, Fault.POWER_CUT));
         }
         Draws draws = Draws.stream(plan.seed(), "nemesis");
         long meanGap = plan.timing().faultIntervalNanos();
-        long at = draws.between(0, 2 * meanGap);
+        long at = startNanos() + draws.between(0, 2 * meanGap);
         while (at < plan.timing().chaosNanos() && !faults.isEmpty()) {
             Fault fault = faults.get(draws.nextInt(faults.size()));
             int victim = draws.chance(0.4) ? ScheduledFault.LEADER : 1 + draws.nextInt(plan.size());
@@ -39,9 +43,24 @@ public final class SeededDecisions implements Decisions {
         }
         if (plan.faults().contains(Fault.FALSE_DEATH)) {
             addFalseDeaths(scheduledFaults);
-            scheduledFaults.sort(Comparator.comparingLong(ScheduledFault::atNanos));
         }
+        if (plan.faults().contains(Fault.WIPE_MAJORITY)) {
+            long lateNanos = plan.timing().chaosNanos() - draws.between(2 * SECOND, 12 * SECOND);
+            scheduledFaults.add(new ScheduledFault(
+                    scheduledFaults.size() + 1,
+                    lateNanos,
+                    Fault.WIPE_MAJORITY,
+                    1,
+                    duration(Fault.WIPE_MAJORITY, draws),
+                    draws.nextLong()));
+        }
+        scheduledFaults.sort(Comparator.comparingLong(ScheduledFault::atNanos));
         return scheduledFaults;
+    }
+
+    /** Self-managed nodes first listen for a while. Faults during that time would only postpone the bootstrap. */
+    private long startNanos() {
+        return policy.map(PolicyProfile::extraListeningNanos).orElse(0L);
     }
 
     /**
@@ -60,7 +79,10 @@ public final class SeededDecisions implements Decisions {
         }
     }
 
-    private static long duration(Fault fault, Draws draws) {
+    private long duration(Fault fault, Draws draws) {
+        if (policy.isPresent() && draws.chance(0.8)) {
+            return policy.get().outageNanos(draws);
+        }
         return switch (fault) {
             case STALL -> draws.logUniform(SECOND / 20, 30 * SECOND);
             case PAUSE -> draws.logUniform(SECOND / 100, 10 * SECOND);
@@ -83,13 +105,25 @@ public final class SeededDecisions implements Decisions {
         long meanGap = plan.operatorProfile().actionIntervalNanos();
         // The delay is short, so that a fault that follows an action hits while only some servers have the change.
         long maxFaultDelay = 3 * plan.networkProfile().maxDelayNanos() + SECOND / 100;
-        long at = draws.between(SECOND, 2 * SECOND + meanGap);
+        long at = startNanos() + draws.between(SECOND, 2 * SECOND + meanGap);
         while (at < plan.timing().chaosNanos() && !kinds.isEmpty()) {
             ActionKind kind = kinds.get(draws.nextInt(kinds.size()));
             int target = draws.chance(0.85) ? AdminAction.LEADER : 1 + draws.nextInt(plan.size());
             adminActions.add(new AdminAction(
                     adminActions.size() + 1, at, kind, target, trigger(kind, draws), maxFaultDelay, draws.nextLong()));
             at += draws.between(meanGap / 10, 2 * meanGap);
+        }
+        if (kinds.contains(ActionKind.ADD_ABSENT_VOTER) && draws.nextBoolean()) {
+            // An election ends most of these changes early, so add one that waits after the faults.
+            long lastNanos = plan.timing().chaosNanos() - 1;
+            adminActions.add(new AdminAction(
+                    adminActions.size() + 1,
+                    lastNanos,
+                    ActionKind.ADD_ABSENT_VOTER,
+                    AdminAction.LEADER,
+                    Trigger.ANY,
+                    maxFaultDelay,
+                    draws.nextLong()));
         }
         return adminActions;
     }
@@ -115,6 +149,9 @@ public final class SeededDecisions implements Decisions {
     public ClientStep step(int client, long number) {
         Draws draws = Draws.of(plan.seed(), STEP_STREAM, client, number);
         long pause = draws.between(1, 2 * plan.timing().clientPauseNanos());
+        if (policy.isPresent() && number >= FIRST_LIVENESS_STEP) {
+            pause /= 3; // the clients of a self-managed run are otherwise too slow for the bounds of the liveness phase
+        }
         int serverCount = draws.chance(0.8)
                 ? plan.initialMembership().members().size()
                 : plan.size(); // few requests go to non-members

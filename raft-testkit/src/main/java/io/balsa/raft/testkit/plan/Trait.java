@@ -17,5 +17,14 @@ public enum Trait {
     /** The state machine has timers in log time. Every seventh seed has this trait: see {@link Plan#isTimed}. */
     TIMED,
     /** Clients watch the registers. */
-    WATCHES
+    WATCHES,
+    /** The nodes manage their own membership: see {@link Plan#selfManaged}. */
+    SELF_MANAGED,
+    /** A scenario starts and stops the servers, and replaces their disks. */
+    SCRIPTED;
+
+    /** Whether {@link Plan#of} draws this trait at random. */
+    boolean isDrawn() {
+        return this != TIMED && this != SELF_MANAGED && this != SCRIPTED;
+    }
 }

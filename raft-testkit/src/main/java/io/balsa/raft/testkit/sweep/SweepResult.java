@@ -2,7 +2,6 @@ package io.balsa.raft.testkit.sweep;
 
 import io.balsa.raft.testkit.coverage.Counter;
 import io.balsa.raft.testkit.coverage.Coverage;
-import io.balsa.raft.testkit.coverage.HostCounter;
 import io.balsa.raft.testkit.coverage.Mark;
 import java.util.ArrayList;
 import java.util.List;
@@ -66,13 +65,12 @@ public record SweepResult(
         if (seeds == 0) {
             shortfalls.add("seeds: none was run");
         }
-        if (coverage.isOfHosts()) {
-            for (HostCounter counter : HostCounter.values()) {
-                if (coverage.of(counter) < counter.floorFor(seeds)) {
-                    shortfalls.add(counter.label() + ": " + coverage.of(counter) + ", but should be at least "
-                            + counter.floorFor(seeds));
+        if (!coverage.ownFloors().isEmpty()) {
+            coverage.ownFloors().forEach((floor, count) -> {
+                if (count < floor.floorFor(seeds)) {
+                    shortfalls.add(floor.label() + ": " + count + ", but should be at least " + floor.floorFor(seeds));
                 }
-            }
+            });
             return shortfalls;
         }
         coverage.missing(seeds).forEach(missed -> shortfalls.add(missed.toString()));

@@ -4,6 +4,7 @@ import io.balsa.raft.Applied;
 import io.balsa.raft.Command;
 import io.balsa.raft.Outcome;
 import io.balsa.raft.RaftException;
+import io.balsa.raft.RaftNode;
 import io.balsa.raft.testkit.oracle.Violation;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -11,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
@@ -41,6 +43,7 @@ public final class Ledger {
     private final OutcomeCounts outcomes = new OutcomeCounts();
     private Consumer<Supplier<String>> trace = line -> {};
     private Optional<Violation> violation = Optional.empty();
+    private boolean forked;
     private long highestSeenIndex; // the highest index that a completed client operation has observed
 
     /**
@@ -156,6 +159,19 @@ public final class Ledger {
         return minVisibleIndex();
     }
 
+    /** Proposes a command to a node, and checks the outcome. */
+    public CompletableFuture<Applied> propose(RaftNode node, byte[] command) {
+        long minIndex = propose(command);
+        return node.propose(command.clone())
+                .whenComplete((Applied applied, @Nullable Throwable failure) -> runRecordingViolation(() -> {
+                    if (failure == null) {
+                        onAcknowledged(minIndex, command, applied);
+                    } else {
+                        onFailed(command, failure);
+                    }
+                }));
+    }
+
     /**
      * Checks an acknowledged command. It must have been applied after {@code minIndex}, which {@link #propose}
      * returned.
@@ -243,5 +259,38 @@ public final class Ledger {
                                 + " times");
             }
         });
+    }
+
+    /** Forgets the commands after this index, which a forced membership may lose. Their outcomes become unknown. */
+    void forgetAfter(long index) {
+        forked = true;
+        while (entries.size() > index || (!entries.isEmpty() && entry(entries.size()) == null)) {
+            Entry lost = entries.remove(entries.size() - 1);
+            if (lost != null) {
+                Tally tally = tally(bytes(lost.command));
+                tally.applied--;
+                if (tally.acknowledged > 0) {
+                    tally.acknowledged--;
+                    tally.unresolved++;
+                }
+            }
+        }
+        highestSeenIndex = Math.min(highestSeenIndex, entries.size());
+    }
+
+    /**
+     * After a forced membership, checks that a state machine neither skips nor replaces a command that had to survive (R6). Until then
+     * the oracle checks this.
+     *
+     * @param lastIndex the index of the last command that the state machine has applied
+     */
+    void requireNoLoss(int server, long lastIndex, Command next) {
+        for (long index = lastIndex + 1; forked && index <= next.index(); index++) {
+            Entry kept = entry(index);
+            if (kept != null && (index < next.index() || !kept.command.equals(ByteBuffer.wrap(next.data())))) {
+                throw new Violation(
+                        "R6", "server " + server + " has lost " + format.apply(bytes(kept.command)) + " at " + index);
+            }
+        }
     }
 }

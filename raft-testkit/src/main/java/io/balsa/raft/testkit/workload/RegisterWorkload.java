@@ -59,7 +59,7 @@ public final class RegisterWorkload implements Workload {
 
     private final Ledger ledger = new Ledger(ByteFormat::of);
     private final Map<String, List<Written>> written = new TreeMap<>();
-    private final RegisterHistory history = new RegisterHistory();
+    private RegisterHistory history = new RegisterHistory();
     private final boolean searchesWithoutHint;
     private final double largeValueShare;
     private final boolean leases;
@@ -68,7 +68,8 @@ public final class RegisterWorkload implements Workload {
     private IntConsumer beforeQuery = server -> {};
     private long watchedIndex; // the highest that a watcher must have seen
     private final int sessionPercent;
-    private final SessionWatch sessions = new SessionWatch();
+    private boolean forked;
+    private SessionWatch sessions = new SessionWatch();
     private final Map<Integer, SessionClient> sessionClients = new TreeMap<>(); // by client
     private final Map<Integer, FailedRead> failedReads = new TreeMap<>(); // by client: the read to retry
     private final Map<String, String> lastSeen =
@@ -425,6 +426,21 @@ public final class RegisterWorkload implements Workload {
     @Override
     public void finish() {
         ledger.finish();
-        history.check(searchesWithoutHint);
+        if (!forked) { // the checker's model begins with empty registers; the ledger still checks the order of a fork's
+            // operations
+            history.check(searchesWithoutHint);
+        }
+    }
+
+    @Override
+    public void forkAt(long index) {
+        forked = true;
+        ledger.forgetAfter(index);
+        written.values().forEach(writes -> writes.removeIf(write -> write.index > index));
+        watchedIndex = 0;
+        lastWritten.clear();
+        sessionClients.clear();
+        sessions = new SessionWatch();
+        history = new RegisterHistory();
     }
 }

@@ -60,6 +60,7 @@ final class WatchedMachine<M extends StateMachine> implements StateMachine, Quer
 
     @Override
     public byte[] apply(Command command) {
+        ledger.requireNoLoss(server, lastIndex, command);
         byte[] result = machine.apply(command);
         lastIndex = command.index();
         if (ledger.onApplied(server, command, result)) {

@@ -28,4 +28,12 @@ public interface Workload {
 
     /** Runs the checks that are only possible at the end of a run. */
     void finish();
+
+    /**
+     * Continues after {@link #finish} with a forced membership, on a server that is only known to have the entries up to this index. All
+     * servers must be down.
+     */
+    default void forkAt(long index) {
+        throw new UnsupportedOperationException("this workload cannot follow a forced membership");
+    }
 }

@@ -50,7 +50,12 @@ public abstract class SimulatedProcess implements WorldScheduler.Timing {
     }
 
     protected final void replaceDisk(String name) {
-        disk = new SimulatedDisk(name, diskFaults);
+        replaceDisk(new SimulatedDisk(name, diskFaults));
+    }
+
+    /** The other disk must use {@link #diskFaults}. */
+    protected final void replaceDisk(SimulatedDisk other) {
+        disk = other;
     }
 
     /** Performs one disk operation on behalf of the application, so that an armed fault can hit it. */

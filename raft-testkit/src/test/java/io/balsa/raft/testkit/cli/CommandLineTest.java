@@ -188,4 +188,15 @@ class CommandLineTest {
         assertThat(run(command, "--help")).isZero();
         assertThat(out.toString()).contains("Exit codes:").contains("an invariant was violated");
     }
+
+    @Test
+    @DisplayName("runs self-managed clusters, but not on hosts")
+    void runsSelfManagedClusters() {
+        assertThat(run("sweep", "--self-managed", "--from", "1", "--count", "1"))
+                .isZero();
+        assertThat(run("replay", "--self-managed", "--seed", "1")).isZero();
+        assertThat(run("sweep", "--self-managed", "--hosts")).isEqualTo(2);
+
+        assertThat(out.toString()).contains("--count 1 --self-managed", "silent voters replaced", "voters wanted");
+    }
 }

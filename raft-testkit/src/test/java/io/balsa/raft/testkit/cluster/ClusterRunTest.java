@@ -13,11 +13,12 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 @DisplayName("A simulated cluster")
 class ClusterRunTest {
@@ -83,9 +84,13 @@ class ClusterRunTest {
         }
     }
 
+    static Stream<Fault> faultsOfPlainNodes() {
+        return Stream.of(Fault.values()).filter(fault -> !fault.needsPolicy());
+    }
+
     @Tag("long")
     @ParameterizedTest(name = "{0}")
-    @EnumSource(Fault.class)
+    @MethodSource("faultsOfPlainNodes")
     @DisplayName("survives every kind of fault, one at a time")
     void survivesEachFault(Fault fault) {
         Coverage coverage = new Coverage();

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 @DisplayName("The operator of a simulated cluster")
 @Tag("long")
@@ -43,8 +43,12 @@ class OperatorTest {
         return coverage;
     }
 
+    static Set<ActionKind> actionsOnPlainNodes() {
+        return EnumSet.range(ActionKind.ADD_LEARNER, ActionKind.ILLEGAL);
+    }
+
     @ParameterizedTest(name = "{0}")
-    @EnumSource(ActionKind.class)
+    @MethodSource("actionsOnPlainNodes")
     @DisplayName("violates nothing with any kind of action when there are no faults")
     void violatesNothing(ActionKind kind) {
         Coverage coverage = runSeeds(Set.of(), EnumSet.of(kind));
@@ -88,8 +92,7 @@ class OperatorTest {
     @DisplayName("is deterministic for a given seed")
     void isDeterministic() {
         for (long seed = 1; seed <= RUNS; seed++) {
-            Plan plan =
-                    Plan.of(seed).with(new OperatorProfile(2, EnumSet.allOf(ActionKind.class), ACTION_INTERVAL_NANOS));
+            Plan plan = Plan.of(seed).with(new OperatorProfile(2, actionsOnPlainNodes(), ACTION_INTERVAL_NANOS));
 
             RunResult first = new ClusterRun(plan).run();
 

@@ -67,7 +67,8 @@ class ScenarioTest {
     @Test
     @DisplayName("keeps the operator's actions")
     void keepsAdminActions() {
-        Plan plan = Plan.of(1, 3).with(new OperatorProfile(2, EnumSet.allOf(ActionKind.class), 200_000_000L));
+        Plan plan = Plan.of(1, 3)
+                .with(new OperatorProfile(2, EnumSet.range(ActionKind.ADD_LEARNER, ActionKind.ILLEGAL), 200_000_000L));
         Shrinker.Recorded recorded = Shrinker.record(plan, new RegisterWorkload(plan));
 
         Scenario read = ScenarioText.read(ScenarioText.write(recorded.scenario(), "with an operator"));

@@ -1,0 +1,128 @@
+package io.balsa.raft.testkit.cluster;
+
+import io.balsa.raft.RaftHealth;
+import io.balsa.raft.RaftStatus;
+import io.balsa.raft.SupportedLevels;
+import io.balsa.raft.testkit.Draws;
+import io.balsa.raft.testkit.coverage.Counter;
+import io.balsa.raft.testkit.coverage.Coverage;
+import io.balsa.raft.testkit.oracle.Violation;
+import io.balsa.raft.testkit.plan.Plan;
+import io.balsa.raft.testkit.world.Trace;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Connects nodes of two histories that have the same cluster name, node ids and addresses. The histories must not merge
+ * (H1). Competing leaders during a bootstrap must not split the new cluster into two histories (H2).
+ */
+final class HistoryScenario {
+
+    private final ScriptedRun cluster;
+    private final Draws draws;
+
+    HistoryScenario(long seed, Optional<Trace> trace) {
+        cluster = new ScriptedRun(Plan.scripted(seed, config -> {}).withTransientFaults(), trace);
+        draws = Draws.stream(seed, "history scenario");
+    }
+
+    void run(Coverage coverage) {
+        List<ScriptedRun.Store> foreign = draws.chance(0.25) ? splitByForcedMembership() : bootstrapTwice();
+        cluster.start(foreign.get(0), SupportedLevels.DEFAULT);
+        for (int round = 0; round < 2; round++) {
+            cluster.write("own " + round, 1, 2);
+            cluster.advance(draws.between(0, ScriptedRun.SECOND));
+            requireSeparate();
+            cluster.restart(1 + draws.nextInt(3));
+        }
+        cluster.await("a health problem on node 3", () -> {
+            requireSeparate();
+            return cluster.get(3).node().health().has(RaftHealth.Kind.FOREIGN_HISTORY);
+        });
+        cluster.killAll();
+        foreign.forEach(store -> cluster.start(store, SupportedLevels.DEFAULT));
+        cluster.write(
+                "foreign again",
+                foreign.stream().mapToInt(ScriptedRun.Store::id).toArray());
+        List<String> journal = cluster.get(3).journal();
+        if (!journal.contains("foreign") || journal.contains("own")) {
+            throw new Violation("H1", "the refused node's data changed to " + journal);
+        }
+        coverage.count(Counter.FOREIGN_HISTORIES_REFUSED);
+    }
+
+    /**
+     * Bootstraps two clusters in turn, and leaves the second running. Returns the stores of the first cluster, starting
+     * with that of node 3.
+     */
+    private List<ScriptedRun.Store> bootstrapTwice() {
+        cluster.expectOtherHistories();
+        List<ScriptedRun.Store> foreign = draws.nextBoolean()
+                ? List.of(cluster.newStore(3, List.of(3)))
+                : List.of(cluster.newStore(3, List.of(1, 2, 3)), cluster.newStore(2, List.of(1, 2, 3)));
+        foreign.forEach(store -> cluster.start(store, SupportedLevels.DEFAULT));
+        cluster.write(
+                "foreign", foreign.stream().mapToInt(ScriptedRun.Store::id).toArray());
+        cluster.advance(draws.nextInt(2) * ScriptedRun.SECOND);
+        cluster.killAll();
+        bootstrapWithCompetingLeaders();
+        cluster.write("own", 1, 2, 3);
+        return foreign;
+    }
+
+    /** Forces a single-voter membership on node 3 while the other nodes keep running. */
+    private List<ScriptedRun.Store> splitByForcedMembership() {
+        bootstrapWithCompetingLeaders();
+        cluster.perhapsStartClients();
+        cluster.write("shared", 1, 2, 3);
+        ScriptedRun.Store store = cluster.storeOf(3);
+        cluster.kill(3);
+        cluster.write("own", 1, 2);
+        cluster.forceMembership(3);
+        cluster.start(store, SupportedLevels.DEFAULT);
+        cluster.write("foreign", 3);
+        return List.of(store);
+    }
+
+    /** Bootstraps a cluster whose early leaders lose their followers before their history id commits. */
+    private void bootstrapWithCompetingLeaders() {
+        cluster.bootstrap(SupportedLevels.DEFAULT);
+        for (int rounds = draws.nextInt(3); rounds > 0; rounds--) {
+            ScriptedRun.Instance leader = cluster.awaitLeader(1, 2, 3);
+            List<ScriptedRun.Store> others = Stream.of(1, 2, 3)
+                    .map(cluster::storeOf)
+                    .filter(store -> store.id() != leader.store().id())
+                    .toList();
+            others.forEach(store -> cluster.kill(store.id()));
+            var unused = leader.node().propose(new byte[] {'?'});
+            cluster.advance(50 * ScriptedRun.MILLISECOND);
+            cluster.killAll();
+            others.forEach(store -> cluster.start(store, SupportedLevels.DEFAULT));
+            cluster.await("another leader", () -> cluster.all().stream().anyMatch(this::leadsOrNeedsFirstLeader));
+            cluster.start(leader.store(), SupportedLevels.DEFAULT);
+        }
+    }
+
+    /**
+     * A fault may keep a node's store out of the first entry. If that node then copies only the first entry, it must wait for the first
+     * leader, because it could be a wiped voter.
+     */
+    private boolean leadsOrNeedsFirstLeader(ScriptedRun.Instance instance) {
+        RaftStatus status = instance.node().status();
+        boolean waits = status.lastIndex() > 0 && instance.node().health().has(RaftHealth.Kind.CANNOT_VOTE);
+        return status.isLeader() || (waits && cluster.run.nemesis().scheduledFaults() > 0);
+    }
+
+    private void requireSeparate() {
+        for (ScriptedRun.Instance instance : cluster.all()) {
+            String otherPrefix = instance.store().id() == 3 ? "own" : "foreign";
+            if (instance.journal().stream().anyMatch(line -> line.startsWith(otherPrefix))) {
+                throw new Violation(
+                        "H1",
+                        "another history reached node " + instance.store().id() + ": " + instance.journal() + ", "
+                                + instance.node().health());
+            }
+        }
+    }
+}
