@@ -78,6 +78,6 @@ public final class AddressReport {
     }
 
     private static String withoutHttp(String address) {
-        return address.replaceFirst("^http://", "");
+        return address.startsWith("http://") ? address.substring("http://".length()) : address;
     }
 }
