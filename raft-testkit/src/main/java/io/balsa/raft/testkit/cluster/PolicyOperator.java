@@ -80,8 +80,10 @@ final class PolicyOperator {
             List<ManagedServer> absent = cluster.servers(
                     server -> !server.isUp() && !leader.core().membership().contains(server.id));
             if (!absent.isEmpty()) {
-                Member member = Plan.member(
-                        absent.get(draws.nextInt(absent.size())).simulated.number());
+                // The last server never starts, so the change that adds it waits the longest.
+                ManagedServer added =
+                        absent.get(draws.nextBoolean() ? absent.size() - 1 : draws.nextInt(absent.size()));
+                Member member = Plan.member(added.simulated.number());
                 var unused = change(action, leader, MembershipChange.begin().addVoter(member));
             }
         });

@@ -113,7 +113,7 @@ public final class SeededDecisions implements Decisions {
                     adminActions.size() + 1, at, kind, target, trigger(kind, draws), maxFaultDelay, draws.nextLong()));
             at += draws.between(meanGap / 10, 2 * meanGap);
         }
-        if (kinds.contains(ActionKind.ADD_ABSENT_VOTER) && draws.nextBoolean()) {
+        if (kinds.contains(ActionKind.ADD_ABSENT_VOTER)) {
             // An election ends most of these changes early, so add one that waits after the faults.
             long lastNanos = plan.timing().chaosNanos() - 1;
             adminActions.add(new AdminAction(
