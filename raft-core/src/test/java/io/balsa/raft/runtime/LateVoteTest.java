@@ -2,22 +2,14 @@ package io.balsa.raft.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.cluster.NodeId;
-import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.cluster.RaftRole;
 import io.balsa.raft.message.AppendEntries;
 import io.balsa.raft.message.MessageCodec;
 import io.balsa.raft.message.RequestVoteReply;
-import io.balsa.raft.runtime.state.GroupState;
-import io.balsa.raft.storage.EntryKind;
-import io.balsa.raft.storage.EntryRun;
-import io.balsa.raft.storage.HardState;
 import io.balsa.raft.storage.MemoryStorage;
 import io.balsa.raft.transport.Frame;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
@@ -99,15 +91,7 @@ final class LateVoteTest {
 
     /** Earlier releases neither mark a store nor name stores in the first entry, so the store campaigns. */
     private MemoryStorage unmarkedStoreWithFirstEntry() {
-        EntryRun first = firstEntry().runs().get(0);
-        GroupState unnamed = GroupState.decode(first.payload(1)).withEnrolled(Collections.emptySortedMap());
-        MemoryStorage store = new MemoryStorage();
-        store.open(new NodeIdentity("test", NodeId.of(candidate), 99), SteppedNode.voters(1, 2, 3));
-        store.writeHardState(new HardState(first.term(), Optional.empty()));
-        store.append(EntryRun.of(1, first.term(), EntryKind.NO_OP, List.of(unnamed.encode())));
-        store.sync();
-        store.close();
-        return store;
+        return SteppedCluster.unmarkedStore(candidate, firstEntry().runs().get(0));
     }
 
     private void awaitCampaign() {

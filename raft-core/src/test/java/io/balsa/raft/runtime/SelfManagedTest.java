@@ -24,7 +24,6 @@ import io.balsa.raft.storage.HardState;
 import io.balsa.raft.storage.MemoryStorage;
 import java.time.Duration;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -272,15 +271,7 @@ final class SelfManagedTest {
 
     /** Earlier releases neither mark a store nor name stores in the first entry, so the core lets the store campaign. */
     private MemoryStorage unmarkedStoreWithFirstEntry(long id) {
-        EntryRun first = firstEntry();
-        GroupState unnamed = GroupState.decode(first.payload(1)).withEnrolled(Collections.emptySortedMap());
-        MemoryStorage store = new MemoryStorage();
-        store.open(new NodeIdentity("test", NodeId.of(id), 99), SteppedNode.voters(1, 2, 3));
-        store.writeHardState(new HardState(first.term(), Optional.empty()));
-        store.append(EntryRun.of(1, first.term(), EntryKind.NO_OP, List.of(unnamed.encode())));
-        store.sync();
-        store.close();
-        return store;
+        return SteppedCluster.unmarkedStore(id, firstEntry());
     }
 
     private static boolean carriesMembership(Message message) {

@@ -20,6 +20,10 @@ import io.balsa.raft.runtime.agent.NodeParts;
 import io.balsa.raft.runtime.agent.Probe;
 import io.balsa.raft.runtime.agent.Seams;
 import io.balsa.raft.runtime.agent.Sender;
+import io.balsa.raft.runtime.state.GroupState;
+import io.balsa.raft.storage.EntryKind;
+import io.balsa.raft.storage.EntryRun;
+import io.balsa.raft.storage.HardState;
 import io.balsa.raft.storage.MemoryStorage;
 import io.balsa.raft.transport.Frame;
 import io.balsa.raft.transport.Lane;
@@ -29,10 +33,12 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SplittableRandom;
@@ -289,6 +295,18 @@ final class SteppedCluster implements AutoCloseable {
     void assertNothingWaits() {
         servers.values()
                 .forEach(server -> assertThat(server.running().pendingBytes()).isZero());
+    }
+
+    /** A store of one of three voters. The store holds only this first entry, without the enrolled store ids. */
+    static MemoryStorage unmarkedStore(long id, EntryRun first) {
+        GroupState unnamed = GroupState.decode(first.payload(1)).withEnrolled(Collections.emptySortedMap());
+        MemoryStorage store = new MemoryStorage();
+        store.open(new NodeIdentity("test", NodeId.of(id), 99), SteppedNode.voters(1, 2, 3));
+        store.writeHardState(new HardState(first.term(), Optional.empty()));
+        store.append(EntryRun.of(1, first.term(), EntryKind.NO_OP, List.of(unnamed.encode())));
+        store.sync();
+        store.close();
+        return store;
     }
 
     @Override

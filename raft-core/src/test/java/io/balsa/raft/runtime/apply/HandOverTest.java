@@ -18,11 +18,6 @@ import io.balsa.raft.message.AppendEntriesAccepted;
 import io.balsa.raft.message.RequestVoteReply;
 import io.balsa.raft.runtime.SteppedNode;
 import io.balsa.raft.runtime.agent.ByteBudget;
-import io.balsa.raft.runtime.agent.Probe;
-import io.balsa.raft.runtime.agent.TimeBudget;
-import io.balsa.raft.runtime.feature.watch.ParkedReads;
-import io.balsa.raft.runtime.feature.watch.WatchPace;
-import io.balsa.raft.runtime.request.Completer;
 import io.balsa.raft.runtime.request.PendingBatch;
 import io.balsa.raft.runtime.request.Proposal;
 import io.balsa.raft.storage.EntryKind;
@@ -65,15 +60,7 @@ class HandOverTest {
         SteppedNode.Recorder recorder = new SteppedNode.Recorder();
         CommittedEntries committed = new CommittedEntries(new ByteBudget(1000));
         ByteBudget budget = new ByteBudget(1000);
-        ApplyAgent agent = new ApplyAgent(
-                StateWithoutSnapshots.of(recorder),
-                committed,
-                (from, to, maxBytes) -> {},
-                new Completer(Runnable::run, Probe.NONE),
-                budget,
-                Probe.NONE,
-                StateHome.MEMORY,
-                ParkedReads.at(new WatchPace(() -> 0, new TimeBudget())));
+        ApplyAgent agent = StateWithoutSnapshots.agent(StateWithoutSnapshots.of(recorder), committed, budget);
         EntryRun run = EntryRun.of(1, 1, EntryKind.COMMAND, List.of(bytes("a"), bytes("b"), bytes("c")));
         Proposal late = new Proposal(bytes("c"));
         committed.loadableUpTo(2);

@@ -7,7 +7,11 @@ import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.runtime.SteppedNode;
+import io.balsa.raft.runtime.agent.ByteBudget;
 import io.balsa.raft.runtime.agent.Probe;
+import io.balsa.raft.runtime.agent.TimeBudget;
+import io.balsa.raft.runtime.feature.watch.ParkedReads;
+import io.balsa.raft.runtime.feature.watch.WatchPace;
 import io.balsa.raft.runtime.request.Completer;
 import io.balsa.raft.runtime.snapshot.SnapshotAgent;
 import io.balsa.raft.runtime.snapshot.SnapshotPublisher;
@@ -48,5 +52,18 @@ public final class StateWithoutSnapshots {
                         board,
                         new Completer(Runnable::run, Probe.NONE)),
                 quarantine);
+    }
+
+    /** An agent that loads no entries, runs callbacks on its own thread, and whose clock stands still. */
+    public static ApplyAgent agent(ApplyAgent.State state, CommittedEntries committed, ByteBudget budget) {
+        return new ApplyAgent(
+                state,
+                committed,
+                (from, to, maxBytes) -> {},
+                new Completer(Runnable::run, Probe.NONE),
+                budget,
+                Probe.NONE,
+                StateHome.MEMORY,
+                ParkedReads.at(new WatchPace(() -> 0, new TimeBudget())));
     }
 }

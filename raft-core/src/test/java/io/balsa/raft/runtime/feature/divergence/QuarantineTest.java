@@ -10,18 +10,12 @@ import io.balsa.raft.StateDivergedException;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.runtime.SteppedNode;
 import io.balsa.raft.runtime.agent.ByteBudget;
-import io.balsa.raft.runtime.agent.Probe;
-import io.balsa.raft.runtime.agent.TimeBudget;
 import io.balsa.raft.runtime.apply.ApplyAgent;
 import io.balsa.raft.runtime.apply.CommittedEntries;
-import io.balsa.raft.runtime.apply.StateHome;
 import io.balsa.raft.runtime.apply.StateWithoutSnapshots;
-import io.balsa.raft.runtime.feature.watch.ParkedReads;
 import io.balsa.raft.runtime.feature.watch.Watch;
-import io.balsa.raft.runtime.feature.watch.WatchPace;
 import io.balsa.raft.runtime.feature.watch.WatchSlots;
 import io.balsa.raft.runtime.feature.watch.WatchedQuery;
-import io.balsa.raft.runtime.request.Completer;
 import io.balsa.raft.runtime.request.PendingBatch;
 import io.balsa.raft.runtime.request.PendingRead;
 import io.balsa.raft.runtime.request.Proposal;
@@ -47,15 +41,7 @@ class QuarantineTest {
     private final Quarantine quarantine = state.quarantine();
     private final ByteBudget budget = new ByteBudget(1 << 20);
     private final CommittedEntries committed = new CommittedEntries(new ByteBudget(1 << 20));
-    private final ApplyAgent agent = new ApplyAgent(
-            state,
-            committed,
-            (from, to, maxBytes) -> {},
-            new Completer(Runnable::run, Probe.NONE),
-            budget,
-            Probe.NONE,
-            StateHome.MEMORY,
-            ParkedReads.at(new WatchPace(() -> 0, new TimeBudget())));
+    private final ApplyAgent agent = StateWithoutSnapshots.agent(state, committed, budget);
 
     private void work() {
         while (agent.hasWork()) {
