@@ -69,7 +69,6 @@ public final class SelfManagement implements Duty, MessageFilter {
     private final Joiner joiner;
     private final RivalMonitor rivals;
     private final Admission admission;
-    private final LateGreetings late;
     private final PolicyRunner policy;
     private final Inbox<Received> inbox = new Inbox<>();
     private final AtomicInteger queued = new AtomicInteger();
@@ -101,7 +100,6 @@ public final class SelfManagement implements Duty, MessageFilter {
         nextGreetingNanos = seams.clock().nanoTime();
         listening = new ListeningTime(parts.transport(), self, parts.founding(), timeoutNanos);
         survey = new BootstrapSurvey(core, log, parts.founding(), timeoutNanos, listening);
-        late = new LateGreetings(timeoutNanos);
         rivals = new RivalMonitor(log, timeoutNanos);
         joiner = new Joiner(core, self.address(), timeoutNanos);
         admission = new Admission(core, log, parts);
@@ -226,7 +224,6 @@ public final class SelfManagement implements Duty, MessageFilter {
                 answer(greeting);
             }
             if ((direct || core.membership().contains(from))
-                    && !late.isLate(greeting, nowNanos)
                     && core.leader().isPresent()
                     && admission.accepts(greeting)) {
                 if (core.role() == RaftRole.LEADER) {
