@@ -24,6 +24,8 @@ public interface Watches {
     interface Factory {
 
         /**
+         * Called once, while the apply agent is built.
+         *
          * @param readableIndex the applied index, or {@link #NO_STATE}
          * @param onProgress tells the watchdog that the thread is not stuck
          * @param awaitsRebuild takes a query's failure, and returns whether a rebuild of the database will remove its cause
