@@ -182,9 +182,10 @@ public final class Timekeeper implements Duty, ProposalFilter, ProposalHook {
         return false;
     }
 
+    /** The only deadline is that of the next entry, which the agent asks for even while all duties are steady. */
     @Override
     public long earlierDeadline(long deadlineNanos) {
-        return earlierEntry(deadlineNanos);
+        return deadlineNanos;
     }
 
     @Override
