@@ -40,6 +40,8 @@ final class LeaderTerm {
     final Fitness fitness = new Fitness();
     private Optional<Request> stepping = Optional.empty();
     private long listensSinceNanos;
+    private long cycleStartNanos;
+    private boolean isCyclePaused; // the pause has fixed the start of the cycle whose time is stepped next
 
     LeaderTerm(SelfManagement cluster, ManagedProcess leader) {
         this.cluster = cluster;
@@ -47,6 +49,7 @@ final class LeaderTerm {
         number = leader.core().currentTerm();
         electedNanos = cluster.world.nowNanos();
         listensSinceNanos = electedNanos;
+        cycleStartNanos = electedNanos;
         leader.decisions.subscribe();
     }
 
@@ -64,6 +67,18 @@ final class LeaderTerm {
         }
     }
 
+    /** Called when the leader pauses after it has read the clock, and before it steps that time. */
+    void onPausedInCycle(long nanos) {
+        cycleStartNanos = cluster.world.nowNanos();
+        isCyclePaused = true;
+        onPaused(nanos);
+    }
+
+    /** When the leader read the clock for its current cycle. No process can notice a pause between that reading and its decision. */
+    long cycleStartNanos() {
+        return cycleStartNanos;
+    }
+
     /** Called when the faults end. A pause that is still in progress ends early, so it may have been too short to count. */
     void onResumed() {
         listensSinceNanos = listensSinceNanos > cluster.world.nowNanos() ? electedNanos : listensSinceNanos;
@@ -79,6 +94,10 @@ final class LeaderTerm {
     }
 
     void onStep(Input input) {
+        if (input instanceof Input.TimePassed) {
+            cycleStartNanos = isCyclePaused ? cycleStartNanos : cluster.world.nowNanos();
+            isCyclePaused = false;
+        }
         fitness.onStep(input, number, cluster.world.nowNanos());
         if (input instanceof Input.ChangeRequested request) {
             if (cluster.rules.isByOperator(request.change())) {

@@ -226,7 +226,7 @@ final class PolicyRules {
         long recentNanos = cluster.plan.config().heartbeatInterval().toNanos() * 5 / 2;
         change.require(
                 "N4",
-                fitness.hasHeardSince(id, cluster.world.nowNanos() - recentNanos),
+                fitness.hasHeardSince(id, change.term.cycleStartNanos() - recentNanos),
                 "although " + id + " has missed the latest heartbeats");
         change.require("N4", !fitness.isUnfit(id), "although " + id + " is known to be dead or unable to serve");
     }
