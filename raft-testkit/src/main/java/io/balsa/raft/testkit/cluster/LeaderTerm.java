@@ -40,16 +40,15 @@ final class LeaderTerm {
     final Fitness fitness = new Fitness();
     private Optional<Request> stepping = Optional.empty();
     private long listensSinceNanos;
-    private long cycleStartNanos;
-    private boolean isCyclePaused; // the pause has fixed the start of the cycle whose time is stepped next
+    private final Map<NodeId, Long> silentBeforePauseNanos =
+            new HashMap<>(); // empty unless the current cycle was paused
 
     LeaderTerm(SelfManagement cluster, ManagedProcess leader) {
         this.cluster = cluster;
         this.leader = leader;
         number = leader.core().currentTerm();
-        electedNanos = cluster.world.nowNanos();
+        electedNanos = leader.cycleStartNanos();
         listensSinceNanos = electedNanos;
-        cycleStartNanos = electedNanos;
         leader.decisions.subscribe();
     }
 
@@ -67,16 +66,14 @@ final class LeaderTerm {
         }
     }
 
-    /** Called when the leader pauses after it has read the clock, and before it steps that time. */
+    /** The paused cycle will decide on the silences as they are now. */
     void onPausedInCycle(long nanos) {
-        cycleStartNanos = cluster.world.nowNanos();
-        isCyclePaused = true;
+        cluster.servers.forEach(server -> silentBeforePauseNanos.put(server.id, silentNanos(server.id)));
         onPaused(nanos);
     }
 
-    /** When the leader read the clock for its current cycle. No process can notice a pause between that reading and its decision. */
-    long cycleStartNanos() {
-        return cycleStartNanos;
+    void onCycle() {
+        silentBeforePauseNanos.clear();
     }
 
     /** Called when the faults end. A pause that is still in progress ends early, so it may have been too short to count. */
@@ -86,7 +83,8 @@ final class LeaderTerm {
 
     /** How long this leader has listened without a reply from the member. */
     long silentNanos(NodeId member) {
-        return cluster.world.nowNanos() - Math.max(listensSinceNanos, heardNanos.getOrDefault(member, 0L));
+        long sinceNanos = Math.max(listensSinceNanos, heardNanos.getOrDefault(member, 0L));
+        return silentBeforePauseNanos.getOrDefault(member, cluster.world.nowNanos() - sinceNanos);
     }
 
     boolean hasHeard(NodeId member) {
@@ -94,10 +92,6 @@ final class LeaderTerm {
     }
 
     void onStep(Input input) {
-        if (input instanceof Input.TimePassed) {
-            cycleStartNanos = isCyclePaused ? cycleStartNanos : cluster.world.nowNanos();
-            isCyclePaused = false;
-        }
         fitness.onStep(input, number, cluster.world.nowNanos());
         if (input instanceof Input.ChangeRequested request) {
             if (cluster.rules.isByOperator(request.change())) {

@@ -30,6 +30,8 @@ final class ManagedProcess implements Probe {
     private final SelfManagement cluster;
     private @Nullable RaftNode node;
     private Optional<LeaderTerm> term = Optional.empty();
+    private long cycleStartNanos;
+    private boolean isCyclePaused; // a pause has begun the cycle whose time is stepped next
 
     ManagedProcess(SelfManagement cluster, ManagedServer server, String address) {
         this.cluster = cluster;
@@ -68,9 +70,32 @@ final class ManagedProcess implements Probe {
         return term;
     }
 
+    /** Called when the process pauses after it has read the clock, and before it steps that time. */
+    void onPausedInCycle(long nanos) {
+        beginCycle();
+        isCyclePaused = true;
+        term.ifPresent(led -> led.onPausedInCycle(nanos));
+    }
+
+    /** When the process read the clock for its current cycle. No process can notice a pause between that reading and its decisions. */
+    long cycleStartNanos() {
+        return cycleStartNanos;
+    }
+
+    private void beginCycle() {
+        cycleStartNanos = cluster.world.nowNanos();
+        term.ifPresent(LeaderTerm::onCycle);
+    }
+
     @Override
     public void onStep(RaftCore core, Input input) {
         observe(core);
+        if (input instanceof Input.TimePassed) {
+            if (!isCyclePaused) {
+                beginCycle();
+            }
+            isCyclePaused = false;
+        }
         term.ifPresent(led -> led.onStep(input));
     }
 

@@ -89,6 +89,11 @@ final class PolicyRules {
         return removed.contains(process);
     }
 
+    /** Whether this process was removed so soon after it had joined that it may still be asking to join. */
+    boolean mayAskAgain(ManagedProcess process) {
+        return removed.contains(process) && !mustStayOut.contains(process);
+    }
+
     void onRestore() {
         if (isPaused()) {
             cluster.count(PolicyCounter.RESTORE_WHILE_PAUSED);
@@ -226,7 +231,7 @@ final class PolicyRules {
         long recentNanos = cluster.plan.config().heartbeatInterval().toNanos() * 5 / 2;
         change.require(
                 "N4",
-                fitness.hasHeardSince(id, change.term.cycleStartNanos() - recentNanos),
+                fitness.hasHeardSince(id, change.term.leader.cycleStartNanos() - recentNanos),
                 "although " + id + " has missed the latest heartbeats");
         change.require("N4", !fitness.isUnfit(id), "although " + id + " is known to be dead or unable to serve");
     }

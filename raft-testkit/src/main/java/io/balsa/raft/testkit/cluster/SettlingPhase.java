@@ -1,6 +1,7 @@
 package io.balsa.raft.testkit.cluster;
 
 import io.balsa.raft.Applied;
+import io.balsa.raft.ProposalRefusedException;
 import io.balsa.raft.RaftHealth;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
@@ -168,19 +169,42 @@ final class SettlingPhase {
 
     private void requireNoChange() {
         long index = cluster.leader().orElseThrow().core().membershipIndex();
+        List<ManagedServer> undecided = cluster.servers(
+                server -> server.isUp() && !isMember(server) && cluster.rules.mayAskAgain(server.process()));
         run.advance(cluster.profile.removeAfterNanos() + 4 * timeoutNanos);
+        if (undecided.stream().anyMatch(this::isMember)) { // its request was still on the way, so the target has moved
+            requireSettling("a late join");
+            return;
+        }
         run.clients().forEach(SimulatedClient::stop);
         ManagedServer leader = cluster.leader().orElseThrow(() -> new Violation("N10", "no leader" + describeNodes()));
         CompletableFuture<Applied> write = run.write(leader.node());
         run.advance(2 * timeoutNanos);
+        if (isOverloaded(write)) { // by a burst that a client began just before it was stopped
+            write = run.write(leader.node());
+            run.advance(2 * timeoutNanos);
+        }
         if (leader.core().membershipIndex() != index) {
             throw new Violation("N10", "the membership changes after it has reached its target" + describeNodes());
         }
         if (!write.isDone() || write.isCompletedExceptionally()) {
             throw new Violation("L2", "the last write is " + write + describeNodes());
         }
-        cluster.servers(ManagedServer::isUp)
-                .forEach(server -> checkAtEnd(server, leader, write.join().index()));
+        long lastWriteIndex = write.join().index();
+        cluster.servers(ManagedServer::isUp).forEach(server -> checkAtEnd(server, leader, lastWriteIndex));
+    }
+
+    private boolean isMember(ManagedServer server) {
+        return cluster.leader()
+                .filter(leader -> leader.core().membership().contains(server.id))
+                .isPresent();
+    }
+
+    private static boolean isOverloaded(CompletableFuture<Applied> write) {
+        return write.handle((applied, failure) -> failure != null
+                        && failure.getCause() instanceof ProposalRefusedException refused
+                        && refused.reason() == ProposalRefusedException.Reason.OVERLOADED)
+                .getNow(false);
     }
 
     private void checkAtEnd(ManagedServer server, ManagedServer leader, long lastWriteIndex) {

@@ -537,7 +537,7 @@ final class SimulatedServer extends SimulatedProcess {
             cyclePause = () -> {
                 setup.world.log(this, () -> "pauses for " + nanos / 1e9 + " s inside a duty cycle");
                 onPause.run();
-                managed.flatMap(ManagedServer::leaderTerm).ifPresent(term -> term.onPausedInCycle(nanos));
+                managedProcess.ifPresent(process -> process.onPausedInCycle(nanos));
                 pause(nanos);
                 setup.world.in(nanos, () -> {});
                 block(current, nanos);
