@@ -16,7 +16,15 @@ import java.util.concurrent.ConcurrentHashMap;
 final class StorageUpkeep {
 
     private static final int MAX_COMPACTIONS = 64;
-    private static final int RETRY_INTERVALS = 100;
+
+    /**
+     * The heartbeat intervals before a group is compacted again, by the number of its consecutive failures. The first retries come soon,
+     * because many causes pass quickly, such as a database that is being rebuilt, and the shared log grows meanwhile.
+     */
+    private static final int[] PAUSE_INTERVALS = {2, 5, 10, 25, 60, 100};
+
+    /** After this many consecutive failures, health reports the group. */
+    private static final int LASTING_FAILURES = PAUSE_INTERVALS.length - 1;
 
     private final HostStorage storage;
     private final GroupRegistry groups;
@@ -27,7 +35,7 @@ final class StorageUpkeep {
     private final Map<Integer, Long> pausedUntilNanos = new ConcurrentHashMap<>();
     private final Map<Integer, FailedCompaction> failed = new ConcurrentHashMap<>();
 
-    private record FailedCompaction(String reason, boolean repeated) {}
+    private record FailedCompaction(Throwable cause, int count) {}
 
     StorageUpkeep(HostResources host, GroupRegistry groups, PooledAgent.Owner owner) {
         this.groups = groups;
@@ -69,16 +77,18 @@ final class StorageUpkeep {
     private void compact(HostedGroup group) {
         compacting.add(group.id);
         var unused = group.node.compact().whenComplete((done, failure) -> {
-            pausedUntilNanos.put(group.id, clock.nanoTime() + (failure == null ? 2 : RETRY_INTERVALS) * intervalNanos);
-            Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-            if (cause == null) {
+            int failures = 0;
+            if (failure == null) {
                 failed.remove(group.id);
-            } else if (cause instanceof ChangeRefusedException refused
-                    && refused.reason() == ChangeRefusal.SNAPSHOT_FAILED) {
-                failed.put(
-                        group.id,
-                        new FailedCompaction(String.valueOf(refused.getMessage()), failed.containsKey(group.id)));
+            } else {
+                FailedCompaction previous = failed.get(group.id);
+                failures = previous == null ? 1 : Math.min(previous.count + 1, LASTING_FAILURES);
+                Throwable cause = failure instanceof CompletionException && failure.getCause() != null
+                        ? failure.getCause()
+                        : failure;
+                failed.put(group.id, new FailedCompaction(cause, failures));
             }
+            pausedUntilNanos.put(group.id, clock.nanoTime() + PAUSE_INTERVALS[failures] * intervalNanos);
             compacting.remove(group.id);
         });
     }
@@ -87,8 +97,11 @@ final class StorageUpkeep {
     Map<Integer, String> failures() {
         Map<Integer, String> sentences = new HashMap<>();
         failed.forEach((id, last) -> {
-            if (last.repeated) {
-                sentences.put(id, "snapshots keep failing, so the shared log cannot be collected: " + last.reason);
+            if (last.count == LASTING_FAILURES
+                    && last.cause instanceof ChangeRefusedException refused
+                    && refused.reason() == ChangeRefusal.SNAPSHOT_FAILED) {
+                sentences.put(
+                        id, "snapshots keep failing, so the shared log cannot be collected: " + refused.getMessage());
             }
         });
         return sentences;

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -93,6 +94,7 @@ final class FailingTasksTest {
 
     @Test
     void theSnapshotThatWouldFreeTheSharedLog() {
+        AtomicInteger attempts = new AtomicInteger();
         hosts.config.heartbeatInterval(Duration.ofMillis(5));
         hosts.settings = builder -> builder.storage(withLogHeldByGroupOne()).stateMachines(group -> new StateMachine() {
             @Override
@@ -102,6 +104,7 @@ final class FailingTasksTest {
 
             @Override
             public Optional<SnapshotWriter> snapshot() {
+                attempts.incrementAndGet();
                 return Optional.of(out -> failIfBroken());
             }
         });
@@ -111,6 +114,9 @@ final class FailingTasksTest {
         Hosts.eventually(() -> assertThat(host.health().problems())
                 .asString()
                 .contains("TASK_FAILING", "the shared log", "the task is broken"));
+        assertThat(attempts)
+                .as("the early retries, which outlast a brief fault")
+                .hasValueGreaterThanOrEqualTo(5);
 
         broken.set(false);
         Hosts.eventually(() -> assertThat(host.health().problems()).isEmpty());
