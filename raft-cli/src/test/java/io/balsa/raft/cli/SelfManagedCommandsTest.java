@@ -142,7 +142,7 @@ class SelfManagedCommandsTest {
         assertThat(admin(leader, "replace", old, promoted, CounterCluster.peer(promoted))
                         .err())
                 .contains("ALREADY_A_MEMBER", "may have replaced it");
-        assertThat(admin(leader, "remove", old).err()).contains("again if it is restarted");
+        assertThat(admin(leader, "remove", old).err()).contains("again if it is restarted", "has not caught up");
         assertThat(admin(leader, "replace", old, spare, CounterCluster.peer(spare))
                         .err())
                 .contains("would leave 4 voters");

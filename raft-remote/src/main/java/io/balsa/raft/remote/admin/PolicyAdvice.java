@@ -55,7 +55,9 @@ record PolicyAdvice(MembershipPolicy policy, boolean paused) {
         }
         for (NodeId id : before.members().keySet()) {
             if (!after.contains(id)) {
-                warnings.add("the membership policy admits " + name(id) + " again if it is restarted");
+                warnings.add(
+                        "the membership policy admits " + name(id)
+                                + " again if it is restarted, or if it has not caught up since its start; stop it to keep it out");
             } else if (seats < policy.voters() && hasSeat(before, id) && !hasSeat(after, id)) {
                 warnings.add("the membership policy will promote " + name(id)
                         + " again unless another spare takes its vote; to prevent that, 'remove' it");
