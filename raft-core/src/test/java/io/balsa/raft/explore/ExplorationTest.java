@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * the disk at once.
  *
  * <p>{@code -Dexplore.scope=large} explores larger scopes instead, which takes ten minutes and some gigabytes: {@code
- * JDK_JAVA_OPTIONS=-Xmx9g mvn verify -pl raft-core -Dtest=ExplorationTest -Dtest.tags=long -Dtest.jit=4
+ * JDK_JAVA_OPTIONS=-Xmx9g mvn verify -pl raft-core -am -Dtest=ExplorationTest -Dtest.tags=long -Dtest.jit=4
  * -Dexplore.scope=large}.
  */
 @DisplayName("An exhaustive exploration")

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.Levels;
 import io.balsa.raft.RaftHealth;
+import io.balsa.raft.fixtures.CapturedLog;
 import io.balsa.raft.message.Message;
 import io.balsa.raft.message.RequestVote;
 import io.balsa.raft.message.RequestVoteReply;

@@ -11,6 +11,7 @@ import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.event.EventEmitter;
+import io.balsa.raft.fixtures.CapturedLog;
 import io.balsa.raft.runtime.agent.NodeParts;
 import io.balsa.raft.storage.MemoryStorage;
 import java.util.ArrayList;

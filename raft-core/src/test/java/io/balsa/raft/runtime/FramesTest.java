@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import ch.qos.logback.classic.Level;
 import io.balsa.raft.Applied;
 import io.balsa.raft.RaftConfig;
+import io.balsa.raft.fixtures.CapturedLog;
 import io.balsa.raft.message.AppendEntries;
 import io.balsa.raft.message.AppendEntriesAccepted;
 import io.balsa.raft.message.Heartbeat;

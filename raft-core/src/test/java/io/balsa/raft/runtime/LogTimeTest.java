@@ -13,6 +13,7 @@ import io.balsa.raft.RaftStatus;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.SupportedLevels;
 import io.balsa.raft.TimedStateMachine;
+import io.balsa.raft.fixtures.CapturedLog;
 import io.balsa.raft.message.AppendEntriesAccepted;
 import io.balsa.raft.message.Message;
 import io.balsa.raft.runtime.state.History;

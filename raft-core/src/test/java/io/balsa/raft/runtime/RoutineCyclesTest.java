@@ -9,6 +9,7 @@ import io.balsa.raft.RaftHealth;
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.fixtures.CapturedLog;
 import io.balsa.raft.message.AppendEntries;
 import io.balsa.raft.message.AppendEntriesAccepted;
 import io.balsa.raft.message.Heartbeat;

@@ -9,7 +9,7 @@ import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.cluster.RaftRole;
 import io.balsa.raft.core.Notice;
-import io.balsa.raft.runtime.CapturedLog;
+import io.balsa.raft.fixtures.CapturedLog;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;

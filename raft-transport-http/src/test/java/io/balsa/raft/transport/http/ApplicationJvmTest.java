@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.NodeIdentity;
+import io.balsa.raft.fixtures.CapturedLog;
 import io.balsa.raft.fixtures.Launcher;
 import io.balsa.raft.transport.TransportException;
 import io.balsa.raft.transport.http.inbound.RaftHandler;
@@ -102,11 +103,11 @@ class ApplicationJvmTest {
         String property = "sun.net.httpserver.maxReqTime";
         System.setProperty(property, "3600");
 
-        try (LogCapture log = new LogCapture();
+        try (CapturedLog log = CapturedLog.ofWarnings();
                 HttpTransport transport = HttpTransport.builder().mounted().build()) {
             transport.start(new NodeIdentity("test", NodeId.of(1), 1), new Recorder());
 
-            assertThat(log.linesWith(property)).hasSize(1);
+            assertThat(log.containing(property)).hasSize(1);
         } finally {
             System.clearProperty(property);
         }

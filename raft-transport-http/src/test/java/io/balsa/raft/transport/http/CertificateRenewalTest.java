@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.fixtures.CapturedLog;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(60)
 class CertificateRenewalTest {
 
-    private final LogCapture log = new LogCapture();
+    private final CapturedLog log = CapturedLog.ofWarnings();
     private final AtomicBoolean ruleFails = new AtomicBoolean();
 
     /** The certificate that each node last presented. */
@@ -78,7 +79,7 @@ class CertificateRenewalTest {
         assertThat(one.recorder.unreachable()).isEmpty();
         assertThat(two.recorder.unreachable()).isEmpty();
         assertThat(two.link().dropped().total()).isZero();
-        assertThat(log.linesWith("")).isEmpty();
+        assertThat(log.containing("")).isEmpty();
 
         one.close();
         two.close();
@@ -135,7 +136,7 @@ class CertificateRenewalTest {
 
         await().until(() -> two.recorder.unreachable().contains(one.id));
         await().until(() ->
-                log.linesWith("n1: rejected a server at localhost: its certificate (CN=test/2) is not signed")
+                log.containing("n1: rejected a server at localhost: its certificate (CN=test/2) is not signed")
                                 .size()
                         == 1);
         install(2, newAuthority.issue(2));
@@ -149,11 +150,11 @@ class CertificateRenewalTest {
         Files.writeString(
                 certificateOf(2), Files.readString(certificateOf(2)) + "-----BEGIN CERTIFICATE-----\nhalf a fi");
 
-        await().until(() -> !log.linesWith("n2: cannot load the new certificate, keeping the current one")
+        await().until(() -> !log.containing("n2: cannot load the new certificate, keeping the current one")
                 .isEmpty());
         install(2, oldAuthority.issue(2), oldAuthority.issue(2)); // the key of another certificate
 
-        await().until(() -> !log.linesWith("the private key does not match the certificate of CN=test/2")
+        await().until(() -> !log.containing("the private key does not match the certificate of CN=test/2")
                 .isEmpty());
         awaitDelivery(two, one, 2);
         assertThat(two.link().connections()).isEqualTo(1);
@@ -168,7 +169,7 @@ class CertificateRenewalTest {
     @DisplayName("are loaded even after the application's rule has thrown")
     void areLoadedAfterTheRuleThrew() throws Exception {
         ruleFails.set(true);
-        await().until(() -> !log.linesWith("n2: cannot check the certificates").isEmpty());
+        await().until(() -> !log.containing("n2: cannot check the certificates").isEmpty());
         await().until(() -> two.transport.failingTasks().toString().contains("the rule has failed"));
         ruleFails.set(false);
         TestAuthority.Issued renewed = oldAuthority.issue(2);
@@ -184,7 +185,7 @@ class CertificateRenewalTest {
         install(2, newAuthority.issue(2));
 
         await().until(() ->
-                !log.linesWith("n2: keeping the old connection to n1").isEmpty());
+                !log.containing("n2: keeping the old connection to n1").isEmpty());
         awaitDelivery(two, one, 2);
         assertThat(two.recorder.unreachable()).isEmpty();
     }

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.NodeIdentity;
+import io.balsa.raft.fixtures.CapturedLog;
 import io.balsa.raft.transport.http.RawPeer.Response;
 import io.balsa.raft.transport.http.wire.FrameType;
 import io.balsa.raft.transport.http.wire.Hello;
@@ -114,7 +115,7 @@ class HelloTest {
             assertThat(first.sendHello(RawPeer.hello()).status()).isEqualTo(204);
         }
 
-        try (LogCapture log = new LogCapture();
+        try (CapturedLog log = CapturedLog.ofWarnings();
                 RawPeer wiped = new RawPeer(server.transport.port());
                 RawPeer again = new RawPeer(server.transport.port())) {
             assertThat(wiped.sendHello(RawPeer.helloWith(Hello.STORE, "dead")).status())
@@ -122,14 +123,14 @@ class HelloTest {
             assertThat(again.sendHello(RawPeer.helloWith(Hello.STORE, "dead")).status())
                     .isEqualTo(204);
 
-            assertThat(log.linesWith("reconnected with a different store")).hasSize(1);
+            assertThat(log.containing("reconnected with a different store")).hasSize(1);
         }
     }
 
     @Test
     @DisplayName("that is refused repeatedly is logged once on each side, and the peer is unreachable")
     void logsARepeatedRefusalOnce() {
-        try (LogCapture log = new LogCapture();
+        try (CapturedLog log = CapturedLog.ofWarnings();
                 HttpTransport foreign =
                         HttpTransport.builder().listen("127.0.0.1:0").build()) {
             Recorder foreignRecorder = new Recorder();
@@ -138,9 +139,9 @@ class HelloTest {
 
             await().until(() -> foreignRecorder.unreachable().size() >= 3);
 
-            assertThat(log.linesWith("n1: rejected a peer claiming to be other/n2/5"))
+            assertThat(log.containing("n1: rejected a peer claiming to be other/n2/5"))
                     .hasSize(1);
-            assertThat(log.linesWith("n2: cannot send to n1"))
+            assertThat(log.containing("n2: cannot send to n1"))
                     .singleElement()
                     .asString()
                     .contains("the peer rejected this node: this server belongs to cluster 'test', not 'other'");
@@ -150,13 +151,13 @@ class HelloTest {
     @Test
     @DisplayName("is refused if another node has the address")
     void isRefusedByAnotherNode() {
-        try (LogCapture log = new LogCapture();
+        try (CapturedLog log = CapturedLog.ofWarnings();
                 Server other = Server.start(2)) {
             other.setPeers(Member.of(3, server.transport.address()));
 
             await().until(() -> other.recorder.unreachable().size() >= 2);
 
-            assertThat(log.linesWith("the peer rejected this node: this server is n1, not n3"))
+            assertThat(log.containing("the peer rejected this node: this server is n1, not n3"))
                     .hasSize(1);
             assertThat(other.link().connected()).isFalse();
         }
@@ -178,13 +179,13 @@ class HelloTest {
     @Test
     @DisplayName("is refused with a reason if the nodes share no protocol version")
     void needsACommonVersion() {
-        try (LogCapture log = new LogCapture();
+        try (CapturedLog log = CapturedLog.ofWarnings();
                 Server newer = Server.start(2, settings -> settings.protocols(2, 3))) {
             newer.setPeers(server.member());
 
             await().until(() -> newer.recorder.unreachable().size() >= 2);
 
-            assertThat(log.linesWith(
+            assertThat(log.containing(
                             "the peer rejected this node: this server supports protocol versions 1-1, not 2-3"))
                     .hasSize(1);
         }

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.NodeIdentity;
+import io.balsa.raft.fixtures.CapturedLog;
 import io.balsa.raft.transport.Lane;
 import io.balsa.raft.transport.TransportException;
 import java.io.IOException;
@@ -78,7 +79,7 @@ class LifecycleTest {
     @Test
     @DisplayName("listens on all interfaces without TLS only with plainHttp(), and then warns")
     void needsPlainHttpToListenWithoutTls() {
-        try (LogCapture log = new LogCapture();
+        try (CapturedLog log = CapturedLog.ofWarnings();
                 HttpTransport strict =
                         HttpTransport.builder().listen("0.0.0.0:0").build();
                 HttpTransport permissive =
@@ -89,7 +90,7 @@ class LifecycleTest {
                     .hasMessageStartingWith("Cannot listen at 0.0.0.0:0 without TLS");
             permissive.bind();
 
-            assertThat(log.linesWith("can read and change all data")).hasSize(1);
+            assertThat(log.containing("can read and change all data")).hasSize(1);
         }
     }
 

@@ -9,6 +9,7 @@ import com.sun.net.httpserver.HttpsServer;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.NodeIdentity;
+import io.balsa.raft.fixtures.CapturedLog;
 import io.balsa.raft.transport.Frame;
 import io.balsa.raft.transport.Lane;
 import java.io.IOException;
@@ -130,14 +131,14 @@ class MountedTest {
             throws IOException {
         HttpServer server = HttpServer.create(loopback(), 0);
         server.setExecutor(executor);
-        try (LogCapture log = new LogCapture();
+        try (CapturedLog log = CapturedLog.ofWarnings();
                 HttpTransport mounted = transport;
                 Server two = Server.start(2)) {
             serve(server, mounted);
             mounted.start(SELF, recorder);
             two.setPeers(Member.of(1, addressOf(server)));
 
-            await().until(() -> !log.linesWith(reason).isEmpty());
+            await().until(() -> !log.containing(reason).isEmpty());
         } finally {
             server.stop(0);
         }

@@ -2,6 +2,7 @@ package io.balsa.raft.transport.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.fixtures.CapturedLog;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.security.Security;
@@ -77,11 +78,11 @@ class ReconnectTimeTest {
     void staysFiniteAndWarnsIfNamesAreCachedForever() {
         System.setProperty(TTL, "-1");
 
-        try (LogCapture log = new LogCapture()) {
+        try (CapturedLog log = CapturedLog.ofWarnings()) {
             assertThat(transport.reconnectTime("one.test:7001")).hasSeconds(40);
             assertThat(transport.reconnectTime("two.test:7001")).hasSeconds(40);
 
-            assertThat(log.linesWith("networkaddress.cache.ttl never expires")).hasSize(1);
+            assertThat(log.containing("networkaddress.cache.ttl never expires")).hasSize(1);
         }
     }
 }

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.fixtures.CapturedLog;
 import io.balsa.raft.transport.http.Frames;
-import io.balsa.raft.transport.http.LogCapture;
 import io.balsa.raft.transport.http.RawPeer;
 import io.balsa.raft.transport.http.Server;
 import io.balsa.raft.transport.http.wire.FrameType;
@@ -36,7 +36,7 @@ class HostilePeerTest {
     /** Long enough that a briefly busy machine causes no silence timeout. */
     private static final Duration SILENCE_TIMEOUT = Duration.ofSeconds(1);
 
-    private final LogCapture log = new LogCapture();
+    private final CapturedLog log = CapturedLog.ofWarnings();
     private final Server one =
             Server.start(1, settings -> settings.silenceTimeout(SILENCE_TIMEOUT).connectTimeout(Duration.ofSeconds(2)));
     private final Server two = Server.start(2, settings -> settings.silenceTimeout(SILENCE_TIMEOUT));
@@ -73,7 +73,7 @@ class HostilePeerTest {
                     .filteredOn(frame -> frame.from().equals(NodeId.of(9)))
                     .hasSize(1);
             await().until(() ->
-                    !log.linesWith("n1: rejected the main stream of n9").isEmpty());
+                    !log.containing("n1: rejected the main stream of n9").isEmpty());
         }
     }
 

@@ -3,7 +3,7 @@ package io.balsa.raft.transport.http.inbound;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.cluster.NodeId;
-import io.balsa.raft.transport.http.LogCapture;
+import io.balsa.raft.fixtures.CapturedLog;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class RefusalLogTest {
 
     @AutoClose
-    private final LogCapture log = new LogCapture();
+    private final CapturedLog log = CapturedLog.ofWarnings();
 
     private final RefusalLog refusals = new RefusalLog(NodeId.of(1));
     private long nowNanos = System.nanoTime();
@@ -27,15 +27,15 @@ class RefusalLogTest {
     void logsEachClientOnce() {
         refuse("n2");
         refuse("n2");
-        assertThat(log.linesWith("n1: rejected n2: a reason")).hasSize(1);
+        assertThat(log.containing("n1: rejected n2: a reason")).hasSize(1);
 
         refusals.forget("n2");
         refuse("n2");
-        assertThat(log.linesWith("n1: rejected n2: a reason")).hasSize(2);
+        assertThat(log.containing("n1: rejected n2: a reason")).hasSize(2);
 
         nowNanos += TimeUnit.MINUTES.toNanos(11);
         refuse("n2");
-        assertThat(log.linesWith("n1: rejected n2: a reason")).hasSize(3);
+        assertThat(log.containing("n1: rejected n2: a reason")).hasSize(3);
     }
 
     @Test
@@ -44,13 +44,13 @@ class RefusalLogTest {
         for (int i = 0; i < 1000; i++) {
             refuse("client " + i);
         }
-        assertThat(log.linesWith("rejected client")).hasSize(20);
+        assertThat(log.containing("rejected client")).hasSize(20);
 
         nowNanos += TimeUnit.SECONDS.toNanos(10);
         refuse("another");
         refuse("yet another");
 
-        assertThat(log.linesWith("another"))
-                .containsExactly("n1: rejected another: a reason (980 more rejections not logged)");
+        assertThat(log.containing("another"))
+                .containsExactly("WARN n1: rejected another: a reason (980 more rejections not logged)");
     }
 }

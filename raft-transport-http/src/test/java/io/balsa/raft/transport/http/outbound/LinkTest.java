@@ -6,11 +6,11 @@ import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.fixtures.CapturedLog;
 import io.balsa.raft.transport.Frame;
 import io.balsa.raft.transport.Lane;
 import io.balsa.raft.transport.http.Frames;
 import io.balsa.raft.transport.http.LinkStatus;
-import io.balsa.raft.transport.http.LogCapture;
 import io.balsa.raft.transport.http.Server;
 import io.balsa.raft.transport.http.SilentPeer;
 import io.balsa.raft.transport.http.wire.WireFrame;
@@ -290,13 +290,13 @@ class LinkTest {
     @Test
     @DisplayName("to an invalid address is logged, and does not affect other links")
     void ignoresAnInvalidAddress() {
-        try (LogCapture log = new LogCapture();
+        try (CapturedLog log = CapturedLog.ofWarnings();
                 Server two = Server.start(2)) {
             one.setPeers(two.member(), Member.of(3, "nowhere"));
 
             awaitDelivery(one, two, 1);
 
-            assertThat(log.linesWith("cannot send to n3: 'nowhere' is not an address"))
+            assertThat(log.containing("cannot send to n3: 'nowhere' is not an address"))
                     .hasSize(1);
         }
     }

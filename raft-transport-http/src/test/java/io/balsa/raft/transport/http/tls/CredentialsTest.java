@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.NodeId;
-import io.balsa.raft.transport.http.LogCapture;
+import io.balsa.raft.fixtures.CapturedLog;
 import io.balsa.raft.transport.http.Server;
 import io.balsa.raft.transport.http.TestAuthority;
 import io.balsa.raft.transport.http.Tls;
@@ -203,11 +203,11 @@ class CredentialsTest {
                 leaf.certificateFile(), Files.readString(mid.file()) + Files.readString(leaf.certificateFile()));
         CertificateMonitor monitor = new CertificateMonitor(NodeId.of(1), load(root.tls(leaf)));
 
-        try (LogCapture log = new LogCapture()) {
+        try (CapturedLog log = CapturedLog.ofWarnings()) {
             monitor.check();
             monitor.check();
 
-            assertThat(log.linesWith("certificate")).singleElement().asString().contains(warning);
+            assertThat(log.containing("certificate")).singleElement().asString().contains(warning);
         }
     }
 

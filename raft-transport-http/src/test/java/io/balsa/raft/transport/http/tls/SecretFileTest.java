@@ -3,7 +3,7 @@ package io.balsa.raft.transport.http.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.raft.transport.http.LogCapture;
+import io.balsa.raft.fixtures.CapturedLog;
 import io.balsa.raft.transport.http.credential.CredentialFile;
 import java.io.IOException;
 import java.nio.charset.Charset;
@@ -88,10 +88,10 @@ class SecretFileTest {
 
     @Test
     void usesALoneCommentLineWithAWarning() throws IOException {
-        try (LogCapture log = new LogCapture()) {
+        try (CapturedLog log = CapturedLog.ofWarnings()) {
             assertThat(read("#" + SECRET + "\n\n")).startsWith("#" + SECRET);
 
-            assertThat(log.linesWith("looks like a comment"))
+            assertThat(log.containing("looks like a comment"))
                     .singleElement()
                     .asString()
                     .doesNotContain(SECRET);

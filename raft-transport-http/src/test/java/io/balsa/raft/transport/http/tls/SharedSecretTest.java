@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.balsa.raft.fixtures.CapturedLog;
 import io.balsa.raft.transport.TransportException;
-import io.balsa.raft.transport.http.LogCapture;
 import io.balsa.raft.transport.http.Server;
 import io.balsa.raft.transport.http.Tls;
 import java.io.IOException;
@@ -28,7 +28,7 @@ class SharedSecretTest {
     private static final String SECRET = "5f1d6f0c4b0f4dd5a3a8c2a9a6a1d1f0";
     private static final String OTHER = "e07c3f6d4b5e4f1c9d2b7a8f6e5d4c3b";
 
-    private final LogCapture log = new LogCapture();
+    private final CapturedLog log = CapturedLog.ofWarnings();
 
     @TempDir
     private Path directory;
@@ -61,9 +61,9 @@ class SharedSecretTest {
             Server.connect(one, two);
 
             await().until(() -> two.recorder.unreachable().size() >= 2);
-            assertThat(log.linesWith("n2: cannot send to n1"))
+            assertThat(log.containing("n2: cannot send to n1"))
                     .anyMatch(line -> line.contains("the shared secret does not match"));
-            assertThat(log.linesWith("n1: cannot send to n2"))
+            assertThat(log.containing("n1: cannot send to n2"))
                     .anyMatch(line -> line.contains("the shared secret does not match"));
             assertThat(two.recorder.frames()).isEmpty();
         }
@@ -75,9 +75,9 @@ class SharedSecretTest {
         try (Server two = server(2, Optional.empty())) {
             Server.connect(one, two);
 
-            await().until(() -> !log.linesWith("n2: cannot send to n1").isEmpty()
-                    && !log.linesWith("n1: cannot send to n2").isEmpty());
-            assertThat(log.linesWith("n2: cannot send to n1")).anyMatch(line -> line.contains("it may require TLS"));
+            await().until(() -> !log.containing("n2: cannot send to n1").isEmpty()
+                    && !log.containing("n1: cannot send to n2").isEmpty());
+            assertThat(log.containing("n2: cannot send to n1")).anyMatch(line -> line.contains("it may require TLS"));
             assertThat(two.recorder.frames()).isEmpty();
         }
     }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.cluster.Member;
-import io.balsa.raft.transport.http.LogCapture;
+import io.balsa.raft.fixtures.CapturedLog;
 import io.balsa.raft.transport.http.RawPeer;
 import io.balsa.raft.transport.http.Server;
 import io.balsa.raft.transport.http.TestAuthority;
@@ -32,7 +32,7 @@ class TlsTest {
 
     private static final String CERTIFICATE_REJECTED = "rejecting this node's certificate";
 
-    private final LogCapture log = new LogCapture();
+    private final CapturedLog log = CapturedLog.ofWarnings();
 
     @TempDir
     private Path directory;
@@ -57,7 +57,7 @@ class TlsTest {
     void connectsWithAValidCertificate() throws Exception {
         try (Server two = server(2, Optional.of(authority.tls(authority.issue(2))))) {
             Server.connectAndExchangeFrames(one, two);
-            assertThat(log.linesWith("")).isEmpty();
+            assertThat(log.containing("")).isEmpty();
         }
     }
 
@@ -97,7 +97,7 @@ class TlsTest {
                 Tls.pem(foreign.certificateFile(), foreign.keyFile(), authority.file()),
                 "n1: rejected a server at localhost: its certificate (CN=test/2) is not signed by a trusted CA",
                 CERTIFICATE_REJECTED);
-        assertThat(log.linesWith("n1: cannot send to n2"))
+        assertThat(log.containing("n1: cannot send to n2"))
                 .anyMatch(line -> line.contains(
                         "the peer is not trusted: its certificate (CN=test/2) is not signed by a trusted CA"));
     }
@@ -122,7 +122,7 @@ class TlsTest {
                 "n1: rejected a peer claiming to be test/n2/2: its certificate (CN=test/3) is not for n2 of cluster"
                         + " 'test'",
                 "the peer rejected this node: its certificate (CN=test/3) is not for n2 of cluster 'test'");
-        assertThat(log.linesWith("n1: cannot send to n2"))
+        assertThat(log.containing("n1: cannot send to n2"))
                 .anyMatch(line -> line.contains("the peer is not trusted: its certificate (CN=test/3) is not for n2"));
     }
 
@@ -143,7 +143,7 @@ class TlsTest {
                 authority.tls(authority.issue("raft://test/2", Duration.ofDays(-1))),
                 "n1: rejected a server at localhost: its certificate (CN=test/2) expired on 20",
                 CERTIFICATE_REJECTED);
-        assertThat(log.linesWith("n2: peers will reject this node: its certificate (CN=test/2) expired on 20"))
+        assertThat(log.containing("n2: peers will reject this node: its certificate (CN=test/2) expired on 20"))
                 .hasSize(1);
     }
 
@@ -154,7 +154,7 @@ class TlsTest {
                 null,
                 "n1: cannot send to n2 at",
                 "the peer closed the connection without a response; it may require TLS");
-        assertThat(log.linesWith("n1: cannot send to n2 at")).anyMatch(line -> line.contains("has no TLS"));
+        assertThat(log.containing("n1: cannot send to n2 at")).anyMatch(line -> line.contains("has no TLS"));
     }
 
     @Test
@@ -163,7 +163,7 @@ class TlsTest {
         try (Server plain = server(3, Optional.empty())) {
             plain.setPeers(new Member(one.id, "https://" + one.transport.address()));
 
-            assertThat(log.linesWith("n3: cannot send to n1: https://")).hasSize(1);
+            assertThat(log.containing("n3: cannot send to n1: https://")).hasSize(1);
             assertThat(plain.transport.links()).isEmpty();
         }
     }
@@ -194,8 +194,8 @@ class TlsTest {
             Server.connect(one, two);
 
             await().untilAsserted(() -> {
-                assertThat(log.linesWith(logLineOfOne)).isNotEmpty();
-                assertThat(log.linesWith("n2: cannot send to n1 at")).anyMatch(line -> line.contains(logLineOfTwo));
+                assertThat(log.containing(logLineOfOne)).isNotEmpty();
+                assertThat(log.containing("n2: cannot send to n1 at")).anyMatch(line -> line.contains(logLineOfTwo));
             });
             await().until(() -> two.recorder.unreachable().size() >= 2);
             assertThat(two.recorder.frames()).isEmpty();
