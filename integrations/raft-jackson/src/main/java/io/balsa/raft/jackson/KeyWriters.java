@@ -46,6 +46,11 @@ final class KeyWriters extends ValueSerializerModifier {
         }
     }
 
+    /** A writer's attribute that learns of each record of one string that holds null. Such keys are too rare for a sample to find. */
+    interface Listener {
+        void wroteNullKey(Class<?> type);
+    }
+
     private final Style usual;
 
     KeyWriters(Style usual) {
@@ -77,7 +82,15 @@ final class KeyWriters extends ValueSerializerModifier {
         @Override
         public void serialize(Object key, JsonGenerator out, SerializationContext context) {
             Style style = (Style) Objects.requireNonNullElse(context.getAttribute(Style.class), usual);
-            out.writeName(keepsOwnText(key, style) ? key.toString() : textOf(key, context));
+            String text = keepsOwnText(key, style) ? key.toString() : textOf(key, context);
+            if (wrapsString
+                    && (text.equals("null") || text.endsWith("=null]"))
+                    && context.getAttribute(Listener.class) instanceof Listener listener
+                    && RoundTrip.propertiesOf(context, key.getClass()).stream()
+                            .anyMatch(component -> RoundTrip.valueOf(component, key) == null)) {
+                listener.wroteNullKey(key.getClass());
+            }
+            out.writeName(text);
         }
 
         private boolean keepsOwnText(Object key, Style style) {
