@@ -146,32 +146,13 @@ final class CheckedConnection implements AutoCloseable {
         } else if (!strictness.isStrict()) {
             if (compiles) {
                 pageLimit.lift();
-                replaceRollbackClauses();
+                strictness.replaceRollbackClauses(db);
             }
             Strictness.mark(db, seed);
             strictness.load(db);
             programs.forget();
             functions.refuseTheRest();
             reviewSchema();
-        }
-    }
-
-    // The setup ran before the log said which rules apply, so its definitions are stored as it wrote them.
-    private void replaceRollbackClauses() throws SQLException {
-        for (String sql : Sql.column(db, "SELECT sql FROM main.sqlite_schema WHERE sql NOT NULL")) {
-            String aborting = SqlStatement.abortInsteadOfRollback(sql);
-            if (!aborting.equals(sql)) {
-                strictness.warn(new Hazard("ROLLBACK in the schema", Hazard.Reason.ABORTS).toString());
-                long writable = Sqlite.number(db, "PRAGMA writable_schema");
-                long version = Sqlite.number(db, "PRAGMA schema_version");
-                Sqlite.execute(db, "PRAGMA writable_schema = ON");
-                Sqlite.execute(
-                        db,
-                        "UPDATE main.sqlite_schema SET sql = " + Sql.literal(aborting) + " WHERE sql = "
-                                + Sql.literal(sql));
-                Sqlite.execute(db, "PRAGMA schema_version = " + (version + 1));
-                Sqlite.execute(db, "PRAGMA writable_schema = " + writable);
-            }
         }
     }
 

@@ -10,7 +10,6 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.util.List;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.sqlite.ProgressHandler;
 import org.sqlite.SQLiteConnection;
@@ -44,10 +43,7 @@ final class ImportedCopy extends ProgressHandler {
             Sqlite.execute(db, "PRAGMA journal_mode = DELETE"); // moves the write-ahead log into the file
             setHandler(db, INSTRUCTIONS_PER_REPORT, this);
             requireIntact(db);
-            Optional<Hazard> fatal = Strictness.fatalInSchema(db);
-            if (fatal.isPresent()) {
-                throw Strictness.refusal(fatal.get());
-            }
+            new Strictness(file).replaceRollbackClauses(db);
             advanceTo(50);
             Sqlite.execute(db, WriteConnection.CREATE_RECORDS);
             Strictness.mark(db, new SecureRandom().nextLong());

@@ -51,7 +51,7 @@ final class Strictness {
         }
     }
 
-    /** A clause in the schema whose violation no command can catch. */
+    /** A clause in the schema whose violation no command can catch below library level 4. */
     static Optional<Hazard> fatalInSchema(Connection db) throws SQLException {
         SqlRules rules = new SqlRules(Set.of(), Sqlite.number(db, "PRAGMA foreign_keys") == 1);
         return hazardsInSchema(db, rules).stream()
@@ -146,6 +146,25 @@ final class Strictness {
                 .filter(hazard -> !hazard.reason().isHarmless())
                 .findFirst();
         foundInProgram = foundInProgram.or(() -> first);
+    }
+
+    /** Rewrites the definitions that were stored before the rules applied, by the setup or in an imported file. */
+    void replaceRollbackClauses(Connection db) throws SQLException {
+        for (String sql : Sql.column(db, "SELECT sql FROM main.sqlite_schema WHERE sql NOT NULL")) {
+            String aborting = SqlStatement.abortInsteadOfRollback(sql);
+            if (!aborting.equals(sql)) {
+                warn(new Hazard("ROLLBACK in the schema", Hazard.Reason.ABORTS).toString());
+                long writable = Sqlite.number(db, "PRAGMA writable_schema");
+                long version = Sqlite.number(db, "PRAGMA schema_version");
+                Sqlite.execute(db, "PRAGMA writable_schema = ON");
+                Sqlite.execute(
+                        db,
+                        "UPDATE main.sqlite_schema SET sql = " + Sql.literal(aborting) + " WHERE sql = "
+                                + Sql.literal(sql));
+                Sqlite.execute(db, "PRAGMA schema_version = " + (version + 1));
+                Sqlite.execute(db, "PRAGMA writable_schema = " + writable);
+            }
+        }
     }
 
     /** Logs what the schema could do when a statement uses it. */

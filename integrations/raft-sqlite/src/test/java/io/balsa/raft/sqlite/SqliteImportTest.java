@@ -3,7 +3,6 @@ package io.balsa.raft.sqlite;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.raft.Command;
 import io.balsa.raft.ExportedSnapshot;
 import io.balsa.raft.SnapshotFiles;
 import io.balsa.raft.imports.DatabaseImport;
@@ -26,6 +25,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -129,33 +129,25 @@ final class SqliteImportTest {
         assertThat(imported("SELECT count(*) FROM balsa_strict")).containsExactly("1");
     }
 
-    @Test
-    void refusesWhatAStrictDatabaseCannotOpen() throws Exception {
-        create("CREATE TABLE notes (id INTEGER PRIMARY KEY, parent REFERENCES notes DEFERRABLE INITIALLY DEFERRED)");
-        SqliteCommands withForeignKeys = new SqliteCommands() {
-            @Override
-            public void configure(Connection db) throws SQLException {
-                execute(db, "PRAGMA foreign_keys = ON");
-            }
+    @ParameterizedTest
+    @ExtendWith(ProgramChecksLevel.class)
+    @ValueSource(ints = {512, 4096})
+    void deferredKeysAndRollbackClausesFailOnlyTheirCommand(int pageBytes) throws Exception {
+        create(
+                "PRAGMA page_size = " + pageBytes,
+                "CREATE TABLE t (id UNIQUE ON CONFLICT ROLLBACK, parent REFERENCES t (id) DEFERRABLE INITIALLY DEFERRED)",
+                "CREATE TRIGGER g AFTER DELETE ON t BEGIN SELECT RAISE(ROLLBACK, 'no'); END",
+                "INSERT INTO t VALUES (0, 'orphan')");
 
-            @Override
-            public byte[] apply(Connection db, Command command) {
-                return new byte[0];
-            }
-        };
+        try (SqliteStateMachine machine = replica(new Script("PRAGMA foreign_keys = ON", ""))) {
+            assertThat(Script.run(machine, "INSERT INTO t VALUES (1, 2)\nINSERT INTO t VALUES (2, 1)")).isEmpty();
+            assertThat(Script.run(machine, "INSERT INTO t VALUES (3, 4)")).contains("CONSTRAINT_FOREIGNKEY");
+            assertThat(Script.run(machine, "INSERT INTO t VALUES (1, 1)")).contains("CONSTRAINT_UNIQUE");
+            assertThat(Script.run(machine, "DELETE FROM t")).contains("CONSTRAINT_TRIGGER");
 
-        assertThatThrownBy(() -> SqliteImport.of(source, withForeignKeys).writeBackup("shop", backup))
-                .hasMessageContaining("refused")
-                .hasMessageContaining("table notes");
-    }
-
-    @Test
-    void refusesASchemaThatWouldRollBackABatch() throws Exception {
-        create("CREATE TABLE notes (id UNIQUE ON CONFLICT ROLLBACK)");
-
-        assertThatThrownBy(() ->
-                        SqliteImport.of(source, (db, command) -> new byte[0]).writeBackup("shop", backup))
-                .hasMessageContaining("ON CONFLICT ROLLBACK in table notes");
+            machine.commit(Script.POSITION);
+            assertThat(Script.query(machine, "SELECT id FROM t ORDER BY id")).isEqualTo("0,1,2");
+        }
     }
 
     @Test
@@ -202,15 +194,21 @@ final class SqliteImportTest {
     }
 
     private List<String> imported(String... queries) throws IOException {
-        SqliteImport.of(source, COMMANDS).writeBackup("shop", backup);
-        try (InputStream in = Files.newInputStream(backup);
-                SqliteStateMachine machine = new SqliteStateMachine(directory.resolve("replica.db"), COMMANDS)) {
+        try (SqliteStateMachine machine = replica(COMMANDS)) {
+            return machine.query(db -> values(db, queries));
+        }
+    }
+
+    private SqliteStateMachine replica(SqliteCommands commands) throws IOException {
+        SqliteImport.of(source, commands).writeBackup("shop", backup);
+        try (InputStream in = Files.newInputStream(backup)) {
+            SqliteStateMachine machine = new SqliteStateMachine(directory.resolve("replica.db"), commands);
             assertThat(ExportedSnapshot.read(in).cluster()).isEqualTo("shop");
             List<FileManifest.Entry> files = FileManifest.read(in).entries();
             in.skipNBytes(files.get(0).length()); // the library's
             machine.open((key, value) -> {});
             machine.restore(new SnapshotFiles(files.subList(1, files.size()), in, SnapshotFiles.Linker.NONE));
-            return machine.query(db -> values(db, queries));
+            return machine;
         }
     }
 
