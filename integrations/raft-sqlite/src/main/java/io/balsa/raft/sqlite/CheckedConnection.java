@@ -321,6 +321,8 @@ final class CheckedConnection implements AutoCloseable {
         private final Scope scope;
         private final boolean enforcesPrograms;
         private boolean opensFile; // the last statement
+        private Extent lastExtent = Extent.FIRST_STATEMENT;
+        private boolean showsLayout; // any statement so far
         private @Nullable SQLException fault;
 
         WorkGuard(Scope scope, boolean enforcesPrograms) {
@@ -332,6 +334,7 @@ final class CheckedConnection implements AutoCloseable {
         @Override
         public String admit(String sql, Extent extent) throws SQLException {
             requireNoFault();
+            lastExtent = extent;
             if (!enforcesPrograms || !strictness.isStrict()) {
                 opensFile = applyTextRules(sql, extent, scope == Scope.INITIALIZE ? Scope.SCHEMA : scope)
                         .opensFile();
@@ -364,6 +367,11 @@ final class CheckedConnection implements AutoCloseable {
                 failingWrites--;
                 throw writeFailure;
             }
+            // The pragma returns a row for each page that it frees, and the driver hides those rows only in a script.
+            if (finding.has(Trait.FREES_PAGES) && lastExtent == Extent.FIRST_STATEMENT) {
+                db.getDatabase()._exec("PRAGMA main.incremental_vacuum");
+            }
+            showsLayout |= finding.has(Hazard.Reason.LAYOUT);
             hasVirtualTables |= finding.has(Trait.CREATES_VIRTUAL_TABLE);
             if (scope.sharesTransaction() && finding.has(Trait.SETS_SAVEPOINT)) {
                 holdSavepoint();
@@ -374,6 +382,12 @@ final class CheckedConnection implements AutoCloseable {
         @Override
         public boolean watchesRows() {
             return true;
+        }
+
+        // Other work may edit sqlite_schema, where writing a masked root page back would corrupt the file.
+        @Override
+        public boolean masksLayout() {
+            return showsLayout && scope == Scope.COMMAND && strictness.isStrict();
         }
 
         @Override

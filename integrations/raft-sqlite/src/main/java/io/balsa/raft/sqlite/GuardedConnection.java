@@ -54,6 +54,11 @@ final class GuardedConnection extends JDBC4Connection {
             return false;
         }
 
+        /** Whether watched result sets need a {@link LayoutMask}. */
+        default boolean masksLayout() {
+            return false;
+        }
+
         /** Called with an error before the application gets it. */
         default void failed(SQLException failure) {}
 
@@ -170,8 +175,12 @@ final class GuardedConnection extends JDBC4Connection {
         });
     }
 
-    private @Nullable ResultSet watchRows(@Nullable ResultSet rows) {
-        return rows != null && guard != null && guard.watchesRows() ? WatchedRows.of(rows, guard) : rows;
+    private @Nullable ResultSet watchRows(@Nullable ResultSet rows, CoreStatement statement, String sql)
+            throws SQLException {
+        if (rows == null || guard == null || !guard.watchesRows()) {
+            return rows;
+        }
+        return WatchedRows.of(rows, guard, guard.masksLayout() ? LayoutMask.of(this, statement, sql) : null);
     }
 
     @Override
@@ -350,7 +359,7 @@ final class GuardedConnection extends JDBC4Connection {
 
         @Override
         public @Nullable ResultSet getResultSet() throws SQLException {
-            return watchRows(super.getResultSet());
+            return watchRows(super.getResultSet(), this, sql);
         }
 
         @Override
@@ -399,7 +408,7 @@ final class GuardedConnection extends JDBC4Connection {
 
         @Override
         public @Nullable ResultSet getResultSet() throws SQLException {
-            return watchRows(super.getResultSet());
+            return watchRows(super.getResultSet(), this, sql);
         }
 
         @Override

@@ -32,6 +32,8 @@ record Hazard(String name, Reason reason) {
                 + " connection, which is slow"),
         LIKE("could corrupt an index or a generated column that uses LIKE, together with PRAGMA case_sensitive_like;"
                 + " use GLOB instead of the pragma"),
+        LAYOUT("can show the file's layout, which differs between nodes, so a strict database masks it in the rows that"
+                + " a command reads; read it in a query, and do not store it"),
         COOKIE("differs between nodes; raise it, but do not store it");
 
         private final String text;
@@ -43,8 +45,17 @@ record Hazard(String name, Reason reason) {
         /** Whether replicas stay equal and keep their data, so that a warning is enough from library level 4. */
         boolean isHarmless() {
             return switch (this) {
-                case UNKNOWN, IGNORED, DEFINED, NO_EFFECT, ABORTS, SKIPPED, TUNING, RESTORED, RECONNECTS, COOKIE ->
-                    true;
+                case UNKNOWN,
+                        IGNORED,
+                        DEFINED,
+                        NO_EFFECT,
+                        ABORTS,
+                        SKIPPED,
+                        TUNING,
+                        RESTORED,
+                        RECONNECTS,
+                        LAYOUT,
+                        COOKIE -> true;
                 default -> false;
             };
         }

@@ -48,6 +48,7 @@ final class Inspector {
         DEFINES,
         REPLACES_LIKE,
         ANALYZES,
+        FREES_PAGES,
         WRITES_TEMP,
         SETS_SAVEPOINT,
         ROLLS_BACK,
@@ -92,11 +93,13 @@ final class Inspector {
         }
         SqlStatement first = statements.get(0);
         Finding finding = first.has(0, "PRAGMA") ? pragma(first, scope) : statement(sql, first, scope);
-        if (statements.size() == 1) {
-            return finding;
-        }
         List<Hazard> hazards = new ArrayList<>(finding.hazards());
-        hazards.add(new Hazard("a second statement", Reason.IGNORED));
+        if (SqlStatement.listsProgram(sql)) {
+            hazards.add(new Hazard("EXPLAIN", Reason.LAYOUT));
+        }
+        if (statements.size() > 1) {
+            hazards.add(new Hazard("a second statement", Reason.IGNORED));
+        }
         return new Finding(hazards, finding.traits(), finding.functions(), finding.setting());
     }
 
@@ -117,6 +120,8 @@ final class Inspector {
         Set<Trait> traits = recompiles ? Set.of(Trait.CHANGES_SCHEMA) : Set.of();
         if (sql.pragma().equals("case_sensitive_like") && sql.hasPragmaValue()) {
             traits = Set.of(Trait.CHANGES_SCHEMA, Trait.REPLACES_LIKE);
+        } else if (sql.pragma().equals("incremental_vacuum") && scope.sharesTransaction()) {
+            traits = Set.of(Trait.FREES_PAGES);
         }
         return new Finding(hazards, traits, Set.of(), restores ? sql.pragma() : "");
     }
@@ -128,7 +133,7 @@ final class Inspector {
         } else if (SqlStatement.startsWithExplain(original)) {
             return Finding.NOTHING; // it runs nothing
         }
-        ProgramRules rules = new ProgramRules(catalog(), text, isFilled);
+        ProgramRules rules = new ProgramRules(db, catalog(), text, isFilled);
         Program program = Program.compile(db, original.substring(SqlStatement.start(original)));
         Set<Trait> traits = EnumSet.noneOf(Trait.class);
         if (program.has(Effect.CHANGES_SCHEMA) || program.has(Effect.VACUUM) || program.editsSchema()) {

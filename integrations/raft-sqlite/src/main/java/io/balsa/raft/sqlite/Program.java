@@ -21,8 +21,8 @@ final class Program {
 
     static final int MAIN = 0;
     static final int TEMP = 1;
+    static final int SCHEMA_ROOT_PAGE = 1;
 
-    private static final int SCHEMA_ROOT_PAGE = 1;
     private static final int ROOT_IS_REGISTER = 0x10;
     private static final int ON_ERROR_ROLLBACK = 1;
 
@@ -45,6 +45,7 @@ final class Program {
     final Set<Effect> effects = new HashSet<>();
     final Set<Tree> reads = new HashSet<>();
     final Set<Tree> writes = new HashSet<>();
+    final RootPageReads rootPages = new RootPageReads();
 
     /** In lower case, like all text below. Calls in an index or a constraint are left out: SQLite refuses the clock there. */
     final SortedSet<String> functions = new TreeSet<>();
@@ -106,7 +107,9 @@ final class Program {
     }
 
     private void add(ResultSet op) throws SQLException {
-        switch (op.getString("opcode")) {
+        String opcode = op.getString("opcode");
+        rootPages.add(opcode, op);
+        switch (opcode) {
             case "OpenRead", "ReopenIdx" -> reads.add(new Tree(op.getInt("p3"), op.getInt("p2")));
             case "OpenWrite" -> {
                 boolean isNew = (op.getInt("p5") & ROOT_IS_REGISTER) != 0;

@@ -9,6 +9,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Predicate;
+import org.sqlite.jdbc4.JDBC4PreparedStatement;
 
 /**
  * The rules from library level 4, which find the hazards of a statement in its {@link Program}. Clocks are left to
@@ -18,7 +19,7 @@ import java.util.function.Predicate;
  * @param text finds what has no program: the clauses of a definition, which SQLite only stores
  * @param isFilled whether {@code configure} filled the temporary table with this lower-case name
  */
-record ProgramRules(Catalog catalog, SqlRules text, Predicate<String> isFilled) {
+record ProgramRules(GuardedConnection db, Catalog catalog, SqlRules text, Predicate<String> isFilled) {
 
     /** Returns the hazards in an order that does not depend on the query plan. */
     List<Hazard> check(SqlStatement sql, Program program, Scope scope) throws SQLException {
@@ -41,6 +42,11 @@ record ProgramRules(Catalog catalog, SqlRules text, Predicate<String> isFilled) 
             catalog.shadowTables().stream()
                     .filter(table -> changes(program, table))
                     .forEach(table -> hazards.add(new Hazard(table, Reason.SHADOW)));
+        }
+        // SQLite itself reads root pages when it changes the schema.
+        if (program.rootPages.exist() && (!program.has(Effect.CHANGES_SCHEMA) || sql.has(0, "CREATE"))) {
+            boolean refused = scope == Scope.COMMAND && dependsOnRootPage(sql, program);
+            hazards.add(new Hazard("sqlite_schema.rootpage", refused ? Reason.LOCAL : Reason.LAYOUT));
         }
         hazards.sort(Comparator.comparing((Hazard hazard) -> !hazard.isFatal()).thenComparing(Hazard::toString));
         return hazards;
@@ -121,6 +127,18 @@ record ProgramRules(Catalog catalog, SqlRules text, Predicate<String> isFilled) 
         }
         for (String address : program.virtualTables) {
             catalog.localTable(address).ifPresent(name -> hazards.add(new Hazard(name, Reason.LOCAL)));
+        }
+    }
+
+    /** Whether a statement uses a root page other than as a column of its result, which a {@link LayoutMask} covers. */
+    private boolean dependsOnRootPage(SqlStatement sql, Program program) throws SQLException {
+        // An asterisk can load the column into a subquery or a temporary table from which nothing reads it.
+        boolean named = sql.text().toLowerCase(Locale.ROOT).contains("rootpage")
+                || Sql.isInSchema(db, "type = 'view' AND lower(sql) GLOB '*rootpage*'");
+        try (JDBC4PreparedStatement statement = new JDBC4PreparedStatement(db, sql.text())) {
+            return (named || program.has(Effect.WRITES_MAIN))
+                    && program.rootPages.uses()
+                            > LayoutMask.rootPageColumns(statement).size();
         }
     }
 

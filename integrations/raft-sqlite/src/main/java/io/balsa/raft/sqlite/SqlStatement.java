@@ -53,6 +53,12 @@ record SqlStatement(String text, List<String> tokens) {
         return sql.regionMatches(true, start(sql), "EXPLAIN", 0, "EXPLAIN".length());
     }
 
+    /** Whether the first statement is an {@code EXPLAIN} without {@code QUERY PLAN}. */
+    static boolean listsProgram(String sql) {
+        return startsWithExplain(sql)
+                && !sql.regionMatches(true, skipSpace(sql, endOfToken(sql, start(sql))), "QUERY", 0, "QUERY".length());
+    }
+
     /** Whether a text certainly has at most one statement. */
     static boolean isSingle(String sql) {
         int semicolon = sql.indexOf(';');

@@ -13,13 +13,13 @@ import org.jspecify.annotations.Nullable;
  * Shows a guard the errors of a result set, which reads pages as it advances. It is a proxy because the driver's statements accept
  * no subclass of their result set.
  */
-record WatchedRows(ResultSet rows, Guard guard) implements InvocationHandler {
+record WatchedRows(ResultSet rows, Guard guard, @Nullable LayoutMask mask) implements InvocationHandler {
 
     private static final Class<?>[] INTERFACES = {ResultSet.class};
 
-    static ResultSet of(ResultSet rows, Guard guard) {
-        return (ResultSet)
-                Proxy.newProxyInstance(WatchedRows.class.getClassLoader(), INTERFACES, new WatchedRows(rows, guard));
+    static ResultSet of(ResultSet rows, Guard guard, @Nullable LayoutMask mask) {
+        return (ResultSet) Proxy.newProxyInstance(
+                WatchedRows.class.getClassLoader(), INTERFACES, new WatchedRows(rows, guard, mask));
     }
 
     @Override
@@ -29,7 +29,10 @@ record WatchedRows(ResultSet rows, Guard guard) implements InvocationHandler {
             return switch (method.getName()) {
                 case "next" -> rows.next();
                 case "equals" -> proxy == arguments[0];
-                default -> method.invoke(rows, arguments);
+                default ->
+                    mask != null && method.getName().startsWith("get") && method.getParameterCount() > 0
+                            ? mask.read(rows, method, arguments)
+                            : method.invoke(rows, arguments);
             };
         } catch (SQLException e) {
             guard.failed(e);

@@ -2,13 +2,10 @@ package io.balsa.raft.sqlite;
 
 import static io.balsa.raft.sqlite.Script.query;
 import static io.balsa.raft.sqlite.Script.run;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.raft.Command;
 import java.nio.file.Path;
-import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -163,7 +160,7 @@ final class ProgramRulesTest {
         };
 
         for (SqliteStateMachine.Query<?> body : List.of(script, batch, prepared)) {
-            try (SqliteStateMachine machine = running(body).strict(file())) {
+            try (SqliteStateMachine machine = Script.running("", body).strict(file())) {
                 assertThat(run(machine, "")).contains("refused: balsa_strict");
             }
         }
@@ -317,7 +314,7 @@ final class ProgramRulesTest {
 
     @Test
     void aSchemaChangeEarlierInTheBatchDoesNotAbortACursor() {
-        Script application = running(db -> {
+        Script application = Script.running("", db -> {
             int count = 0;
             try (Statement select = db.createStatement();
                     ResultSet rows = select.executeQuery("SELECT * FROM t")) {
@@ -353,20 +350,6 @@ final class ProgramRulesTest {
             assertThat(run(machine, "INSERT OR ROLLBACK INTO t VALUES (0, 0)\nSELECT * FROM kept"))
                     .isEqualTo("1");
         }
-    }
-
-    /** An application whose commands all do the same, and return its result or error. */
-    private static Script running(SqliteStateMachine.Query<?> body) {
-        return new Script("", "CREATE TABLE t (a, b)") {
-            @Override
-            public byte[] apply(Connection db, Command command) {
-                try {
-                    return String.valueOf(body.run(db)).getBytes(UTF_8);
-                } catch (SQLException e) {
-                    return e.toString().getBytes(UTF_8);
-                }
-            }
-        };
     }
 
     private Path file() {

@@ -52,6 +52,20 @@ class Script implements SqliteCommands {
         return results.toString().strip().getBytes(UTF_8);
     }
 
+    /** An application whose commands all do the same, and return its result or error. */
+    static Script running(String settings, SqliteStateMachine.Query<?> body) {
+        return new Script(settings, "CREATE TABLE t (a, b)") {
+            @Override
+            public byte[] apply(Connection db, Command command) {
+                try {
+                    return String.valueOf(body.run(db)).getBytes(UTF_8);
+                } catch (SQLException e) {
+                    return e.toString().getBytes(UTF_8);
+                }
+            }
+        };
+    }
+
     /** An initialized database, as an upgraded cluster has it. */
     SqliteStateMachine existing(Path file) {
         SqliteStateMachine machine = new SqliteStateMachine(file, this);

@@ -140,7 +140,8 @@ final class SqliteImportTest {
                 "INSERT INTO t VALUES (0, 'orphan')");
 
         try (SqliteStateMachine machine = replica(new Script("PRAGMA foreign_keys = ON", ""))) {
-            assertThat(Script.run(machine, "INSERT INTO t VALUES (1, 2)\nINSERT INTO t VALUES (2, 1)")).isEmpty();
+            assertThat(Script.run(machine, "INSERT INTO t VALUES (1, 2)\nINSERT INTO t VALUES (2, 1)"))
+                    .isEmpty();
             assertThat(Script.run(machine, "INSERT INTO t VALUES (3, 4)")).contains("CONSTRAINT_FOREIGNKEY");
             assertThat(Script.run(machine, "INSERT INTO t VALUES (1, 1)")).contains("CONSTRAINT_UNIQUE");
             assertThat(Script.run(machine, "DELETE FROM t")).contains("CONSTRAINT_TRIGGER");
