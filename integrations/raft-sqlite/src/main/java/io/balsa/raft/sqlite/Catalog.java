@@ -28,6 +28,7 @@ final class Catalog {
     private static final List<String> WATCHED_WORDS = Stream.of(
                     OWN_TABLES,
                     LOCAL_TABLES,
+                    ProgramRules.LOCAL_FUNCTIONS,
                     List.of(OWN_DATABASE, "pragma_", "rollback", "sqlite_schema", "sqlite_master", "sqlite_temp_"),
                     List.of(Statistics.TABLE_PREFIX))
             .flatMap(List::stream)

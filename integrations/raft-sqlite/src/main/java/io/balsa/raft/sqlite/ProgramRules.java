@@ -21,6 +21,9 @@ import org.sqlite.jdbc4.JDBC4PreparedStatement;
  */
 record ProgramRules(GuardedConnection db, Catalog catalog, SqlRules text, Predicate<String> isFilled) {
 
+    /** These return a memory address and SQLite's build. {@link SqlFunctions} cannot replace them, because level 3 runs them. */
+    static final List<String> LOCAL_FUNCTIONS = List.of("fts3_tokenizer", "fts5_source_id");
+
     /** Returns the hazards in an order that does not depend on the query plan. */
     List<Hazard> check(SqlStatement sql, Program program, Scope scope) throws SQLException {
         List<Hazard> hazards = new ArrayList<>();
@@ -64,6 +67,11 @@ record ProgramRules(GuardedConnection db, Catalog catalog, SqlRules text, Predic
         }
         if (program.has(Effect.VACUUM) && (scope.sharesTransaction() || scope == Scope.CONFIGURE)) {
             hazards.add(new Hazard("VACUUM", Reason.MIGRATION));
+        }
+        for (String function : LOCAL_FUNCTIONS) {
+            if (scope != Scope.CONFIGURE && program.functions.contains(function)) {
+                hazards.add(new Hazard(function + "()", Reason.LOCAL));
+            }
         }
         if (program.functions.contains("sqlite_attach")) {
             hazards.add(new Hazard("ATTACH", Reason.UNREPLICATED));

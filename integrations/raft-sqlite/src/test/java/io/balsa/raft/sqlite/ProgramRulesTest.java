@@ -49,6 +49,8 @@ final class ProgramRulesTest {
             SELECT current_timestamp | CURRENT_TIMESTAMP
             SELECT julianday('n' || 'ow') | julianday('now')
             SELECT total_changes() | total_changes()
+            SELECT FTS5_source_id() | fts5_source_id()
+            INSERT INTO t VALUES (fts3_tokenizer('simple'), 1) | fts3_tokenizer()
             SELECT count(*) FROM 'balsa_records' | balsa_records
             SELECT * FROM 'dbstat' | dbstat
             SELECT * FROM main.'PRAGMA_page_count' | pragma_page_count
