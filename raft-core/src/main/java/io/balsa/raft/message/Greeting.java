@@ -14,7 +14,7 @@ import java.util.Optional;
  * @param initialHash a hash of the ids and roles of the sender's initial members
  * @param commitIndex the sender's commit index
  * @param stamp the sender's encoded stamp; its position must not be moved
- * @param heard the most up-to-date log position that a reply has reported to the sender; empty from an earlier release
+ * @param heard the end of the receiver's log, by its latest reply to the sender; empty from an earlier release
  */
 public record Greeting(
         Member sender,

@@ -3,25 +3,37 @@ package io.balsa.raft.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.raft.Levels;
 import io.balsa.raft.MembershipPolicy;
 import io.balsa.raft.NotLeaderException;
 import io.balsa.raft.PipelineConfig;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftHealth.Kind;
 import io.balsa.raft.RaftHealth.Problem;
+import io.balsa.raft.RaftStatus;
+import io.balsa.raft.SupportedLevels;
+import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.MembershipChange;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.NodeIdentity;
+import io.balsa.raft.core.Readiness;
 import io.balsa.raft.message.AppendEntries;
+import io.balsa.raft.message.Greeting;
 import io.balsa.raft.message.Message;
+import io.balsa.raft.message.ReleasedEncodings;
 import io.balsa.raft.runtime.agent.NodeParts;
 import io.balsa.raft.runtime.agent.StoreMark;
+import io.balsa.raft.runtime.consensus.Stamp;
 import io.balsa.raft.runtime.state.GroupState;
+import io.balsa.raft.runtime.state.History;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.HardState;
+import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.MemoryStorage;
+import io.balsa.raft.transport.Frame;
+import io.balsa.raft.transport.Lane;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -34,6 +46,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @DisplayName("In a self-managed cluster")
@@ -510,6 +523,24 @@ final class SelfManagedTest {
         cluster.start(4);
         cluster.advance(A_WHILE);
         assertThat(ids(membership(leader).learners())).containsExactly(4L);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 0, true", "0, 5, false", "5, 0, false"})
+    void aRequestToJoinCountsOnlyWithAPositionOfThisHistory(long laterEntries, long laterTerms, boolean joins) {
+        long leader = start();
+        RaftStatus status = cluster.node(leader).status();
+        Stamp stamp = new Stamp(History.NONE, false, Levels.BASELINE, SupportedLevels.DEFAULT, 5, 0, Readiness.READY);
+        LogPosition heard = new LogPosition(status.lastIndex() + laterEntries, status.term() + laterTerms);
+        Greeting greeting = new Greeting(Member.of(4, "local:4"), 1, 0, true, 0, 0, stamp.encode(), Optional.of(heard));
+
+        cluster.deliver(new Frame(
+                ReleasedEncodings.JOIN_GROUP,
+                Lane.URGENT,
+                ReleasedEncodings.encode(NodeId.of(4), NodeId.of(leader), greeting)));
+        cluster.advance(A_WHILE);
+
+        assertThat(membership(leader).contains(NodeId.of(4))).isEqualTo(joins);
     }
 
     @Test

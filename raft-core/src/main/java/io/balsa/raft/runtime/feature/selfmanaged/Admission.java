@@ -103,11 +103,14 @@ public final class Admission {
 
     /**
      * A request that was sent before the latest membership was appended may predate its sender's removal, and may come from a process
-     * that has ended since. A node that still wants to join hears of the new entry in the reply, and asks again.
+     * that has ended since. A node that still wants to join hears of the new entry in the reply, and asks again. A position beyond
+     * this log may come from the history before a restore, and proves nothing.
      */
     private boolean includesLatestMembership(LogPosition heard) {
         long index = core.membershipIndex();
-        return heard.isAtLeastAsUpToDateAs(new LogPosition(index, core.termAt(Math.max(index, core.baseIndex()))));
+        return heard.index() <= core.lastIndex()
+                && heard.term() <= core.currentTerm()
+                && heard.isAtLeastAsUpToDateAs(new LogPosition(index, core.termAt(Math.max(index, core.baseIndex()))));
     }
 
     public void add(Greeting greeting, long nowNanos) {

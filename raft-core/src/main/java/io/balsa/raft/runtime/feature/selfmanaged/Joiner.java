@@ -3,12 +3,15 @@ package io.balsa.raft.runtime.feature.selfmanaged;
 import io.balsa.raft.RaftHealth.Kind;
 import io.balsa.raft.RaftHealth.Problem;
 import io.balsa.raft.cluster.Member;
+import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.RaftRole;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.message.GreetingReply;
 import io.balsa.raft.runtime.health.AddressReport;
 import io.balsa.raft.storage.LogPosition;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,10 +27,10 @@ public final class Joiner {
     private final RaftCore core;
     private final String ownAddress;
     private final long refusalNanos;
+    private final Map<NodeId, LogPosition> heard = new TreeMap<>(); // only of peers that this process has greeted
     private boolean asking = true;
     private boolean answered; // whether a node with data has replied
     private boolean confirmed;
-    private LogPosition heard = LogPosition.ZERO;
     private @Nullable GreetingReply refused;
 
     public Joiner(RaftCore core, String ownAddress, long timeoutNanos) {
@@ -55,9 +58,9 @@ public final class Joiner {
         }
     }
 
-    /** The most up-to-date log position that a reply has reported to this process. */
-    public LogPosition heard() {
-        return heard;
+    /** The end of the peer's log, by its latest reply. An earlier reply, or another peer's, may be about another history. */
+    public LogPosition heardFrom(NodeId peer) {
+        return heard.getOrDefault(peer, LogPosition.ZERO);
     }
 
     private boolean isMember() {
@@ -65,10 +68,10 @@ public final class Joiner {
     }
 
     /** Records a reply. The caller must have checked that the reply answers a greeting of this process. */
-    public void onAnswer(GreetingReply answer) {
+    public void onAnswer(NodeId from, GreetingReply answer) {
         confirmed |= answer.confirms();
         answered |= answer.hasData();
-        heard = heard.isAtLeastAsUpToDateAs(answer.last()) ? heard : answer.last();
+        heard.put(from, answer.last());
         if (answer.hasData() && !answer.refusal().isEmpty()) {
             refused = answer;
         }

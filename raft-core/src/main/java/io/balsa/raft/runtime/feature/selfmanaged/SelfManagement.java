@@ -69,6 +69,7 @@ public final class SelfManagement implements Duty, MessageFilter {
     private final Joiner joiner;
     private final RivalMonitor rivals;
     private final Admission admission;
+    private final LateGreetings late;
     private final PolicyRunner policy;
     private final Inbox<Received> inbox = new Inbox<>();
     private final AtomicInteger queued = new AtomicInteger();
@@ -100,6 +101,7 @@ public final class SelfManagement implements Duty, MessageFilter {
         nextGreetingNanos = seams.clock().nanoTime();
         listening = new ListeningTime(parts.transport(), self, parts.founding(), timeoutNanos);
         survey = new BootstrapSurvey(core, log, parts.founding(), timeoutNanos, listening);
+        late = new LateGreetings(timeoutNanos);
         rivals = new RivalMonitor(log, timeoutNanos);
         joiner = new Joiner(core, self.address(), timeoutNanos);
         admission = new Admission(core, log, parts);
@@ -202,7 +204,7 @@ public final class SelfManagement implements Duty, MessageFilter {
                             survey.initialHash(),
                             core.commitIndex(),
                             gate.stamp(peer).encode(),
-                            Optional.of(joiner.heard())));
+                            Optional.of(joiner.heardFrom(peer))));
         }
     }
 
@@ -210,7 +212,7 @@ public final class SelfManagement implements Duty, MessageFilter {
         if (message instanceof GreetingReply answer && answer.incarnation() == incarnation) {
             survey.onAnswer(from, answer);
             gate.bootstrap().onCommittedHistory(from, answer.historyId());
-            joiner.onAnswer(answer);
+            joiner.onAnswer(from, answer);
             if (core.role() == RaftRole.LEADER) {
                 rivals.onAnswerToLeader(from, answer, nowNanos);
             }
@@ -224,6 +226,7 @@ public final class SelfManagement implements Duty, MessageFilter {
                 answer(greeting);
             }
             if ((direct || core.membership().contains(from))
+                    && (greeting.heard().isPresent() || !late.isLate(greeting, nowNanos))
                     && core.leader().isPresent()
                     && admission.accepts(greeting)) {
                 if (core.role() == RaftRole.LEADER) {
