@@ -33,7 +33,8 @@ record Bootstrap(StoredState state, boolean marked, long evidence) {
      * ids cannot name stores in its log, so it does not mark its store.
      */
     static Membership forNewStore(NodeParts parts, NodeIdentity identity, SupportedLevels levels) {
-        return StoreMark.with(parts.founding(), parts.self(), marksStores(levels) ? identity.storeId() : 0);
+        boolean needsMark = marksStores(levels) && parts.founding().contains(parts.self());
+        return StoreMark.with(parts.founding(), parts.self(), needsMark ? identity.storeId() : 0);
     }
 
     private static boolean marksStores(SupportedLevels levels) {

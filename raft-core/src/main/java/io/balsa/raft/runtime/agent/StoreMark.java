@@ -17,7 +17,8 @@ import java.util.TreeMap;
  *   <li>the id of a history that the store has heard of while it was empty, which marks it too.
  * </ul>
  *
- * <p>A store that was created to join is absent from its initial membership, and is marked by that.
+ * <p>A store that was created to join is absent from its initial membership, and is marked by that. That membership only lists
+ * contacts, so the store keeps the id of the history that it copies in the field of the first contact.
  */
 public final class StoreMark {
 
@@ -31,17 +32,23 @@ public final class StoreMark {
 
     /** The id of the history that the store has heard of; 0 if there is none. */
     public static long evidence(StoredState stored) {
-        long value = stored.initialMembership().storeOf(stored.identity().node());
+        Membership initial = stored.initialMembership();
+        long value = initial.storeOf(holder(initial, stored.identity().node()));
         return value == stored.identity().storeId() ? 0 : value;
     }
 
-    /** The membership with this value for the node, if the node is a member. */
+    /** The membership with this value for the node. */
     public static Membership with(Membership initial, NodeId self, long value) {
-        if (!initial.contains(self) || initial.storeOf(self) == value) {
+        NodeId holder = holder(initial, self);
+        if (initial.storeOf(holder) == value) {
             return initial;
         }
         SortedMap<NodeId, Member> members = new TreeMap<>(initial.members());
-        members.computeIfPresent(self, (id, member) -> member.withStore(value));
+        members.computeIfPresent(holder, (id, member) -> member.withStore(value));
         return new Membership(members, initial.voters(), initial.outgoingVoters(), initial.learners());
+    }
+
+    private static NodeId holder(Membership initial, NodeId self) {
+        return initial.contains(self) ? self : initial.members().firstKey();
     }
 }

@@ -132,14 +132,15 @@ final class BootstrapTest {
         }
     }
 
-    @Test
-    void aNodeThatRestartsWithOnlyTheFirstEntryStillPreventsASecondCluster() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aNodeThatRestartsWithOnlyTheFirstEntryStillPreventsASecondCluster(boolean joins) {
         startEmpty(1, 2, 3);
         cluster.write("lost", 1, 2, 3);
         cluster.advance(SECOND);
         int copier = cluster.awaitLeader(1, 2, 3).store().id() % 3 + 1;
         int[] others = IntStream.of(1, 2, 3).filter(id -> id != copier).toArray();
-        startEmpty(copier);
+        start(cluster.newStore(copier, joins ? IntStream.of(others).boxed().toList() : ALL));
         awaitFirstEntry(copier);
         IntStream.of(others).forEach(cluster::kill);
         cluster.advance(SECOND);
@@ -152,8 +153,9 @@ final class BootstrapTest {
         assertThat(IntStream.of(others)).allMatch(id -> node(id).status().lastIndex() == 0);
     }
 
-    @Test
-    void aNodeWithOnlyEntriesFromBeforeAnUpgradeStillSharesItsEvidence() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aNodeWithOnlyEntriesFromBeforeAnUpgradeStillSharesItsEvidence(boolean joins) {
         ALL.forEach(id -> cluster.start(cluster.newStore(id, ALL), SupportedLevels.BASELINE));
         cluster.write("lost", 1, 2, 3);
         ALL.forEach(id -> start(cluster.get(id).store()));
@@ -162,7 +164,7 @@ final class BootstrapTest {
         String history = node(1).historyId().orElseThrow();
         int copier = cluster.awaitLeader(1, 2, 3).store().id() % 3 + 1;
         int[] others = IntStream.of(1, 2, 3).filter(id -> id != copier).toArray();
-        startEmpty(copier);
+        start(cluster.newStore(copier, joins ? IntStream.of(others).boxed().toList() : ALL));
         awaitFirstEntry(copier);
         IntStream.of(others).forEach(cluster::kill);
         cluster.advance(SECOND);

@@ -138,6 +138,14 @@ public final class BootstrapGuard implements MessageFilter {
         }
     }
 
+    /** Saves the evidence before the leader's entries are appended, because only an empty store can save evidence. */
+    void beforeFirstEntries(Stamp leader) {
+        if (!isActive() && leader.established()) {
+            evidence.onCopying(leader.history());
+        }
+        evidence.save();
+    }
+
     void observe(Stamp peer, Message message) {
         if (!isActive()) {
             return;

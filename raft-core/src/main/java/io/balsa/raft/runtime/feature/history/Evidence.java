@@ -7,8 +7,9 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an empty initial voter knows of an existing cluster: the id of a committed history (ADR 25). The voter hears the
- * id from a node that holds the history, or from another empty node. Runs on the consensus thread.
+ * What an empty node knows of an existing cluster: the id of a committed history (ADR 25). An initial voter hears the id from
+ * a node that holds the history, or from another empty node. Any other node takes the id from the leader whose log it begins
+ * to copy. Runs on the consensus thread.
  */
 public final class Evidence {
 
@@ -56,6 +57,11 @@ public final class Evidence {
             historyId = history.id();
             survivor = holder;
         }
+    }
+
+    /** Records the history of the leader that sends this node its first entries, in place of any other history. */
+    void onCopying(History history) {
+        historyId = history.id();
     }
 
     /**

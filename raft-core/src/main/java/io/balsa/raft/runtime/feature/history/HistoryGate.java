@@ -265,7 +265,13 @@ public final class HistoryGate implements MessageFilter, InputObserver {
      * upgraded cluster the first entries have no history id, so a node can hold entries and still have only this evidence.
      */
     public long evidenceToShare() {
-        return log.committed().history().exists() ? 0 : bootstrap.evidence().historyId();
+        // Where a joining store keeps its evidence, a host of an earlier release may have stored a contact's store id.
+        // The log of such a host names a history in its first entry.
+        boolean isDoubtful = (core.lastIndex() == 0 || log.isBootstrapping())
+                && !core.membership().contains(core.self());
+        return isDoubtful || log.committed().history().exists()
+                ? 0
+                : bootstrap.evidence().historyId();
     }
 
     private Stamp stamp(View now, NodeId peer) {
@@ -354,9 +360,8 @@ public final class HistoryGate implements MessageFilter, InputObserver {
             }
             link.finding = null;
         }
-        if (message instanceof AppendEntries && bootstrap.isActive()) {
-            // Save before the entries are appended, because only an empty store can save evidence.
-            bootstrap.evidence().save();
+        if (message instanceof AppendEntries && core.lastIndex() == 0) {
+            bootstrap.beforeFirstEntries(peer);
         }
         return HistoryRules.isFromLeader(message)
                 ? follows(link, peer, message.from())

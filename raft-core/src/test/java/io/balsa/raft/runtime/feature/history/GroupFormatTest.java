@@ -228,6 +228,18 @@ final class GroupFormatTest {
                 .isEqualTo(bytes(hex).array());
     }
 
+    @Test
+    void aJoiningStoreKeepsItsEvidenceInItsFirstContact() {
+        Membership contacts = Membership.ofVoters(List.of(Member.of(2, "b")));
+        String hex = "02" + "00000001" + "0000000000000002" + "0100" + "0000000000000077" + "000162";
+
+        Membership marked = StoreMark.with(contacts, SELF.node(), 0x77);
+
+        assertThat(marked.encode()).isEqualTo(bytes(hex).array());
+        assertThat(StoreMark.evidence(StoredState.empty(SELF, marked))).isEqualTo(0x77);
+        assertThat(StoreMark.with(marked, SELF.node(), 0)).isEqualTo(contacts);
+    }
+
     private static Stamp voteStamp(History history, LogPosition last) {
         return new Stamp(
                 history, true, new Levels(2, 3), new SupportedLevels(2, 1, 4), 10, 11, Readiness.READY, last, 0, 0);
