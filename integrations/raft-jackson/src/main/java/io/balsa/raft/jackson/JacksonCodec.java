@@ -34,7 +34,7 @@ import tools.jackson.databind.json.JsonMapper;
  * {@link IllegalArgumentException} on failure. In a named module, open the types' package to {@code tools.jackson.databind}.
  *
  * <p>The codecs refuse a command or query that would lose data, and a snapshot whose restore would give another value. Of a large
- * state they check a sample. They also check a sample of the results and stored values, but only warn about those.
+ * state they check a sample. Elsewhere they only warn.
  *
  * <p>A new group's values have the same bytes on every thread, JDK and library level. A group that an earlier release ran below
  * level 3 keeps that release's bytes in its commands and queries, so that stored keys are found.
@@ -59,9 +59,6 @@ public final class JacksonCodec<T> implements Codec<T> {
 
     private static final int CHECKED_BYTES_PER_SPAN = 1 << 10;
 
-    /** Outside snapshots, one byte in this many is checked. A check costs about ten encodings, so this adds about 1%. */
-    private static final int BYTES_PER_CHECKED_BYTE = 1 << 10;
-
     private static final Pattern ESCAPED_BACKSLASH_OR_SURROGATE =
             Pattern.compile("\\\\(?:\\\\|u(D[89A-F][0-9A-F]{2}))");
 
@@ -75,10 +72,9 @@ public final class JacksonCodec<T> implements Codec<T> {
     private final ObjectWriter originalWriter;
     private final ObjectWriter snapshotWriter;
     private final StateCheck stateCheck;
-    private final AtomicLong encodedBytes = new AtomicLong(); // outside snapshots
-    private final AtomicLong checkedBytes = new AtomicLong(); // of those
-    private final AtomicBoolean warnedOfLoss = new AtomicBoolean();
+    private final AtomicLong checkedBytes = new AtomicLong(); // outside snapshots
     private final AtomicBoolean warned = new AtomicBoolean();
+    private final AtomicBoolean warnedOfLoss = new AtomicBoolean();
     private final AtomicBoolean warnedOfOrder = new AtomicBoolean();
 
     private JacksonCodec(Mappers mappers, Type type, Use use) {
@@ -97,9 +93,8 @@ public final class JacksonCodec<T> implements Codec<T> {
 
     private ObjectWriter withListeners(ObjectWriter plain) {
         StableOrder.Listener order = this::warnOfHashOrder;
-        KeyWriters.Listener keys =
-                type -> warnOfLoss("a map key is a " + type.getName() + " of null, which would come back as \"null\"");
-        return plain.withAttribute(StableOrder.Listener.class, order).withAttribute(KeyWriters.Listener.class, keys);
+        Losses.Listener losses = this::warnOfLoss;
+        return plain.withAttribute(StableOrder.Listener.class, order).withAttribute(Losses.Listener.class, losses);
     }
 
     /**
@@ -163,17 +158,14 @@ public final class JacksonCodec<T> implements Codec<T> {
     public byte[] encode(T value) {
         int level = ApplyScope.libraryLevel();
         byte[] bytes = write(use == Use.VALUE ? valueWriter(level) : messageWriter(level), value);
-        if (value == null || use == Use.UNCHECKED) {
-            return bytes;
-        }
-        if (use == Use.REQUEST && level <= ApplyScope.OUTSIDE) {
-            checkRequest(value, bytes);
-        } else if (use == Use.VALUE && level < ApplyScope.OUTSIDE) {
-            checkSnapshot(value, bytes);
-        } else if (isSampled(bytes.length)) {
-            boolean mayBeInitialState = use == Use.VALUE && level == ApplyScope.OUTSIDE;
-            lossOf(value, bytes, mayBeInitialState ? Likeness.STATE : Likeness.MESSAGE)
-                    .ifPresent(this::warnOfLoss);
+        if (value != null && level <= ApplyScope.OUTSIDE) { // an exception in a command would stop every node
+            if (use == Use.REQUEST) {
+                checkRequest(value, bytes);
+            } else if (use == Use.VALUE && level == ApplyScope.OUTSIDE) {
+                warnOfChange(value, bytes);
+            } else if (use == Use.VALUE) {
+                checkSnapshot(value, bytes);
+            }
         }
         return bytes;
     }
@@ -218,23 +210,17 @@ public final class JacksonCodec<T> implements Codec<T> {
         requireAlike(value, copy, Likeness.MESSAGE, "cannot encode ", this::warnOnce);
     }
 
-    /** Selects the first values, and then a small share of the bytes. Concurrent callers may exceed that share, which is harmless. */
-    private boolean isSampled(int length) {
-        long allowedBytes = StateCheck.MAX_WHOLE_BYTES + encodedBytes.addAndGet(length) / BYTES_PER_CHECKED_BYTE;
-        if (checkedBytes.get() >= allowedBytes || warnedOfLoss.get()) {
-            return false;
-        }
-        checkedBytes.addAndGet(length);
-        return true;
-    }
-
-    /** Never throws: each node samples other values, and an exception in a command would stop the node. */
-    private Optional<String> lossOf(T value, byte[] bytes, Likeness likeness) {
-        try {
-            return stateCheck.difference(value, bytes, likeness, json -> read(reader(), json));
-        } catch (RuntimeException | AssertionError | StackOverflowError e) { // also from the application's classes
-            return Optional.of(
-                    "it could not be decoded and compared: " + e.getClass().getName());
+    /** The value may be a key, a reply or the initial state, none of which makes nodes differ. So the first ones are enough. */
+    private void warnOfChange(T value, byte[] bytes) {
+        if (checkedBytes.get() < StateCheck.MAX_WHOLE_BYTES && !warned.get()) {
+            checkedBytes.addAndGet(bytes.length);
+            try {
+                stateCheck
+                        .difference(value, bytes, json -> read(reader(), json))
+                        .ifPresent(this::warnOnce);
+            } catch (IllegalArgumentException e) {
+                warnOnce(String.valueOf(e.getMessage()));
+            }
         }
     }
 
@@ -243,9 +229,8 @@ public final class JacksonCodec<T> implements Codec<T> {
         boolean isDue = offset < StateCheck.MAX_WHOLE_BYTES
                 || bytes.length > StateCheck.MAX_WHOLE_BYTES
                 || offset % SPAN_BYTES < CHECKED_BYTES_PER_SPAN;
-        Optional<String> difference = isDue
-                ? stateCheck.difference(value, bytes, Likeness.STATE, json -> read(reader(), json))
-                : Optional.empty();
+        Optional<String> difference =
+                isDue ? stateCheck.difference(value, bytes, json -> read(reader(), json)) : Optional.empty();
         if (difference.isPresent()) {
             throw new IllegalArgumentException("cannot encode " + typeName + ": " + difference.get());
         }
@@ -308,7 +293,7 @@ public final class JacksonCodec<T> implements Codec<T> {
 
     private void warnOfLoss(String loss) {
         if (!warnedOfLoss.getAndSet(true)) {
-            LOG.warn("Encoding a {} loses data: {}. See the supported types in docs/json-codec.md", typeName, loss);
+            LOG.warn("Encoding a {} loses data: {}", typeName, loss);
         }
     }
 

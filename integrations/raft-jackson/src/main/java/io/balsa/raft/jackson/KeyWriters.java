@@ -46,11 +46,6 @@ final class KeyWriters extends ValueSerializerModifier {
         }
     }
 
-    /** A writer's attribute that learns of each record of one string that holds null. Such keys are too rare for a sample to find. */
-    interface Listener {
-        void wroteNullKey(Class<?> type);
-    }
-
     private final Style usual;
 
     KeyWriters(Style usual) {
@@ -85,10 +80,11 @@ final class KeyWriters extends ValueSerializerModifier {
             String text = keepsOwnText(key, style) ? key.toString() : textOf(key, context);
             if (wrapsString
                     && (text.equals("null") || text.endsWith("=null]"))
-                    && context.getAttribute(Listener.class) instanceof Listener listener
                     && RoundTrip.propertiesOf(context, key.getClass()).stream()
                             .anyMatch(component -> RoundTrip.valueOf(component, key) == null)) {
-                listener.wroteNullKey(key.getClass());
+                Losses.report(
+                        context,
+                        "a map key is a " + key.getClass().getName() + " of null, which comes back as \"null\"");
             }
             out.writeName(text);
         }

@@ -157,6 +157,7 @@ record Mappers(ObjectMapper original, ObjectMapper current, ObjectMapper snapsho
         return JsonMapper.builder(factory)
                 .annotationIntrospector(new SealedTypes())
                 .addModule(new KeyReaders())
+                .addModule(new SimpleModule(Losses.class.getName()).setSerializerModifier(new Losses()))
                 // By getters, a private field would be left out and a derived value could not be read back.
                 .changeDefaultVisibility(visible -> visible.withVisibility(PropertyAccessor.FIELD, Visibility.ANY)
                         .withVisibility(PropertyAccessor.GETTER, Visibility.NONE)

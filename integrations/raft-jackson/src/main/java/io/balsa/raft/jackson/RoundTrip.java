@@ -208,7 +208,7 @@ final class RoundTrip {
             return;
         }
         Surroundings outer = enterContainer(whole);
-        if (!(whole instanceof Set || copy instanceof Set || copy instanceof PriorityQueue)) {
+        if (!(copy instanceof Set || copy instanceof PriorityQueue)) {
             compareInOrder(elements, copy);
         } else if (copy instanceof Set && elements.stream().allMatch(element -> contains(copy, element))) {
             compareEqualElements(elements, copy);

@@ -13,7 +13,7 @@ import tools.jackson.databind.JavaType;
 import tools.jackson.databind.ObjectMapper;
 import tools.jackson.databind.exc.ValueInstantiationException;
 
-/** Finds out whether a value would come back changed, from all of a small value or a sample of a large one. Thread-safe. */
+/** Finds out whether a value of the state would come back changed, from all of a small value or a sample of a large one. Thread-safe. */
 final class StateCheck {
 
     /** Decoding and comparing take about ten times as long as encoding, and a copy of the value. */
@@ -38,14 +38,14 @@ final class StateCheck {
      *
      * @param decoder throws {@link JacksonException}
      */
-    Optional<String> difference(Object value, byte[] bytes, Likeness likeness, Function<byte[], ?> decoder) {
+    Optional<String> difference(Object value, byte[] bytes, Function<byte[], ?> decoder) {
         Sample sample = bytes.length <= MAX_WHOLE_BYTES
                 ? Sample.WHOLE
                 : RoundTrip.withContext(mappers.current(), context -> Sample.of(value, context, bytes.length));
         try {
             Optional<byte[]> written =
                     bytes.length <= MAX_WHOLE_BYTES ? Optional.of(bytes) : write(value, sample, bytes.length);
-            return written.flatMap(json -> new RoundTrip.Comparison(mappers.current(), likeness, sample, warnings)
+            return written.flatMap(json -> new RoundTrip.Comparison(mappers.current(), Likeness.STATE, sample, warnings)
                     .difference(value, decoder.apply(json)));
         } catch (JacksonException e) {
             boolean needsAllElements = e instanceof ValueInstantiationException refusal

@@ -3,89 +3,88 @@ package io.balsa.raft.jackson;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.annotation.JsonFormat;
 import io.balsa.raft.fixtures.CapturedLog;
 import io.balsa.raft.jackson.UserTypes.Name;
 import io.balsa.raft.runtime.state.ValueFormat;
 import io.balsa.raft.typed.Codec;
 import java.sql.Timestamp;
-import java.time.Instant;
-import java.util.Collection;
-import java.util.LinkedHashSet;
+import java.util.Date;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** A command that encodes a value with a loss must go on, and must not hide the loss. */
 final class LossWarningTest {
 
     record Event(Timestamp at) {}
 
+    record Formatted(
+            @JsonFormat(shape = JsonFormat.Shape.NUMBER) Date at) {}
+
+    record Series(Map<Date, Integer> values) {}
+
     record Visits(Map<Name, Integer> byName) {}
 
-    record Tags(Collection<String> names) {}
+    static final class Ticket {
+        private static final AtomicInteger ISSUED = new AtomicInteger();
+        final int number = ISSUED.incrementAndGet();
+    }
 
-    private static final Event EXACT = new Event(Timestamp.from(Instant.ofEpochSecond(1)));
-    private static final Event LOSSY = new Event(Timestamp.from(Instant.ofEpochSecond(1, 1)));
+    private static final Timestamp EXACT = new Timestamp(1001);
+    private static final Timestamp PRECISE = Timestamp.from(EXACT.toInstant().plusNanos(1));
 
     @AutoClose
     private final CapturedLog log = CapturedLog.ofWarnings();
 
-    @Test
-    void aStoredValueKeepsItsBytesAndIsReportedOnce() {
-        Codec<Event> codec = JacksonCodec.of(Event.class);
-
-        String stored = encodeInCommands(codec, LOSSY, 2);
-
-        assertThat(stored).isEqualTo(encodeInCommands(codec, EXACT, 1));
-        assertThat(log.containing("loses data")).singleElement().asString().contains("Event", "in at", "Timestamp");
+    static Stream<Arguments> pairs() {
+        String time = "\"1970-01-01T00:00:01.001Z\"";
+        return Stream.of(
+                Arguments.of(new Event(EXACT), new Event(PRECISE), time),
+                Arguments.of(new Formatted(EXACT), new Formatted(PRECISE), ":1001"),
+                Arguments.of(new Series(Map.of(EXACT, 1)), new Series(Map.of(PRECISE, 1)), time),
+                Arguments.of(
+                        new Visits(Map.of(new Name("null"), 1)), new Visits(Map.of(new Name(null), 1)), "\"null\""));
     }
 
-    @Test
-    void aResultIsReported() {
-        encodeInCommands(resultsOf(Event.class), LOSSY, 1);
-
-        assertThat(log.containing("loses data")).hasSize(1);
-    }
-
-    @Test
-    void aLossThatBeginsLateIsReported() {
-        Codec<Event> codec = JacksonCodec.of(Event.class);
-        encodeInCommands(codec, EXACT, 20_000);
+    @ParameterizedTest
+    @MethodSource("pairs")
+    void aLossKeepsItsBytesAndIsReportedOnceByEachCodec(Object whole, Object lossy, String json) {
+        List<Codec<Object>> codecs = codecsOfValuesAndResults();
+        assertThat(codecs)
+                .allSatisfy(codec -> assertThat(encodeInCommand(codec, whole)).contains(json));
         assertThat(log.containing("")).isEmpty();
 
-        encodeInCommands(codec, LOSSY, 1_100);
+        codecs.forEach(codec -> encodeInCommand(codec, lossy));
 
-        assertThat(log.containing("loses data")).hasSize(1);
+        assertThat(codecs)
+                .allSatisfy(codec -> assertThat(encodeInCommand(codec, lossy)).contains(json));
+        assertThat(log.containing("loses data")).hasSameSizeAs(codecs);
     }
 
     @Test
-    void aSingleNullInAKeyIsReported() {
-        Codec<Visits> codec = JacksonCodec.of(Visits.class);
-        encodeInCommands(codec, new Visits(Map.of(new Name("null"), 1)), 20_000);
-        assertThat(log.containing("")).isEmpty();
+    void encodingInACommandCallsNoConstructor() {
+        Ticket first = new Ticket();
 
-        encodeInCommands(codec, new Visits(Map.of(new Name(null), 1)), 1);
+        encodeInCommand(JacksonCodec.of(Ticket.class), first);
 
-        assertThat(log.containing("loses data")).singleElement().asString().contains("Name of null");
+        assertThat(new Ticket().number).isEqualTo(first.number + 1);
     }
 
-    @Test
-    void sortingAResultIsNoLoss() {
-        encodeInCommands(resultsOf(Tags.class), new Tags(new LinkedHashSet<>(List.of("b", "a"))), 1);
-
-        assertThat(log.containing("")).isEmpty();
+    private static List<Codec<Object>> codecsOfValuesAndResults() {
+        return List.of(
+                JacksonCodec.of(Object.class),
+                JacksonCodec.protocol(Long.class, Object.class, Long.class, Long.class)
+                        .results());
     }
 
-    private static <T> Codec<T> resultsOf(Class<T> type) {
-        return JacksonCodec.protocol(Long.class, type, Long.class, Long.class).results();
-    }
-
-    private static <T> String encodeInCommands(Codec<T> codec, T value, int times) {
-        byte[] bytes = {};
-        for (int command = 0; command < times; command++) {
-            bytes = Scopes.within(4, ValueFormat.STABLE, () -> codec.encode(value));
-        }
-        return new String(bytes, UTF_8);
+    private static <T> String encodeInCommand(Codec<T> codec, T value) {
+        return new String(Scopes.within(4, ValueFormat.STABLE, () -> codec.encode(value)), UTF_8);
     }
 }
