@@ -5,10 +5,12 @@ import io.balsa.raft.sqlite.Program.Effect;
 import io.balsa.raft.sqlite.Program.Tree;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.sqlite.jdbc4.JDBC4PreparedStatement;
 
 /**
@@ -23,6 +25,9 @@ record ProgramRules(GuardedConnection db, Catalog catalog, SqlRules text, Predic
 
     /** These return a memory address and SQLite's build. {@link SqlFunctions} cannot replace them, because level 3 runs them. */
     static final List<String> LOCAL_FUNCTIONS = List.of("fts3_tokenizer", "fts5_source_id");
+
+    /** These make a subquery load all its columns, whether or not the statement uses them. */
+    private static final List<String> WHOLE_ROW_KEYWORDS = List.of("UNION", "EXCEPT", "INTERSECT", "DISTINCT", "WITH");
 
     /** Returns the hazards in an order that does not depend on the query plan. */
     List<Hazard> check(SqlStatement sql, Program program, Scope scope) throws SQLException {
@@ -141,10 +146,12 @@ record ProgramRules(GuardedConnection db, Catalog catalog, SqlRules text, Predic
     /** Whether a statement uses a root page other than as a column of its result, which a {@link LayoutMask} covers. */
     private boolean dependsOnRootPage(SqlStatement sql, Program program) throws SQLException {
         // An asterisk can load the column into a subquery or a temporary table from which nothing reads it.
-        boolean named = sql.text().toLowerCase(Locale.ROOT).contains("rootpage")
-                || Sql.isInSchema(db, "type = 'view' AND lower(sql) GLOB '*rootpage*'");
+        boolean named = IntStream.range(0, sql.tokens().size())
+                        .anyMatch(at -> sql.name(at).equals("ROOTPAGE"))
+                || Sql.isInSchema(db, "type = 'view' AND lower(sql) || ' ' GLOB '*[^a-z_]rootpage[^a-z0-9_]*'");
+        boolean stores = program.has(Effect.WRITES_MAIN) && Collections.disjoint(sql.tokens(), WHOLE_ROW_KEYWORDS);
         try (JDBC4PreparedStatement statement = new JDBC4PreparedStatement(db, sql.text())) {
-            return (named || program.has(Effect.WRITES_MAIN))
+            return (named || stores)
                     && program.rootPages.uses()
                             > LayoutMask.rootPageColumns(statement).size();
         }

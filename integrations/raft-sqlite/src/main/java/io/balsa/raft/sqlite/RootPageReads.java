@@ -16,6 +16,7 @@ import java.util.Set;
 final class RootPageReads {
 
     private static final int COLUMN = 3;
+    private static final Set<String> COMPARISONS = Set.of("Eq", "Ne", "Lt", "Le", "Gt", "Ge");
 
     /** The program of each trigger has its own cursors and registers. */
     private record Slot(int program, int number) {}
@@ -29,13 +30,15 @@ final class RootPageReads {
     private int program;
     private int loadedCursor;
     private int loadedRegister; // 0 unless the use of a load is still to come
+    private boolean isCompared; // whether an instruction has compared that load
     private boolean fillsAutomaticIndex;
 
     /** Takes the next row of {@code EXPLAIN}. */
     void add(String opcode, ResultSet op) throws SQLException {
-        if (loadedRegister != 0 && !opcode.equals("Integer") && !opcode.equals("Variable")) {
+        if (loadedRegister != 0 && !List.of("Integer", "Variable", "String8").contains(opcode)) {
             followLoad(opcode, op.getInt("p1"), op.getInt("p3"));
-            loadedRegister = 0;
+        } else if (!cursors.isEmpty() && opcode.equals("String8") && "0".equals(op.getString("p4"))) {
+            lowRegisters.add(slot(op.getInt("p2")));
         }
         if (opcode.equals("OpenRead") && op.getInt("p2") == Program.SCHEMA_ROOT_PAGE) {
             cursors.add(slot(op.getInt("p1")));
@@ -81,15 +84,21 @@ final class RootPageReads {
     }
 
     private void followLoad(String opcode, int p1, int p3) {
-        switch (opcode) {
-            case "Eq", "Ne", "Lt", "Le", "Gt", "Ge" ->
-                comparisons.add(new Comparison(slot(loadedCursor), slot(p1 == loadedRegister ? p3 : p1)));
+        if (COMPARISONS.contains(opcode) && (!isCompared || p3 == loadedRegister)) {
+            count(loadedCursor, isCompared ? 1 : 0); // BETWEEN compares one load twice
+            comparisons.add(new Comparison(slot(loadedCursor), slot(p1 == loadedRegister ? p3 : p1)));
+            isCompared = true;
+            return;
+        }
+        switch (isCompared ? "" : opcode) {
             case "If", "IfNot", "Not", "IsNull", "NotNull" -> count(loadedCursor, p1 == loadedRegister ? -1 : 0);
             // A sort key shares its load with the column of the result.
             case "MakeRecord" -> count(loadedCursor, p1 == loadedRegister ? 1 : 0);
             case "Sequence" -> count(loadedCursor, 1);
             default -> {}
         }
+        loadedRegister = 0;
+        isCompared = false;
     }
 
     private void count(int cursor, int uses) {

@@ -66,6 +66,7 @@ final class FileLayoutTest {
                 SELECT max(rootpage) FROM sqlite_master
                 SELECT rootpage + 0 FROM sqlite_temp_master
                 SELECT * FROM objects WHERE rootpage > 5
+                SELECT name FROM objects WHERE "rootpage" BETWEEN 1 AND 6
                 SELECT name FROM sqlite_master ORDER BY rootpage
                 SELECT * FROM sqlite_master ORDER BY rootpage DESC LIMIT 1
                 INSERT INTO t SELECT name, rootpage FROM objects
@@ -90,6 +91,9 @@ final class FileLayoutTest {
         PLAIN.assertRunsAsSqliteDoes(file(), """
                 EXPLAIN /**/ QUERY PLAN SELECT * FROM t ORDER BY a
                 SELECT * FROM sqlite_master WHERE rootpage = 0
+                SELECT name FROM sqlite_master WHERE rootpage = '0'
+                CREATE VIEW sites AS SELECT a AS rootPageId FROM t
+                INSERT INTO t SELECT name, 1 FROM (SELECT * FROM objects UNION SELECT * FROM objects) WHERE name = 't'
                 SELECT 0 < rootpage, ifnull(rootpage, 0) > 0 FROM objects WHERE rootpage AND name = 't'
                 SELECT count(*) > 0 FROM objects a JOIN objects b USING (name) WHERE a.rootpage > 0 AND b.rootpage > 0
                 SELECT sql FROM (SELECT * FROM sqlite_master UNION SELECT * FROM sqlite_temp_master) WHERE name = 't'
