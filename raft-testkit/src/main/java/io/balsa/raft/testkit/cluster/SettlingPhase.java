@@ -258,7 +258,7 @@ final class SettlingPhase {
                 .max(Comparator.comparingLong(
                                 (ManagedServer server) -> server.last().term())
                         .thenComparingLong(server -> server.last().index()))
-                .ifPresent(survivor -> recover(survivor, survivor.safeIndex()));
+                .ifPresent(survivor -> recover(survivor, run.oracle().committedOn(survivor.core())));
     }
 
     /**

@@ -123,6 +123,15 @@ public final class SafetyOracle implements ServerEvents {
         return committedLog.size();
     }
 
+    /** Index of the last committed entry in this server's durable log, whether or not the server knows of that commit. */
+    public long committedOn(RaftCore core) {
+        long index = Math.min(core.durableIndex(), committed());
+        while (index > core.commitIndex() && core.termAt(index) != committedLog.termAt(index)) {
+            index--;
+        }
+        return index;
+    }
+
     /** The checks of log time, which the state machines call. */
     public TimeRules time() {
         return time;
