@@ -148,7 +148,7 @@ record ProgramRules(GuardedConnection db, Catalog catalog, SqlRules text, Predic
         // An asterisk can load the column into a subquery or a temporary table from which nothing reads it.
         boolean named = IntStream.range(0, sql.tokens().size())
                         .anyMatch(at -> sql.name(at).equals("ROOTPAGE"))
-                || Sql.isInSchema(db, "type = 'view' AND lower(sql) || ' ' GLOB '*[^a-z_]rootpage[^a-z0-9_]*'");
+                || program.rootPages.areSelectedAlone();
         boolean stores = program.has(Effect.WRITES_MAIN) && Collections.disjoint(sql.tokens(), WHOLE_ROW_KEYWORDS);
         try (JDBC4PreparedStatement statement = new JDBC4PreparedStatement(db, sql.text())) {
             return (named || stores)

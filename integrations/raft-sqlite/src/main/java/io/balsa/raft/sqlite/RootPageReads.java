@@ -31,11 +31,14 @@ final class RootPageReads {
     private int loadedCursor;
     private int loadedRegister; // 0 unless the use of a load is still to come
     private boolean isCompared; // whether an instruction has compared that load
+    private boolean selectedAlone;
     private boolean fillsAutomaticIndex;
 
     /** Takes the next row of {@code EXPLAIN}. */
     void add(String opcode, ResultSet op) throws SQLException {
         if (loadedRegister != 0 && !List.of("Integer", "Variable", "String8").contains(opcode)) {
+            // An asterisk loads the next column too.
+            selectedAlone |= !isCompared && !(opcode.equals("Column") && op.getInt("p2") == COLUMN + 1);
             followLoad(opcode, op.getInt("p1"), op.getInt("p3"));
         } else if (!cursors.isEmpty() && opcode.equals("String8") && "0".equals(op.getString("p4"))) {
             lowRegisters.add(slot(op.getInt("p2")));
@@ -49,6 +52,11 @@ final class RootPageReads {
 
     boolean exist() {
         return !usesByCursor.isEmpty();
+    }
+
+    /** Whether the program loads a root page other than as part of a whole row. */
+    boolean areSelectedAlone() {
+        return selectedAlone;
     }
 
     /** The most uses that one scan makes of a root page. Testing whether an object has pages at all does not count. */

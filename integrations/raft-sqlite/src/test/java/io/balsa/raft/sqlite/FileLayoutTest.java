@@ -67,6 +67,7 @@ final class FileLayoutTest {
                 SELECT rootpage + 0 FROM sqlite_temp_master
                 SELECT * FROM objects WHERE rootpage > 5
                 SELECT name FROM objects WHERE "rootpage" BETWEEN 1 AND 6
+                WITH renamed (a, b, c, d, e) AS (SELECT * FROM sqlite_master) SELECT max(d) FROM renamed
                 SELECT name FROM sqlite_master ORDER BY rootpage
                 SELECT * FROM sqlite_master ORDER BY rootpage DESC LIMIT 1
                 INSERT INTO t SELECT name, rootpage FROM objects
@@ -92,7 +93,7 @@ final class FileLayoutTest {
                 EXPLAIN /**/ QUERY PLAN SELECT * FROM t ORDER BY a
                 SELECT * FROM sqlite_master WHERE rootpage = 0
                 SELECT name FROM sqlite_master WHERE rootpage = '0'
-                CREATE VIEW sites AS SELECT a AS rootPageId FROM t
+                CREATE VIEW sites AS SELECT name AS rootPageId FROM sqlite_master WHERE rootpage > 0
                 INSERT INTO t SELECT name, 1 FROM (SELECT * FROM objects UNION SELECT * FROM objects) WHERE name = 't'
                 SELECT 0 < rootpage, ifnull(rootpage, 0) > 0 FROM objects WHERE rootpage AND name = 't'
                 SELECT count(*) > 0 FROM objects a JOIN objects b USING (name) WHERE a.rootpage > 0 AND b.rootpage > 0
