@@ -1,84 +1,62 @@
 package io.balsa.raft.testkit;
 
 import io.balsa.raft.storage.file.Disk;
-import io.balsa.raft.storage.file.DiskFile;
+import io.balsa.raft.storage.file.io.ForwardingDisk;
 import java.io.Closeable;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
 /** A subdirectory of a {@link SimulatedDisk}: the files whose names begin with {@code prefix}, which ends in a slash. */
-record SimulatedDirectory(SimulatedDisk disk, String prefix) implements Disk {
+final class SimulatedDirectory extends ForwardingDisk {
+
+    private final SimulatedDisk root;
+    private final String prefix;
+
+    SimulatedDirectory(SimulatedDisk root, String prefix) {
+        super(root);
+        this.root = root;
+        this.prefix = prefix;
+    }
+
+    @Override
+    protected String storedName(String name) {
+        return prefix + name;
+    }
 
     @Override
     public void createDirectory() throws IOException {
-        disk.createDirectory(prefix);
+        root.createDirectory(prefix);
     }
 
     @Override
     public Disk directory(String name) {
-        return disk.directory(prefix + name);
+        return root.directory(prefix + name);
     }
 
     @Override
     public void deleteDirectory() throws IOException {
-        disk.deleteDirectory(prefix);
+        root.deleteDirectory(prefix);
     }
 
     @Override
     public Optional<Closeable> lock(String name) throws IOException {
-        disk.requireDirectory(prefix);
-        return disk.lock(prefix + name);
+        root.requireDirectory(prefix);
+        return root.lock(prefix + name);
     }
 
     @Override
     public List<String> list() throws IOException {
-        return disk.list(prefix);
-    }
-
-    @Override
-    public DiskFile create(String name) throws IOException {
-        return disk.create(prefix + name);
-    }
-
-    @Override
-    public DiskFile open(String name) throws IOException {
-        return disk.open(prefix + name);
-    }
-
-    @Override
-    public void rename(String from, String to) throws IOException {
-        disk.rename(prefix + from, prefix + to);
-    }
-
-    @Override
-    public boolean linkFrom(Path source, String name) throws IOException {
-        return disk.linkFrom(source, prefix + name);
-    }
-
-    @Override
-    public boolean linkTo(String name, Path target) throws IOException {
-        return disk.linkTo(prefix + name, target);
-    }
-
-    @Override
-    public void delete(String name) throws IOException {
-        disk.delete(prefix + name);
+        return root.list(prefix);
     }
 
     @Override
     public void syncDirectory() throws IOException {
-        disk.syncDirectory(prefix);
-    }
-
-    @Override
-    public Optional<Object> fileKey(String name) throws IOException {
-        return disk.fileKey(prefix + name);
+        root.syncDirectory(prefix);
     }
 
     @Override
     public String toString() {
-        return disk + "/" + prefix;
+        return root + "/" + prefix;
     }
 }

@@ -1,25 +1,29 @@
 package io.balsa.raft.storage.file.io;
 
 import io.balsa.raft.storage.file.Disk;
-import io.balsa.raft.storage.file.DiskFile;
-import java.io.Closeable;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Emulates a subdirectory on a disk that has none, by prefixing the file names. */
-public record PrefixedDisk(Disk disk, String prefix, Consumer<IOException> onSyncFailure) implements Disk {
+public final class PrefixedDisk extends ForwardingDisk {
 
-    @Override
-    public void createDirectory() throws IOException {
-        disk.createDirectory();
+    private final String prefix;
+    private final Consumer<IOException> onSyncFailure;
+
+    public PrefixedDisk(Disk disk, String prefix, Consumer<IOException> onSyncFailure) {
+        super(disk);
+        this.prefix = prefix;
+        this.onSyncFailure = onSyncFailure;
+    }
+
+    public String prefix() {
+        return prefix;
     }
 
     @Override
-    public Optional<Closeable> lock(String name) throws IOException {
-        return disk.lock(prefix + name);
+    protected String storedName(String name) {
+        return prefix + name;
     }
 
     @Override
@@ -31,36 +35,6 @@ public record PrefixedDisk(Disk disk, String prefix, Consumer<IOException> onSyn
     }
 
     @Override
-    public DiskFile create(String name) throws IOException {
-        return disk.create(prefix + name);
-    }
-
-    @Override
-    public DiskFile open(String name) throws IOException {
-        return disk.open(prefix + name);
-    }
-
-    @Override
-    public void rename(String from, String to) throws IOException {
-        disk.rename(prefix + from, prefix + to);
-    }
-
-    @Override
-    public boolean linkFrom(Path source, String name) throws IOException {
-        return disk.linkFrom(source, prefix + name);
-    }
-
-    @Override
-    public boolean linkTo(String name, Path target) throws IOException {
-        return disk.linkTo(prefix + name, target);
-    }
-
-    @Override
-    public void delete(String name) throws IOException {
-        disk.delete(prefix + name);
-    }
-
-    @Override
     public void syncDirectory() throws IOException {
         try {
             disk.syncDirectory();
@@ -68,16 +42,6 @@ public record PrefixedDisk(Disk disk, String prefix, Consumer<IOException> onSyn
             onSyncFailure.accept(e);
             throw e;
         }
-    }
-
-    @Override
-    public Optional<Object> fileKey(String name) throws IOException {
-        return disk.fileKey(prefix + name);
-    }
-
-    @Override
-    public boolean isFull(IOException failure) {
-        return disk.isFull(failure);
     }
 
     @Override
