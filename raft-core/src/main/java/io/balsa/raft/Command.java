@@ -11,8 +11,8 @@ public final class Command {
     private final long index;
     private final long term;
     private final long time;
-    private final @Nullable EntryRun run; // whose payload at the index it is, whole,
-    private final @Nullable ByteBuffer part; // unless it is a part of that
+    private final @Nullable EntryRun run; // set if the command is the whole payload of this run's entry at index
+    private final @Nullable ByteBuffer part; // otherwise, the command's bytes
 
     /** The command at {@code index} of {@code run}, at log time 0. */
     public Command(EntryRun run, long index) {

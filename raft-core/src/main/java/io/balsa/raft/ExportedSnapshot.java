@@ -86,7 +86,7 @@ public record ExportedSnapshot(String cluster, SnapshotInfo info) {
         }
         try {
             return decode(ByteBuffer.wrap(body));
-        } catch (RuntimeException e) { // what nobody would write, although the checksum is right
+        } catch (RuntimeException e) { // the checksum matches, but the header's fields are invalid
             throw new IOException("invalid exported snapshot header: " + e.getMessage(), e);
         }
     }

@@ -33,9 +33,9 @@ public record MemberStatus(
         ACTIVE,
         /** A new member that is receiving a snapshot, has acknowledged nothing, or has an uncommitted promotion. */
         JOINING,
-        /** Its removal is uncommitted, or it may not have learned of it. */
+        /** A member whose removal is uncommitted, or that may not have learned of its removal. */
         LEAVING,
-        /** It was removed recently. */
+        /** A server that was removed recently. */
         LEFT
     }
 }

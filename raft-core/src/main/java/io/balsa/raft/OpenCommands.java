@@ -56,7 +56,7 @@ final class OpenCommands {
         OpenCommand found = get(sequence);
         if (found.isUnderWay()) {
             if (found.answer().isDone()) {
-                open.put(sequence, found.again()); // its first caller has cancelled; this one needs a new future
+                open.put(sequence, found.again()); // the first caller has cancelled, so the retry needs a new future
             }
             return Optional.empty();
         }

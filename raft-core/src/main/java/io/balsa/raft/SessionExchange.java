@@ -11,12 +11,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One request of a session, proposed until it is answered or the caller's policy gives up. Its attempts are made one after
- * the other, on the threads that complete the ones before, so its fields are handed on by futures and need no lock.
+ * One request of a session, proposed until it is answered or the caller's policy gives up. Attempts never overlap: each
+ * starts from the completion of an earlier future. The futures thus order all access to the fields, which need no lock.
  */
 final class SessionExchange {
 
-    /** Who waits for the answer: either {@link #onAnswer} or {@link #onGivenUp} is called, once. */
+    /** Receives the request's outcome: either {@link #onAnswer} or {@link #onGivenUp} is called, once. */
     interface Asker {
 
         /**
@@ -91,7 +91,7 @@ final class SessionExchange {
         try {
             answer = SessionAnswer.decode(bytes);
         } catch (RuntimeException e) {
-            asker.onGivenUp(e, true); // it was answered, but in words that we do not know: asking again will not help
+            asker.onGivenUp(e, true); // the reply cannot be decoded, so a retry would not help
             return;
         }
         asker.onAnswer(answer, mayBeApplied);

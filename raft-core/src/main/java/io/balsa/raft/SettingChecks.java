@@ -22,7 +22,7 @@ final class SettingChecks {
     }
 
     static void range(List<String> problems, String name, double value, double least, double most) {
-        if (!(value >= least && value <= most)) { // so that what is no number is refused as well
+        if (!(value >= least && value <= most)) { // negated, so that NaN is refused too
             problems.add(name + " is " + value + " but must be from " + least + " to " + most);
         }
     }

@@ -28,7 +28,7 @@ final class Follower extends Role {
     private final ForwardedReads reads;
     private final RepairBound repair;
     private @Nullable NodeId leader;
-    private Optional<NodeId> knownLeader = Optional.empty(); // the same, because every Ready asks for it
+    private Optional<NodeId> knownLeader = Optional.empty(); // caches leader as an Optional, for every Ready
     private boolean leaderDead; // the transport has reported the leader as dead
     private long lastHeardNanos;
     private long round; // the highest heartbeat round received
@@ -36,7 +36,7 @@ final class Follower extends Role {
     private @Nullable Membership cachedMembership; // cachedIsVoter was computed from it
     private boolean cachedIsVoter;
     private long verifiedIndex; // the log is known to match the leader's up to here
-    private long readIndex; // the highest one that this term's leader has sent; its entries may still be on their way
+    private long readIndex; // the highest read index from this term's leader; the log may not reach it yet
 
     Follower(RaftCore core, @Nullable NodeId leader, long electionDeadlineNanos) {
         super(core);

@@ -5,13 +5,13 @@ package io.balsa.raft.core;
  * ordered from best to worst.
  */
 public enum Readiness {
-    /** It can serve, or it runs an older release that does not report readiness. */
+    /** The server can serve, or it runs an older release that does not report readiness. */
     READY,
-    /** It can serve, but its host is being drained, and is transferring the leadership of its groups to other hosts. */
+    /** The server can serve, but its host is being drained, and is transferring the leadership of its groups to other hosts. */
     DRAINING,
-    /** Its state machine is restoring a snapshot, stalled, or far behind the log. */
+    /** The server's state machine is restoring a snapshot, stalled, or far behind the log. */
     BEHIND,
-    /** Its log is under repair, its disk is full or stalled, or it is quarantined because its state diverged. */
+    /** The server's log is under repair, its disk is full or stalled, or it is quarantined because its state diverged. */
     UNABLE;
 
     /** Whether the follower would serve requests as the leader. */

@@ -22,7 +22,7 @@ final class StoreTracker {
     private final RaftLog log;
     private final Leader leader;
     private final long electedNanos;
-    private boolean mayHaveEmptySeats; // no change adds one, so this stays false once it is
+    private boolean mayHaveEmptySeats; // once false, stays false: no membership change adds an empty seat
 
     StoreTracker(RaftCore core, Leader leader) {
         this.core = core;

@@ -51,7 +51,7 @@ public interface EventFormat {
             all.put("event_type", event.name());
             all.put("node_id", event.nodeId().value());
             event.origin().source().ifPresent(source -> all.put("source", source));
-            event.fields().forEach(all::putIfAbsent); // none can pass for one of those
+            event.fields().forEach(all::putIfAbsent); // an event's field cannot replace a standard field
             StringBuilder out = new StringBuilder(192);
             Json.write(out, all);
             return out.toString();

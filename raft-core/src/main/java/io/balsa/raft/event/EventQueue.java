@@ -45,7 +45,7 @@ final class EventQueue {
     private volatile EventLevel level;
     private volatile boolean closing;
 
-    /** Its thread has this name and does not keep the process alive. */
+    /** Creates a queue whose daemon thread has the given name. */
     EventQueue(String name, EventLogger target, int capacity) {
         this.target = target;
         this.capacity = capacity;
@@ -117,7 +117,7 @@ final class EventQueue {
 
     private void work() {
         while (true) {
-            boolean last = closing; // looked at first: what was offered before that is seen below
+            boolean last = closing; // read first, so that deliverAll sees every event queued before the close
             deliverAll();
             if (last) {
                 break;
@@ -162,7 +162,7 @@ final class EventQueue {
     private void deliver(RaftEvent event) {
         attempt(() -> level = target.level());
         if (!event.level().isAtLeast(level)) {
-            return; // it was wanted when it came
+            return; // the logger's level was raised after the event was queued
         }
         long droppedNow = dropped.get();
         if (droppedNow != droppedAndTold) {

@@ -72,7 +72,7 @@ class ChangingClusterTest {
         }
     }
 
-    /** The leader may be new, may note its members' stores just then, or the learner may lag: try again, as operators do. */
+    /** Retries a refused request. The leader refuses while it is new or is recording store ids, and while the learner lags. */
     private static void insist(Supplier<CompletableFuture<?>> request) {
         await().atMost(PATIENCE).until(() -> {
             try {

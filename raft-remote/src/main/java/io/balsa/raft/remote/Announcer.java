@@ -50,7 +50,7 @@ final class Announcer implements AutoCloseable {
             addresses.announce(address);
             renewalFailure.get().ifPresent(failing::add);
             lastFailed = false;
-        } catch (RuntimeException e) { // it would cancel all later rounds
+        } catch (RuntimeException e) { // an uncaught exception would cancel all later rounds
             if (lastFailed) {
                 failing.add("cannot announce the client address " + address
                         + ", so other nodes may not redirect to it: " + e);

@@ -109,7 +109,7 @@ public final class Coordinator implements AutoCloseable {
                 return;
             }
             lease.start();
-            if (!started.complete(lease)) { // cancelled just now; it would renew itself for ever
+            if (!started.complete(lease)) { // just cancelled; an open lease would renew itself for ever
                 lease.close();
             }
         });

@@ -266,7 +266,7 @@ public final class JacksonCodec<T> implements Codec<T> {
      */
     @Override
     public T validate(byte[] bytes) {
-        T command = decode(requestReader, bytes); // every node must be able to, whatever its release
+        T command = decode(requestReader, bytes); // nodes of every release must be able to decode the command
         if ((use == Use.REQUEST || use == Use.VALUE) && command != null) {
             requireAlike(command, decode(write(writer, command)), Likeness.STORABLE, "cannot store ", warning -> {});
         }

@@ -43,11 +43,11 @@ final class RoundTrip {
 
     /** How alike the copy must be. */
     enum Likeness {
-        /** It must behave the same, because some nodes continue with the value and others with the copy. */
+        /** The copy must behave like the value, because some nodes continue with the value and others with the copy. */
         STATE(MAX_STATE_DEPTH),
         /** Like {@link #STATE}, for a proposed command, which the state may wrap. */
         STORABLE(MAX_STATE_DEPTH - 16),
-        /** It must hold the same data. Every node gets the copy, so its classes may differ. */
+        /** The copy must hold the same data. Every node gets the copy, so its classes may differ. */
         MESSAGE(Integer.MAX_VALUE);
 
         /**

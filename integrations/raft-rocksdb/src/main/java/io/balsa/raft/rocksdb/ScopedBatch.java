@@ -9,7 +9,7 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.WriteBatchWithIndex;
 
-/** One call's access to the batch. It rejects the misuse that would crash the JVM in native code. */
+/** The write batch, as one call into the application sees it. Rejects misuse that would crash the JVM in native code. */
 final class ScopedBatch implements RocksBatch, AutoCloseable {
 
     enum Access {
@@ -23,7 +23,7 @@ final class ScopedBatch implements RocksBatch, AutoCloseable {
     private final Thread owner = Thread.currentThread();
     private final RocksDB db;
     private final WriteBatchWithIndex batch;
-    private final ColumnFamilyHandle data; // without it, the batch would ignore a comparator
+    private final ColumnFamilyHandle data; // without this handle, the batch would ignore a custom comparator
     private final Tuning tuning;
     private final LongConsumer onWrite; // takes the bytes added to the batch
     private Access access;

@@ -33,7 +33,7 @@ final class AutoincrementGuard extends Function {
             return database + "." + Sql.identifier(name);
         }
 
-        /** It has no subquery, because SQLite compiles it with every insert. */
+        /** The trigger's definition. It has no subquery, because SQLite compiles the trigger with every insert. */
         String trigger(int number) {
             return "TRIGGER "
                     + Sql.identifier(TRIGGER_PREFIX + (database.equals("main") ? "" : number + " temp.") + name)

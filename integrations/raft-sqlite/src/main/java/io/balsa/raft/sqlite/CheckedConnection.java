@@ -80,7 +80,7 @@ final class CheckedConnection implements AutoCloseable {
     private final Strictness strictness;
     private final ReplicatedRandom random = new ReplicatedRandom();
     private final TimeFunction time = new TimeFunction();
-    private final Map<String, Verdict> verdicts = new HashMap<>(); // of commands
+    private final Map<String, Verdict> verdicts = new HashMap<>(); // by SQL text; cached for commands only
     private final SqlFunctions functions;
     private final SqlRules rules;
     private final ProgramGuard programs;

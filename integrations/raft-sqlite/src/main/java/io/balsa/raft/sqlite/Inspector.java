@@ -58,7 +58,7 @@ final class Inspector {
     private final GuardedConnection db;
     private final SqlRules text;
     private final Predicate<String> isFilled;
-    private final Map<String, Finding> findings = new HashMap<>(); // of commands
+    private final Map<String, Finding> findings = new HashMap<>(); // by SQL text; cached for commands only
     private @Nullable Catalog catalog;
 
     Inspector(GuardedConnection db, SqlRules text, Predicate<String> isFilled) {
@@ -131,7 +131,7 @@ final class Inspector {
             Hazard hazard = new Hazard(sql.token(0), Reason.UNREPLICATED);
             return new Finding(List.of(hazard), Set.of(Trait.CHANGES_SCHEMA), Set.of(), "");
         } else if (SqlStatement.startsWithExplain(original)) {
-            return Finding.NOTHING; // it runs nothing
+            return Finding.NOTHING; // EXPLAIN does not run its statement
         }
         ProgramRules rules = new ProgramRules(db, catalog(), text, isFilled);
         Program program = Program.compile(db, original.substring(SqlStatement.start(original)));

@@ -11,23 +11,23 @@ import java.util.stream.Stream;
 /** What each of SQLite's pragmas touches, and so where it may run. */
 final class Pragmas {
 
-    /** They read replicated data. */
+    /** Pragmas that read replicated data. */
     private static final Set<String> INSPECTIONS =
             names("foreign_key_check foreign_key_list index_info index_list index_xinfo integrity_check quick_check"
                     + " table_info table_list table_xinfo");
 
-    /** They write inside a transaction, like a statement. */
+    /** Pragmas that write inside a transaction, like a statement. */
     private static final Set<String> TRANSACTIONAL = names("application_id incremental_vacuum user_version");
 
-    /** Their results depend on the file's layout, on batches or on the driver's build. */
+    /** Pragmas whose results depend on the file's layout, on batches or on the driver's build. */
     private static final Set<String> LOCAL =
             names("collation_list compile_options data_version database_list freelist_count function_list module_list"
                     + " page_count pragma_list schema_version");
 
-    /** They change the file, and not only the connection. */
+    /** Pragmas that change the file, and not only the connection. */
     private static final Set<String> MAINTENANCE = names("default_cache_size optimize wal_checkpoint");
 
-    /** They change every connection of the process. */
+    /** Pragmas that change every connection of the process. */
     private static final Set<String> GLOBAL = names("hard_heap_limit soft_heap_limit temp_store_directory");
 
     /** Settings that change what statements do, so that all nodes must configure them alike. */

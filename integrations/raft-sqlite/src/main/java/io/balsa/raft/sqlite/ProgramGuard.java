@@ -126,7 +126,7 @@ final class ProgramGuard {
             }
             follow(finding);
         } catch (SQLException e) {
-            LocalFaults.requireSqlError(e); // the statement itself will report it
+            LocalFaults.requireSqlError(e); // running the statement will report the error
         }
     }
 

@@ -41,7 +41,7 @@ final class ReadConnection implements AutoCloseable {
         try {
             return connection.run(this::admit, query);
         } catch (SQLException e) {
-            reusable = false; // it may have ended the transaction
+            reusable = false; // the error may have ended the transaction
             throw e;
         } finally {
             running = false;
@@ -145,7 +145,7 @@ final class ReadConnection implements AutoCloseable {
                 Program program = Program.compile(db, statement.text());
                 return program.has(Effect.WRITES_TEMP) && !program.has(Effect.WRITES_MAIN);
             } catch (SQLException e) {
-                LocalFaults.requireSqlError(e); // it needs a statement that was skipped
+                LocalFaults.requireSqlError(e); // this statement depends on one that was skipped
                 return false;
             }
         }

@@ -48,7 +48,7 @@ record SettingsGuard(GuardedConnection db, Strictness strictness, Consumer<SqlSt
                     .hazards();
         } catch (SQLException e) {
             LocalFaults.requireSqlError(e);
-            return sql; // the statement itself will report it
+            return sql; // running the statement will report the error
         }
         if (!strictness.isStrict()) {
             // All nodes configure the empty database alike. A write that repeats is found when the file is opened.

@@ -208,7 +208,7 @@ final class WriteConnection implements SQLiteCommitListener, LateChecks.Transact
         if (inBatch && lateChecks != null) {
             lateChecks.use(checked);
         } else {
-            lateChecks = null; // it creates tables, which must happen in a batch
+            lateChecks = null; // the checks create tables, which must happen in a batch
         }
     }
 

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The rules from library level 4. */
+/** Tests the checks of compiled SQL statements (SQLite's <em>programs</em>), which apply from library level 4. */
 @ExtendWith(ProgramChecksLevel.class)
 final class ProgramRulesTest {
 
@@ -71,7 +71,7 @@ final class ProgramRulesTest {
             CREATE TABLE 'balsa_scratch'.u (a) | an attached database
             """;
 
-    /** The second release ran these, and no replica can differ. */
+    /** Statements that must stay accepted: applications may rely on them, and they cannot make replicas differ. */
     private static final String ACCEPTED = """
             PRAGMA temp_store = MEMORY
             INSERT INTO t VALUES ('balsa_records', 'rollback')

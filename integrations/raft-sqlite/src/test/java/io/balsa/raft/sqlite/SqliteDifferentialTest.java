@@ -44,7 +44,7 @@ final class SqliteDifferentialTest {
     private static final List<String> SETTINGS =
             List.of("case_sensitive_like = ON", "reverse_unordered_selects = ON", "ignore_check_constraints = ON");
 
-    /** An entry with what plain SQLite made of it. It raises the level if that is not 0. */
+    /** A log entry, with its result and the database's contents on plain SQLite. A nonzero {@code level} makes it a migration. */
     private record Entry(Command command, int level, String result, String contents) {}
 
     @SuppressWarnings("ArrayRecordComponent") // snapshots are never compared
@@ -59,7 +59,7 @@ final class SqliteDifferentialTest {
     private Random random;
     private RandomProgram program;
     private Path file;
-    private int strictFrom;
+    private int strictFrom; // the position at which the database becomes strict; -1 for never
     private SqliteStateMachine machine;
     private int position;
     private Connection outsider;
@@ -203,7 +203,7 @@ final class SqliteDifferentialTest {
         });
     }
 
-    /** A reader that meets a commit holds the write lock briefly. This one holds it until the writer waits. */
+    /** Imitates an outside reader, which can briefly hold the write lock. The lock is released when the adapter waits for it. */
     private void takeLock() throws SQLException {
         if (features.contains(Feature.OUTSIDE_READERS)) {
             outsider = Sqlite.connect(file);

@@ -102,7 +102,7 @@ public final class BootstrapCommand extends Subcommand {
         if (group == null) {
             throw new CommandFailure(String.join("; ", silent));
         }
-        // A view keeps one replica for each id, and the other might be the one with the data.
+        // If two servers share an id, GroupView keeps only one replica. The omitted replica may have the data.
         if (replicas.stream().anyMatch(replica -> replica.lastIndex() > 0)
                 && group.holders().isEmpty()) {
             throw new CommandFailure("refused: two servers have the same id, and one of them has data");

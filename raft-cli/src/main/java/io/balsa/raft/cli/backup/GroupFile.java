@@ -38,7 +38,7 @@ record GroupFile(ExportedSnapshot header, Optional<GroupState> state) {
         try (SnapshotContent.Opened content = SnapshotContent.open(in)) {
             return Optional.of(ReplicatedState.parse(content.sections()).group());
         } catch (IOException e) {
-            return Optional.empty(); // the servers may be newer than this tool, and the backup is good without it
+            return Optional.empty(); // the servers may be newer than this tool; the backup is still valid
         }
     }
 

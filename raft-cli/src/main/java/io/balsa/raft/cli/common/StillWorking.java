@@ -48,7 +48,7 @@ public final class StillWorking implements AutoCloseable {
         if (console == null) {
             return false;
         }
-        try { // from JDK 22 on there is a console without a terminal, too, and it can tell
+        try { // from JDK 22 on, a console may exist without a terminal, so ask Console.isTerminal
             return Boolean.TRUE.equals(Console.class.getMethod("isTerminal").invoke(console));
         } catch (ReflectiveOperationException e) {
             return true;

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 /** Diagnoses a cluster from its health reports. The first matching finding wins; causes precede symptoms. */
 public final class Doctor {
 
-    /** What it can be, with the exit code of {@code balsa doctor}. */
+    /** The possible diagnoses, each with the exit code of {@code balsa doctor}. */
     public enum Finding {
         HEALTHY(0),
         /** No server answers. */
@@ -30,7 +30,7 @@ public final class Doctor {
         DISK_FULL(15),
         /** A disk does not answer. */
         DISK_STALLED(16),
-        /** The state machine of a server is not like the others. */
+        /** The state machine of a server has diverged from those of the other servers. */
         DIVERGED(17),
         /** A server lacks many entries. */
         LAGGING(18),

@@ -80,7 +80,7 @@ final class PolicyFindings {
                         + " has another membership policy or none, which applies while it leads");
             }
         }
-        if (policy.pending().isEmpty()) { // otherwise a pending removal names them
+        if (policy.pending().isEmpty()) { // otherwise a pending removal names the silent learners
             reports.stream()
                     .flatMap(PolicyFindings::silentLearners)
                     .forEach(id -> notes.add("server " + id + " is a silent learner, so it cannot replace a voter"));

@@ -103,7 +103,7 @@ record ServerReport(
                 : problem.path("sentence").asString();
     }
 
-    /** What it says of a problem of this kind, if it has it. */
+    /** The server's description of its problem of this kind; empty if it reports none. */
     Optional<String> problem(String kind) {
         return Optional.ofNullable(problems.get(kind));
     }

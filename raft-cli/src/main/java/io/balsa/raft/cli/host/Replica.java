@@ -152,12 +152,12 @@ public record Replica(JsonNode json) {
                 .anyMatch(each -> each.asString("").equals(kind));
     }
 
-    /** Whether it lost entries or its disk. A leader reports this about its followers. */
+    /** Whether the replica lost entries or its disk. A leader reports this about its followers. */
     public boolean cannotVote() {
         return !leads() && hasProblem("CANNOT_VOTE");
     }
 
-    /** Whether it is empty and never starts the group by itself. */
+    /** Whether the replica is empty and never starts the group by itself. */
     public boolean awaitsBootstrap() {
         return hasProblem("AWAITS_BOOTSTRAP");
     }
@@ -167,12 +167,12 @@ public record Replica(JsonNode json) {
         return lastIndex() == 0 && cannotVote();
     }
 
-    /** Whether it has failed or could not be opened, so that its indexes prove nothing. */
+    /** Whether the replica has failed or could not be opened, so that its indexes prove nothing. */
     boolean isStopped() {
         return lastIndex() < 0 || json.path("state").asString("").equals("stopped");
     }
 
-    /** Whether it serves, votes and stores entries. Older releases report only the first problem, which on a leader may be a peer's. */
+    /** Whether the replica serves, votes and stores entries. Older releases report only one problem; a leader's may concern a peer. */
     public boolean isWorking() {
         return json.path("ready").asBoolean(leads() || problem().isEmpty())
                 && !cannotVote()

@@ -15,7 +15,7 @@ final class ReplicaPages extends Spliterators.AbstractSpliterator<Replica> {
     private final HostClient.Filter filter;
     private final int pageRows;
     private Iterator<JsonNode> rows = Collections.emptyIterator();
-    private OptionalInt nextPage = OptionalInt.empty(); // its first group id
+    private OptionalInt nextPage = OptionalInt.empty(); // the first group id of the next page
 
     ReplicaPages(HostClient host, HostClient.Filter filter, int from, int pageRows) {
         super(Long.MAX_VALUE, ORDERED);

@@ -41,7 +41,7 @@ final class LogJson {
         return json;
     }
 
-    /** Whether it is sound, and if not, where and why. */
+    /** Whether the store is intact, and if not, where and how it is corrupt. */
     static Map<String, @Nullable Object> verdict(StoreReport report) {
         Map<String, @Nullable Object> json = new LinkedHashMap<>();
         json.put("sound", (report.inUse() && report.isSound()) ? null : report.isSound());

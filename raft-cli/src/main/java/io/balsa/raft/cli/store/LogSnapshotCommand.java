@@ -131,7 +131,7 @@ final class LogSnapshotCommand extends Subcommand {
             return Optional.of(lastIndex);
         }
 
-        /** Into a file beside it first, so that nobody takes a part for the whole. */
+        /** Writes to a {@code .part} file first, so that an incomplete export never has the final name. */
         private void save(ExportedSnapshot head, SnapshotSource source) throws CommandFailure {
             Path part = file.resolveSibling(file.getFileName() + ".part");
             try {

@@ -93,7 +93,7 @@ final class LogText {
                 return membership(Membership.decode(data));
             } catch (IllegalArgumentException e) {
                 return HexFormat.of()
-                        .formatHex(data, 0, Math.min(data.length, SHOWN_BYTES)); // nobody's doing but a bug's
+                        .formatHex(data, 0, Math.min(data.length, SHOWN_BYTES)); // only a bug writes such an entry
             }
         }
         OptionalLong elapsed = elapsedMillis(entry);

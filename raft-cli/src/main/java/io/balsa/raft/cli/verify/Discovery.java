@@ -18,7 +18,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Finds the groups to compare and their replicas: the one that {@code --group} names, or else all that the servers have. */
+/** Finds the replicas to compare: those of the group that {@code --group} names, or else those of every group on the servers. */
 final class Discovery {
 
     private final List<Replica> replicas = new ArrayList<>();
@@ -82,7 +82,7 @@ final class Discovery {
         return errors;
     }
 
-    /** Whether all groups were wanted, and a silent host may have others. */
+    /** Whether {@link #groups} may be incomplete: all groups were requested, but a host did not list its groups. */
     boolean mayLackGroups() {
         return listsHosts && !errors.isEmpty();
     }

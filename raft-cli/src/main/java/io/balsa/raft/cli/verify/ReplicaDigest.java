@@ -61,7 +61,7 @@ final class ReplicaDigest {
         String message = String.valueOf(failure.getMessage());
         if (failure.status() == 0) {
             end("unreachable", message);
-        } else if (failure.status() == 404 && message.contains("snapshot/export")) { // it lists the routes it has
+        } else if (failure.status() == 404 && message.contains("snapshot/export")) { // a 404 lists the known routes
             end("outdated", "it runs an older release of Balsa, which has no digests; upgrade it");
         } else {
             end("failed", message);
@@ -87,7 +87,7 @@ final class ReplicaDigest {
         return state.equals(wanted);
     }
 
-    /** Whether it could deliver a digest at another index. */
+    /** Whether the replica could deliver a digest at another index. */
     boolean isUsable() {
         return USABLE.contains(state);
     }

@@ -65,7 +65,7 @@ public final class AppliedPosition {
         return entries;
     }
 
-    /** Their approximate size. */
+    /** The approximate size of the entries that {@link #entries} counts. */
     long bytes() {
         return bytes;
     }

@@ -544,7 +544,7 @@ public final class ApplyAgent extends AbstractAgent {
                 }
                 proposal.complete(new Applied(index, run.term(), results.get((int) (index - first))), completer);
             }
-            batches.remove(); // last, so that abandon can still fail it
+            batches.remove(); // removed last, so that abandon can still fail the batch
             if (until < batch.lastIndex()) {
                 batches.addFirst(batch.after(until));
                 return;

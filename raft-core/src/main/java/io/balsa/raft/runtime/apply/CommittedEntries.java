@@ -54,7 +54,7 @@ public final class CommittedEntries {
 
     /** Up to where committed entries may be read from the storage. */
     long loadableIndex() {
-        long committed = commitIndex; // first: what was loadable before it was committed may be another entry
+        long committed = commitIndex; // read first: an older loadableIndex may cover entries replaced since
         return Math.min(committed, loadableIndex);
     }
 

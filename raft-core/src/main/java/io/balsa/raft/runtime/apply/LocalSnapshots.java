@@ -157,7 +157,7 @@ public final class LocalSnapshots {
         } catch (RuntimeException | Error e) {
             failed(future, new IllegalStateException("the state machine could not be captured: " + e, e));
             if (e instanceof Error error) {
-                throw error; // as from any other of its methods
+                throw error; // propagates like an Error from any other method of the state machine
             }
             return;
         }

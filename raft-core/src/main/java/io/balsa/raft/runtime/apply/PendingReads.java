@@ -118,7 +118,7 @@ final class PendingReads {
                 afterEach.run();
             }
             callbacks.end(appliedIndex);
-            waiting.remove(); // last, so that another thread can still fail it
+            waiting.remove(); // removed last, so that another thread can still fail these reads
         }
         return served;
     }

@@ -28,7 +28,7 @@ public final class Rebuild {
         BROKEN,
         /** The data was replaced, and has not reached the index that was applied before. */
         REPLAYING,
-        /** Like {@code SUSPECT}, after the last attempt. */
+        /** Corruption was found again after {@code MAX_ATTEMPTS} rebuilds. The database stays in use, and is not rebuilt. */
         GIVEN_UP
     }
 
@@ -39,7 +39,7 @@ public final class Rebuild {
     private volatile Stage stage = Stage.SOUND;
     private volatile String finding = "";
     private int failedReads; // since the last good snapshot
-    private int failedWrites; // at failedIndex
+    private int failedWrites; // consecutive failures without progress beyond failedIndex
     private long failedIndex;
 
     /** @param wake requests a full cycle of the apply agent */
@@ -103,7 +103,7 @@ public final class Rebuild {
         }
     }
 
-    /** Whether {@link #start} must be called. A snapshot that is being written still reads the database. */
+    /** Whether {@link #start} must be called. A rebuild waits while a snapshot is written, because the writer reads the database. */
     boolean isDue(long commitIndex) {
         return (stage == Stage.BROKEN
                         || (stage == Stage.SUSPECT && state.restorer().isNewestUsable(commitIndex)))
@@ -124,7 +124,7 @@ public final class Rebuild {
         }
     }
 
-    /** The database has reached the index that was applied before. Returns whether nothing is left to do. */
+    /** The database has reached the index that was applied before. Returns false if a rebuild is still waiting to start. */
     boolean onCurrent() {
         if (stage == Stage.REPLAYING) {
             stage = Stage.SOUND;

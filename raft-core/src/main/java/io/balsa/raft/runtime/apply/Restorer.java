@@ -129,7 +129,7 @@ public final class Restorer {
         stateMachineCalled = false;
         SnapshotInfo tried = hasReplaced() ? publisher.newest().orElseThrow() : wanted.get();
         try {
-            // What is installed is committed, even if the apply agent has not heard of that yet.
+            // An installed snapshot is committed, even if the apply agent's commit index is still lower.
             long committed = hasReplaced() ? commitIndex : Math.max(commitIndex, tried.index());
             Optional<SnapshotSource> source = tried.index() > committed ? Optional.empty() : open(tried, committed);
             awaitsNext = source.isEmpty();
@@ -210,7 +210,7 @@ public final class Restorer {
     private void read(SnapshotSource source, Runnable onProgress) {
         try (source;
                 SnapshotContent.Opened content = SnapshotContent.open(new SnapshotStreams.Input(source, onProgress))) {
-            if (purpose == Purpose.TRY_TO_REPLACE) { // lets the storage verify all of it before the state is given up
+            if (purpose == Purpose.TRY_TO_REPLACE) { // verify the whole snapshot before discarding the current state
                 new SnapshotStreams.Input(source, onProgress).transferTo(OutputStream.nullOutputStream());
             }
             stateMachineCalled = true;

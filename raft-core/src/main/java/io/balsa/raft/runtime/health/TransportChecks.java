@@ -57,7 +57,7 @@ public record TransportChecks(Transport transport, RaftConfig config) {
         return transport.maxFrameBytes(Lane.BULK) - encodedBytes(members) - HEADER_BYTES;
     }
 
-    /** Encoded one by one, which overestimates: the members of a change need not form a valid membership. */
+    /** An upper bound on the members' encoded size. Each is encoded alone, because together they may not be a valid membership. */
     private static long encodedBytes(Collection<Member> members) {
         return members.stream()
                 .mapToLong(member -> Membership.ofVoters(List.of(member)).encode().length)
@@ -105,7 +105,7 @@ public record TransportChecks(Transport transport, RaftConfig config) {
             addressProblem(member).ifPresent(problems::add);
             after.put(member.id(), member);
         }
-        if (current.members().size() == 1 && after.size() > 1) { // its address may be a placeholder
+        if (current.members().size() == 1 && after.size() > 1) { // a sole member's address may be a placeholder
             Member sole = current.members().values().iterator().next();
             addressProblem(overrides.apply(sole))
                     .ifPresent(

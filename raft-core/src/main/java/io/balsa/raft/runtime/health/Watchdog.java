@@ -85,7 +85,7 @@ public final class Watchdog {
             throw new TransportException("the transport has failed: " + failure.get());
         }
         cycleDueNanos = nowNanos; // a busy agent never sleeps
-        log.sample(nowNanos); // StallLog reports it, and the core steps down
+        log.sample(nowNanos); // if the log agent stalls, StallLog reports that and the core steps down
         for (Watched watched : reported) {
             watched.sample(nowNanos);
             watched.report(nowNanos);

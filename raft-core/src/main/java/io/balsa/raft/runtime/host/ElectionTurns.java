@@ -20,7 +20,7 @@ final class ElectionTurns {
     private final Set<HostedGroup> retries = new LinkedHashSet<>();
     private boolean started;
     private boolean retryNext;
-    private int retrying; // of those whose turn it is
+    private int retrying; // how many of the groups that hold a turn have missed an earlier turn
 
     ElectionTurns(int limit, long turnNanos, Clock clock) {
         this.limit = limit;

@@ -40,7 +40,8 @@ public record HostParts(
     /**
      * Threads and concurrency, as {@code RaftHost.Builder} explains them.
      *
-     * @param crowd the host is crowded if more replicas are awake, and overloaded if more wait long for a consensus thread
+     * @param crowd a number of replicas. The host is crowded if more than this many are awake, and overloaded if more than
+     *     this many wait long for a consensus thread
      * @param transfersPerPeer how many snapshot chunks may be in flight to one peer
      */
     public record Limits(

@@ -205,7 +205,7 @@ public final class HostRuntime implements RaftHost {
                             late.stream().map(Agent::name).toList());
         }
         AbstractAgent.afterAll(late, () -> {
-            if (late.contains(groups)) { // it may have opened a replica since
+            if (late.contains(groups)) { // the registry may have opened another replica meanwhile
                 groups.opened().forEach(group -> group.halt(Optional.empty()));
                 closeGroups(clock.nanoTime() + parts.config().closeTimeout().toNanos());
             }

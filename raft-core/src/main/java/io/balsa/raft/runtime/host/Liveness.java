@@ -48,7 +48,7 @@ final class Liveness {
         private long usedNanos = clock.nanoTime();
         private volatile long contactNanos = usedNanos - timeoutNanos;
         private long goneNanos = contactNanos;
-        private boolean needed; // by this host, since the last beat
+        private boolean needed; // whether this host has needed the link since the last beat
         private volatile boolean live;
         private boolean draining;
         private boolean overloaded;

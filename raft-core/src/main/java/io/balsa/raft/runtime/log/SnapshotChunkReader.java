@@ -65,7 +65,7 @@ final class SnapshotChunkReader {
         Optional<SnapshotSource> opened = storage.openSnapshot(snapshot.last());
         opened.ifPresent(newly -> open.put(follower, newly));
         if (opened.isPresent() && !opened.get().info().equals(snapshot)) {
-            close(follower); // of the same position, but with other bytes
+            close(follower); // the stored snapshot has the requested position, but different contents
             return Optional.empty();
         }
         return opened;

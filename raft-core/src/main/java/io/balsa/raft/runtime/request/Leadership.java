@@ -8,7 +8,7 @@ public final class Leadership {
 
     private final Clock clock;
     private final Consumer<PendingRead<?>> retryRead;
-    private volatile long term; // 0 when it does not lead
+    private volatile long term; // the term that this node leads; 0 if it is not the leader
 
     /** @param retryRead resubmits reads whose lease has expired */
     public Leadership(Clock clock, Consumer<PendingRead<?>> retryRead) {
@@ -24,7 +24,7 @@ public final class Leadership {
         term = 0;
     }
 
-    /** Whether it leads this term, as far as it knows. */
+    /** Whether this node leads this term, as far as it knows. */
     public boolean isOf(long leadingTerm) {
         return term == leadingTerm;
     }

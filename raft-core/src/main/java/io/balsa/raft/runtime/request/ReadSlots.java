@@ -18,7 +18,7 @@ public final class ReadSlots {
     private final int limit;
     private final Runnable onCancelled;
     private final AtomicInteger waiting = new AtomicInteger();
-    private final AtomicInteger cancelled = new AtomicInteger(); // and still queued
+    private final AtomicInteger cancelled = new AtomicInteger(); // cancelled reads that are still queued
 
     /** @param onCancelled runs on the caller's thread once the future of a cancelled read is done */
     public ReadSlots(int limit, Runnable onCancelled) {

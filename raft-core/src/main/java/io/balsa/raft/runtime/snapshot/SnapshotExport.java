@@ -49,7 +49,7 @@ public final class SnapshotExport {
     private @Nullable SnapshotSource source;
     private @Nullable OutputStream out;
     private long position;
-    private boolean inTarget; // and so in code of the application
+    private boolean inTarget; // whether a call to the target, which is application code, is in progress
 
     /** @param whenDone receives the snapshot or the failure, once, on the snapshot thread */
     public SnapshotExport(
@@ -133,7 +133,7 @@ public final class SnapshotExport {
             try {
                 source.close();
             } catch (StorageException e) {
-                source = null; // it was read already
+                source = null; // reading has ended, so a failure to close is harmless
             }
         }
     }

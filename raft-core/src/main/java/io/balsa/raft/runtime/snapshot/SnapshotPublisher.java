@@ -126,7 +126,7 @@ public final class SnapshotPublisher {
         log.info("the store is repaired: {}", finding);
     }
 
-    /** Records that a follower's snapshot could not be read. Returns whether it is the newest, which must be replaced. */
+    /** Records that a snapshot could not be read for sending. Returns whether it is the newest, which must be replaced. */
     public boolean onUnreadable(SnapshotInfo snapshot, Exception reason) {
         if (!newest.equals(Optional.of(snapshot))) {
             return false;

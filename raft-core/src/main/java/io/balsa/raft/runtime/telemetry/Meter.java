@@ -134,7 +134,7 @@ public final class Meter implements Probe {
             return;
         }
         asked.remove(reply.from());
-        if (reply.round() == question.round) { // otherwise one of the two was lost
+        if (reply.round() == question.round) { // otherwise the timed heartbeat or its reply was lost
             roundTrips.put(reply.from(), Duration.ofNanos(clock.nanoTime() - question.nanos));
         }
     }
@@ -290,7 +290,7 @@ public final class Meter implements Probe {
 
         private static final int SECONDS = 10;
         private static final long MAX_COUNT = 0xFFFF_FFFFL;
-        private static final int SLOTS = 12; // more than are asked for, so that none of them changes meanwhile
+        private static final int SLOTS = 12; // more than SECONDS, so that no slot is reused while it is read
 
         private final long startNanos;
         private final long[] slots = new long[SLOTS]; // a second in the high half, its count in the low half

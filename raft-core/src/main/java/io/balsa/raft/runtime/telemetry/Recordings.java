@@ -45,7 +45,7 @@ final class Recordings {
 
         @Override
         public void recorderInitialized(FlightRecorder recorder) {
-            load(); // here, so that no agent waits for it
+            load(); // on this thread, so that no agent waits for the loading
             begun = true;
         }
     }

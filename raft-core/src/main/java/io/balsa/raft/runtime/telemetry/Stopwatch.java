@@ -77,7 +77,7 @@ final class Stopwatch {
     void end(long number, long nowNanos) {
         long oldest = ended;
         long all = begun;
-        long[] slots = ring; // after begun, so that it holds all of them
+        long[] slots = ring; // read after begun, so that the ring holds every measurement counted there
         while (oldest < all && (long) CELL.getAcquire(slots, slotOf(slots, oldest)) <= number) {
             int slot = slotOf(slots, oldest);
             times.record(nowNanos - slots[slot + 2], slots[slot + 1]);

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** The storage keeps two snapshots: with the third, the first is gone. */
+/** The storage keeps two snapshots, so publishing a third deletes the first, which the restorer was asked to restore. */
 @DisplayName("A snapshot that is to be restored")
 class RestorerTest {
 
@@ -74,7 +74,7 @@ class RestorerTest {
         }
     }
 
-    /** Does something when the storage has published the snapshot, and nobody else knows of that. */
+    /** Runs {@code meanwhile} after the storage has committed the snapshot, but before the publisher makes it the newest. */
     private void publish(long index, Runnable meanwhile) throws IOException {
         try (SnapshotSink sink = written(index)) {
             board.publish(new SnapshotSink() {

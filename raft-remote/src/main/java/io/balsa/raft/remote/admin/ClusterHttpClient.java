@@ -323,7 +323,7 @@ public final class ClusterHttpClient {
         private static final int REDIRECTS_IN_A_ROW = 3;
 
         private final long deadline = System.nanoTime() + timeout.toNanos();
-        // An attempt that is given up at once only turns "nothing happened" into "nobody knows".
+        // A shorter attempt would time out at once, and turn a certain failure into an unknown outcome.
         private final long leastNanos = Math.min(SHORTEST_ATTEMPT.toNanos(), timeout.toNanos() / 4);
         private URI next = preferred;
         private Optional<String> expectedCluster = Optional.empty();

@@ -133,7 +133,7 @@ final class DigestJob {
     Map<String, @Nullable Object> report(Optional<Map<String, Object>> ended) {
         Map<String, @Nullable Object> json =
                 new LinkedHashMap<>(ended.orElse(Map.of("state", hashing ? "hashing" : "waiting")));
-        RaftStatus status = node.status(); // after the state, so that it is no older
+        RaftStatus status = node.status(); // read last, so that the status is no older than the job's state
         json.put("id", node.identity().node().value());
         json.put("index", index);
         json.put("commitIndex", status.commitIndex());

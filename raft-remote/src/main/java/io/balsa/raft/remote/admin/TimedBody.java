@@ -48,7 +48,7 @@ final class TimedBody implements BodySubscriber<byte[]> {
     @Override
     public void onError(Throwable failure) {
         bytes.onError(failure);
-        body.completeExceptionally(failure); // it may come before the subscription
+        body.completeExceptionally(failure); // onError may be called before onSubscribe
     }
 
     @Override

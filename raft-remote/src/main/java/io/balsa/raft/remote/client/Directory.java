@@ -77,7 +77,7 @@ final class Directory {
                                 && nowNanos - link.seenNanos > FORGET_NANOS
                                 && !seeds.contains(link.address))) {
             links = List.copyOf(byAddress.values());
-            links.forEach(link -> link.directoryChecksum = 0); // another endpoint may still list it
+            links.forEach(link -> link.directoryChecksum = 0); // an endpoint may still list a forgotten address
         }
     }
 

@@ -34,7 +34,7 @@ public interface Environment {
 
         public static final Ending COMPLETE = new Ending(Kind.COMPLETE, "no result within the attempt timeout");
 
-        /** Only after the first two may an item have been executed. */
+        /** How a request ended. An item may have been executed only after {@code COMPLETE} or {@code BROKEN}. */
         public enum Kind {
             COMPLETE,
             BROKEN,

@@ -200,7 +200,7 @@ final class Link {
         long sentNanos;
         long waitNanos;
         Runnable abort = () -> {};
-        /** Whether it was aborted for lack of callers, so that its ending says nothing about the endpoint. */
+        /** Whether the batch was aborted because no caller waits for it. Its ending then says nothing about the endpoint. */
         boolean isAbandoned;
 
         private final List<@Nullable Slot> slots = new ArrayList<>();

@@ -74,7 +74,7 @@ final class Operation {
         return state == State.DONE;
     }
 
-    /** Whether it travels in a watch request instead of a batch. */
+    /** Whether this operation travels in a watch request instead of a batch. */
     boolean parks() {
         return parking != null && !parking.isRefused;
     }

@@ -6,8 +6,9 @@ import java.util.function.Consumer;
 
 /**
  * Tells a silent endpoint from a slow one. After one interval without a reply it probes the endpoint, which a slow one
- * answers at once. After two it probes all others. After three, if another has replied, the fault is not the client's
- * own network: it aborts the endpoint's batches, so that they are retried elsewhere. Confined to the client's thread.
+ * answers at once. After two intervals it probes all other endpoints. After three, if one has replied, the fault is not the client's
+ * own network. The detector then aborts the silent endpoint's batches, so that they are retried elsewhere.
+ * Confined to the client's thread.
  */
 final class SilenceDetector {
 

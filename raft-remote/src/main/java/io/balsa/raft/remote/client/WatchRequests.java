@@ -162,7 +162,7 @@ final class WatchRequests {
         private final List<Long> replaces = new ArrayList<>();
         private final List<@Nullable Operation> slots = new ArrayList<>();
         private int unanswered;
-        private long sizeBytes; // of the unanswered
+        private long sizeBytes; // the total size of the unanswered watches
         private long replacedNanos;
 
         private Request(long id) {

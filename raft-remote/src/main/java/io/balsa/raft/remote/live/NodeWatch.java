@@ -33,7 +33,7 @@ public final class NodeWatch implements AutoCloseable {
     private final String name;
     private final Subscription events;
     private final ScheduledExecutorService timer;
-    private Optional<Details> details = Optional.empty(); // of the timer's thread, as the next
+    private Optional<Details> details = Optional.empty(); // this field and the next: timer thread only
     private long watchedNanos = System.nanoTime();
 
     private record Details(Traffic traffic, Subscription subscription) {}

@@ -39,7 +39,7 @@ final class PeerWatch implements AutoCloseable {
     private final LiveStream stream;
     private final ScheduledExecutorService timer =
             Executors.newSingleThreadScheduledExecutor(task -> new Thread(task, "raft-live-peers"));
-    private final Set<String> shown = new TreeSet<>(); // of the timer's thread, as the next
+    private final Set<String> shown = new TreeSet<>(); // this field and the next: timer thread only
     private final Set<NodeId> needCredentials = new HashSet<>();
     private Optional<AdminClient> client = Optional.empty();
 
@@ -93,7 +93,7 @@ final class PeerWatch implements AutoCloseable {
             } else {
                 putProgress(json, member);
             }
-        } catch (IllegalArgumentException e) { // the JDK cannot dial its address
+        } catch (IllegalArgumentException e) { // the JDK cannot dial the peer's address
             putProgress(json, member);
         }
         return json;

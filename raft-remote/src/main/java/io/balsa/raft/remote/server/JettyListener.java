@@ -68,7 +68,7 @@ public final class JettyListener implements AutoCloseable {
         server = new Server(threads, null, new ArrayByteBufferPool(0, -1, -1, -1, POOLED_BYTES, POOLED_BYTES));
         HttpConfiguration http = new HttpConfiguration();
         http.setSendServerVersion(false);
-        http.setHeaderCacheSize(0); // it is large, per connection, and would match tokens case-insensitively
+        http.setHeaderCacheSize(0); // each connection's cache is large, and would match tokens case-insensitively
         http.addCustomizer(new SecureRequestCustomizer(false));
         connector = new ServerConnector(
                 server,

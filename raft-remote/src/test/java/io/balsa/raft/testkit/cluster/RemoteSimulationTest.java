@@ -51,7 +51,7 @@ class RemoteSimulationTest {
         sweep(5000);
     }
 
-    /** This cluster commits fewer entries a second than the clients would retry with a fixed wait. */
+    /** Clients must back off. With a fixed delay, their retries would arrive faster than this seed's cluster commits them. */
     @Test
     void retriesDoNotKeepASlowGroupOverloaded() {
         assertThat(new Run(171).withoutWatchers().play()).anyMatch(value -> value.startsWith("patient"));
@@ -155,7 +155,7 @@ class RemoteSimulationTest {
         /** The last change arrives in time although a node is partitioned, and cancelled watches leave nothing behind. */
         private void checkWatchers() {
             cluster.await("the last change", () -> watchers.stream().allMatch(watcher -> watcher.knows("end")));
-            cluster.advance(12 * SECOND); // refused routes are tried again
+            cluster.advance(12 * SECOND); // clients retry the endpoints that refused their watch requests
             int leader = cluster.awaitLeader(2, 3, 4).store().id();
             int[] others = IntStream.of(2, 3, 4).filter(id -> id != leader).toArray();
             for (int other : others) {
@@ -185,6 +185,7 @@ class RemoteSimulationTest {
                     endpoints);
         }
 
+        /** Replaces server 1, the only address that the clients were configured with, by server 4. */
         private void replaceSeed() {
             change(
                     now -> now.contains(NodeId.of(4)),

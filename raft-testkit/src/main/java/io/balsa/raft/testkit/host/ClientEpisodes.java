@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Episodes whose faults hit the session clients. */
+/** Episodes whose faults hit the session clients. Codes such as L2 name invariants in {@code docs/correctness.md}. */
 final class ClientEpisodes {
 
     private final HostCluster cluster;
@@ -84,7 +84,7 @@ final class ClientEpisodes {
      * (L2).
      */
     private void silenceHost() {
-        SimulatedGroup group = cluster.groups.get(0); // it survives the loss of any host
+        SimulatedGroup group = cluster.groups.get(0); // the first group survives the loss of any host
         long timeoutNanos = draws.logUniform(ELECTION_TIMEOUT / 2, 2 * ELECTION_TIMEOUT);
         CheckedClient writer = clients.connect(timeoutNanos);
         CheckedClient reader = clients.connect(timeoutNanos);

@@ -66,7 +66,7 @@ final class SimulatedHost extends SimulatedProcess {
     private long backlogUntilNanos;
     private boolean starting;
     private int crashes;
-    private @Nullable String refusableFile; // its corruption may keep a replica from opening
+    private @Nullable String refusableFile; // a corrupt file because of which a replica may refuse to open
     private boolean refused;
 
     SimulatedHost(HostCluster cluster, int number) {
@@ -285,7 +285,7 @@ final class SimulatedHost extends SimulatedProcess {
         return scrubs;
     }
 
-    // --- checks ---
+    // --- checks; codes such as G4 name invariants in docs/correctness.md ---
 
     void onFailure(Object where, Throwable cause) {
         for (Throwable reason = cause; reason != null; reason = reason.getCause()) {

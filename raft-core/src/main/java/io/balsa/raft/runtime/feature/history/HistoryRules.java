@@ -18,13 +18,23 @@ import io.balsa.raft.runtime.state.History;
 import io.balsa.raft.storage.LogPosition;
 import java.util.Set;
 
-/** Decides how far a node may trust a peer, from the two history ids (ADR 57). Runs on the consensus thread. */
+/**
+ * Decides how far a node may trust a peer, from the two history ids (ADR 57). The peer's id comes from the {@link Stamp}, a header
+ * that describes a frame's sender. Runs on the consensus thread.
+ *
+ * <ul>
+ *   <li>A history is <em>established</em> once the entry that holds its id is known to be committed.
+ *   <li>A node is <em>strict</em> from library level 2, which requires history ids. The <em>activation</em> is the entry that raised
+ *       an existing cluster to that level.
+ *   <li>A store is <em>enrolled</em> if it belonged to a member at the activation. Such a store may hold data without a history id.
+ * </ul>
+ */
 final class HistoryRules {
 
     enum Verdict {
         /** Ordinary Raft applies. */
         TRUSTED,
-        /** The peer lacks the committed entry that names this history: it may follow and vote, but not lead. */
+        /** The peer lacks the committed entry that holds this history's id: it may follow and vote, but not lead. */
         BEHIND,
         /** The peer holds another history. */
         FOREIGN
@@ -95,7 +105,7 @@ final class HistoryRules {
     }
 
     /**
-     * Binds this node to the leader's history until the node's own log names that history. The node thus cannot copy
+     * Binds this node to the leader's history until the node's own log has committed its id. The node thus cannot copy
      * from two histories at once.
      */
     void onLeaderMessage(Stamp leader) {

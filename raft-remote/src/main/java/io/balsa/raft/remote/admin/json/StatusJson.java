@@ -104,7 +104,7 @@ public final class StatusJson {
         return json;
     }
 
-    /** Null if there was nothing to be timed: zero would be a very good time. */
+    /** Null if there are no samples, because zero would read as a very low latency. */
     private static @Nullable Map<String, Double> percentiles(Latencies times) {
         if (times.count() == 0) {
             return null;

@@ -135,7 +135,7 @@ final class GroupOpening {
             WalRun run = index.find(next).orElseThrow();
             if (store.read(run).isPresent()) {
                 next = run.last() + 1;
-            } else if (index.markCorrupt(run)) { // otherwise the collector has just moved it
+            } else if (index.markCorrupt(run)) { // otherwise WalCollector has just moved the run
                 break;
             }
         }
@@ -189,12 +189,13 @@ final class GroupOpening {
                         snapshots.newest(),
                         isRepairing() ? entry.promised() : log.last());
             }
-            if (index.markCorrupt(unreadable.get(0))) { // otherwise the collector has just moved it
+            if (index.markCorrupt(unreadable.get(0))) { // otherwise WalCollector has just moved the run
                 throw unreadable.get(0).corruption(store.context.disk(), id);
             }
         }
     }
 
+    /** The group's current entry in the catalog. */
     private CatalogEntry entry() {
         return store.catalog.entry(id);
     }
@@ -203,6 +204,7 @@ final class GroupOpening {
         return snapshots.newest().map(SnapshotInfo::last).orElse(LogPosition.ZERO);
     }
 
+    /** Whether the log is still behind {@link CatalogEntry#promised}, where it ended before it lost entries. */
     private boolean isRepairing() {
         return !index.log().last().isAtLeastAsUpToDateAs(entry().promised());
     }

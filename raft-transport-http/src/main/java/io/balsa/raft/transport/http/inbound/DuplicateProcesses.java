@@ -39,9 +39,9 @@ public final class DuplicateProcesses {
         private final Hello hello;
         private final long firstRefusedNanos;
         private long lastRefusedNanos;
-        private String source = ""; // of its latest hello
+        private String source = ""; // the address from which the rival's latest hello came
         private Optional<Winner> lostTo = Optional.empty();
-        private boolean proven; // to run beside the other process, and not just to have replaced it
+        private boolean proven; // whether the rival is known to run beside the other process, not to replace it
 
         Rival(Hello hello, long nowNanos) {
             this.hello = hello;

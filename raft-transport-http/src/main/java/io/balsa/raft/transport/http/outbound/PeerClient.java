@@ -128,7 +128,7 @@ final class PeerClient {
         if (retired && requests.isEmpty()) {
             closed = true;
             shutdownNow();
-            selectors.forEach(Thread::interrupt); // the only way to stop it on JDK 17
+            selectors.forEach(Thread::interrupt); // the only way to stop an HttpClient on JDK 17
         }
     }
 
