@@ -7,5 +7,5 @@ package io.balsa.raft;
  * @param term the term in which it was appended
  * @param result what {@link StateMachine#apply} returned on this node; do not modify it
  */
-@SuppressWarnings("ArrayRecordComponent") // identity is what matters: nobody compares results of different commands
+@SuppressWarnings("ArrayRecordComponent") // compared by identity, because each command has its own result
 public record Applied(long index, long term, byte[] result) {}

@@ -416,7 +416,7 @@ public interface RaftNode extends AutoCloseable {
          * leads. Give every node the same {@link #member members}, at least three, whether or not it is among them.
          *
          * <p>An empty initial member bootstraps only when all the others report that they have no data. A node that is not a member asks
-         * to join, from its start until it is one. Whoever can connect to the transport can therefore become a voter, so
+         * to join, from its start until it is one. Any process that can connect to the transport can therefore become a voter, so
          * authenticate the peers. {@link RaftNode#health} says what a node is waiting for. Not available on a {@link RaftHost}.
          *
          * @param ownAddress where peers reach this node; the address among the members, if it is one of them

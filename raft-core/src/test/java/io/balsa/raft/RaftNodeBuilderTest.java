@@ -87,7 +87,7 @@ class RaftNodeBuilderTest {
     }
 
     @Test
-    @DisplayName("takes learners, of whom the node may be one, but not alone, and nobody twice")
+    @DisplayName("accepts learners, including the node itself, but needs a voter and distinct ids")
     void learners() {
         RaftNode node = complete().id(3).learner(3, "local:3").build();
         assertThat(node.status().membership().voters()).containsExactly(NodeId.of(1), NodeId.of(2));

@@ -16,7 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Events on their way to one logger, and the thread that brings them there. Whoever offers an event pays for putting it into a queue, and
+ * Events on their way to one logger, and the thread that brings them there. The emitting thread pays for queueing an event, and
  * now and then for waking the thread.
  */
 final class EventQueue {

@@ -38,7 +38,7 @@ final class Fields {
         return with(name, value.value());
     }
 
-    /** Nobody is 0, for a log has no word for it. */
+    /** An absent node is logged as 0. */
     Fields withLeader(String name, Optional<NodeId> leader) {
         return with(name, leader.map(NodeId::value).orElse(0L));
     }

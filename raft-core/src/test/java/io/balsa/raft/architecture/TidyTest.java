@@ -152,7 +152,7 @@ final class TidyTest {
                         if (exported.contains(file.packageName()) && !isOverride(method) && !canonical) {
                             ask(method.getName() + "()");
                         }
-                        return null; // what is inside a method nobody sees
+                        return null; // declarations inside a method are not API
                     }
 
                     @Override
@@ -277,7 +277,7 @@ final class TidyTest {
         return exported;
     }
 
-    /** What {@code file} exports to everybody, if it is a module-info. */
+    /** The unqualified exports of {@code file}, if it is a module-info. */
     private static Set<String> exportedPackages(SourceFile file) {
         Set<String> exported = new TreeSet<>();
         ModuleTree module = file.unit().getModule();

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-@DisplayName("Whoever is told of events")
+@DisplayName("An event listener")
 @Timeout(60)
 class EventEmitterTest {
 
@@ -58,7 +58,7 @@ class EventEmitterTest {
     }
 
     @Test
-    @DisplayName("and is slow or fails hurts nobody else")
+    @DisplayName("that is slow or fails does not affect other listeners")
     void isIsolated() {
         CountDownLatch stuck = new CountDownLatch(1);
         emitter.subscribe(EventLevel.INFO, 10, event -> {

@@ -139,7 +139,7 @@ class EventLoggersTest {
 
     @Test
     @DisplayName(
-            "to a file goes on when somebody else has put that aside, or left a file that was not compressed to its end")
+            "to a file continues after another program has rotated it, or after an unfinished compression")
     void survivesOthers() throws IOException {
         Path file = directory.resolve("events.log");
         Path part = directory.resolve("events.log.20200101T000000.000Z.part");
@@ -231,7 +231,7 @@ class EventLoggersTest {
     }
 
     @Test
-    @DisplayName("with a thread of its own can make whoever logs wait instead of dropping anything")
+    @DisplayName("with its own thread can block the caller instead of dropping events")
     @Tag("long")
     void blocks() {
         EventLogger logger = EventLoggers.async(

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** How long a leader holds proposals back, and that nobody loses anything by it. */
+/** Tests how long a leader holds proposals back, and that none is lost. */
 @DisplayName("Proposals that wait to become a batch")
 class BatchingTest {
 
@@ -171,7 +171,7 @@ class BatchingTest {
     }
 
     @Test
-    @DisplayName("are refused when their leader loses its office, and the new one is named")
+    @DisplayName("are refused when their leader is deposed, and the new leader is named")
     void deposed() {
         node.start().lead();
         CompletableFuture<Applied> waiting = ask("a");

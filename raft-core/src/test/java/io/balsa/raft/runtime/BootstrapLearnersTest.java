@@ -16,7 +16,7 @@ import java.util.List;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("Learners that a cluster is founded with")
+@DisplayName("Initial learners")
 class BootstrapLearnersTest {
 
     private static final Member ONE = Member.of(1, "local:1");

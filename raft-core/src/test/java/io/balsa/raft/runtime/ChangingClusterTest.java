@@ -53,9 +53,9 @@ class ChangingClusterTest {
             LocalCluster.Journal journal = new LocalCluster.Journal();
             try (RaftNode joiner = cluster.builder(2, journal).join().build()) {
                 joiner.start();
-                insist(() -> leader.membership().addLearner(2, "local:2"));
+                retryWhileRefused(() -> leader.membership().addLearner(2, "local:2"));
                 CompletableFuture<?> added = CompletableFuture.runAsync(
-                        () -> insist(() -> leader.membership().promote(2)));
+                        () -> retryWhileRefused(() -> leader.membership().promote(2)));
                 propose(leader, 300);
                 get(added);
 
@@ -64,8 +64,8 @@ class ChangingClusterTest {
                 assertThat(commands).hasSize(801).endsWith("last");
                 assertThat(joiner.status().membership().voters()).containsExactly(NodeId.of(1), NodeId.of(2));
 
-                insist(() -> leader.transferLeadership(2));
-                insist(() -> joiner.membership().remove(1));
+                retryWhileRefused(() -> leader.transferLeadership(2));
+                retryWhileRefused(() -> joiner.membership().remove(1));
                 await().atMost(PATIENCE).until(() -> leader.status().role() != RaftRole.LEADER);
                 assertThat(applied(joiner, "alone").result()).isEqualTo(bytes("802"));
             }
@@ -73,7 +73,7 @@ class ChangingClusterTest {
     }
 
     /** Retries a refused request. The leader refuses while it is new or is recording store ids, and while the learner lags. */
-    private static void insist(Supplier<CompletableFuture<?>> request) {
+    private static void retryWhileRefused(Supplier<CompletableFuture<?>> request) {
         await().atMost(PATIENCE).until(() -> {
             try {
                 get(request.get());
@@ -114,7 +114,7 @@ class ChangingClusterTest {
     }
 
     @Test
-    @DisplayName("goes on after a restart of everybody, from snapshots")
+    @DisplayName("continues from snapshots after all nodes restart")
     void restarts() throws Exception {
         try (LocalCluster cluster = new LocalCluster(3).config(CONFIG).startAll()) {
             propose(cluster.node(cluster.awaitLeader()), 300);

@@ -250,7 +250,7 @@ class DivergingStatesTest {
         }
 
         @Test
-        @DisplayName("keeps it from taking proposals and from sending its snapshots, if nobody takes over")
+        @DisplayName("keeps it from taking proposals and from sending its snapshots, if no other node takes over")
         void leadsOn() {
             restartWith(5, config().build());
             cluster.cutOff(follower);
@@ -363,7 +363,7 @@ class DivergingStatesTest {
     }
 
     @Test
-    @DisplayName("is nobody's concern if that is switched off: nothing is sent, nothing is written")
+    @DisplayName("goes unnoticed if the check is off: nothing is sent or written")
     void switchedOff() {
         restartWith(3, config().divergenceInterval(0).build());
         follower.tally.errAt(index -> index >= 11);

@@ -304,7 +304,7 @@ class ForwardingTest {
         cluster.start(leader);
         cluster.loses = message -> false;
         cluster.deliver(
-                lastOf(AppendEntriesAccepted.class)); // it hears of the term that it led, and of nobody who led it
+                lastOf(AppendEntriesAccepted.class)); // the node hears of the term that it led, but of no leader
         assertThat(cluster.server(leader).node.status().term()).isEqualTo(frame.term());
 
         cluster.deliver(frame);
@@ -379,7 +379,7 @@ class ForwardingTest {
     }
 
     @Test
-    @DisplayName("is not answered by what belongs to another life, or comes from somebody else")
+    @DisplayName("ignores a result that is meant for another incarnation, or comes from another node")
     void foreignAnswers() {
         cluster.loses = ForwardedProposal.class::isInstance;
         CompletableFuture<Applied> done = cluster.propose(follower, "x");

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Real threads: application code that does not come back, whatever anybody does about it. */
+/** Tests application code that never returns, even when interrupted, on real threads. */
 @DisplayName("Closing a node, when a snapshot hangs")
 @Timeout(120)
 class HangingSnapshotsTest {
@@ -85,7 +85,7 @@ class HangingSnapshotsTest {
     }
 
     @Test
-    @DisplayName("while it is written, tells whoever waits for it")
+    @DisplayName("while it is written, fails the waiting request")
     void whileItIsWritten() throws Exception {
         try (LocalCluster cluster = new LocalCluster(1)) {
             RaftNode node = leader(cluster, new State() {
@@ -100,7 +100,7 @@ class HangingSnapshotsTest {
     }
 
     @Test
-    @DisplayName("while it is captured, tells whoever waits for it")
+    @DisplayName("while it is captured, fails the waiting request")
     void whileItIsCaptured() throws Exception {
         try (LocalCluster cluster = new LocalCluster(1)) {
             RaftNode node = leader(cluster, new State() {
@@ -116,7 +116,7 @@ class HangingSnapshotsTest {
     }
 
     @Test
-    @DisplayName("while it is exported, tells whoever waits for it")
+    @DisplayName("while it is exported, fails the waiting request")
     void whileItIsExported() throws Exception {
         try (LocalCluster cluster = new LocalCluster(1)) {
             RaftNode node = leader(cluster, new State() {

@@ -198,7 +198,7 @@ class InstallingSnapshotsTest {
     }
 
     @Test
-    @DisplayName("is news enough: one of our own that could not be taken is not tried again, and nobody waits for that")
+    @DisplayName("cancels the retry of a failed local snapshot")
     void leavesNothingToTryAgain() {
         node.close();
         node = new SteppedNode(
@@ -386,7 +386,7 @@ class InstallingSnapshotsTest {
     // --- what it does to the state machine ---
 
     @Test
-    @DisplayName("takes the place of commands whose results nobody here will know")
+    @DisplayName("replaces commands whose results this node will never know")
     void pendingProposals() {
         node.close();
         SteppedNode leader = new SteppedNode(3, CONFIG).start().lead();

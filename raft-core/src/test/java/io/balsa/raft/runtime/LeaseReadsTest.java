@@ -67,7 +67,7 @@ class LeaseReadsTest {
     }
 
     @Test
-    @DisplayName("is served at once, without asking anybody")
+    @DisplayName("is served at once, without a message to a peer")
     void atOnce() {
         CompletableFuture<Integer> read = read();
         leader.agents.runAll();

@@ -40,7 +40,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("Whoever minds the members of a cluster")
+@DisplayName("An administrator of the membership")
 class MembershipAdminTest {
 
     private static final NodeId FOUR = NodeId.of(4);
@@ -309,7 +309,7 @@ class MembershipAdminTest {
     }
 
     @Test
-    @DisplayName("may give a server that joins others to be greeted by, as long as nobody has greeted it")
+    @DisplayName("may give a joining server other contacts, until a leader has reached it")
     void joinsOtherwise() {
         MemoryStorage store = new MemoryStorage();
         new SteppedNode(voters(2, 3), SteppedNode.config().build(), store)

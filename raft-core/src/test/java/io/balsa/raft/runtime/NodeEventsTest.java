@@ -157,7 +157,7 @@ class NodeEventsTest {
         }
     }
 
-    /** It campaigns in vain; when it is back its log is behind, and nobody votes for it. */
+    /** The node campaigns in vain. When it returns, its log is behind, so it gets no votes. */
     private void cutOffAFollower(LocalCluster cluster) {
         await().atMost(PATIENCE).until(() -> {
             int leader = cluster.awaitServingLeader();

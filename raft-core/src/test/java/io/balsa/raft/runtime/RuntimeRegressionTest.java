@@ -174,7 +174,7 @@ class RuntimeRegressionTest {
         return new byte[0];
     }
 
-    /** A cluster of one: takes office, and has its no-op committed and applied. */
+    /** A cluster of one node, which becomes the leader, and commits and applies its no-op. */
     private void elect() {
         agents.run("consensus", "log", "consensus", "log", "consensus", "apply");
     }
@@ -269,7 +269,7 @@ class RuntimeRegressionTest {
         assertThat(agents.stopped).containsExactlyInAnyOrderElementsOf(agents.agents.keySet());
     }
 
-    /** Its sync takes longer than anybody waits. */
+    /** The node's sync outlasts every timeout. */
     private static final class StuckStorage extends TracedStorage {
 
         private final CountDownLatch syncing = new CountDownLatch(1);

@@ -125,7 +125,7 @@ class SendingSnapshotsTest {
     }
 
     @Test
-    @DisplayName("lets go of its snapshot when nobody wants the rest of it")
+    @DisplayName("closes its snapshot when no follower needs the remaining chunks")
     void nobodyWantsIt() {
         answer(0);
         assertThat(leader.trace).doesNotContain("close snapshot " + snapshot.last());

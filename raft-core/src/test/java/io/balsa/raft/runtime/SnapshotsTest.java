@@ -57,7 +57,7 @@ class SnapshotsTest {
         return made;
     }
 
-    /** The leader has sent as many commands, all of them committed; nobody has done anything about them. */
+    /** Receives this many committed commands from the leader, without running any agent. */
     private void arrive(int count) {
         String[] commands = new String[count];
         for (int i = 0; i < count; i++) {
@@ -246,7 +246,7 @@ class SnapshotsTest {
     }
 
     @Test
-    @DisplayName("is not taken by a server that joined, before the log has told it who founded the cluster")
+    @DisplayName("is not taken by a server that joined, until its log holds a membership")
     void joinerDoesNotGuess() {
         node = new SteppedNode(
                 voters(2, 3),

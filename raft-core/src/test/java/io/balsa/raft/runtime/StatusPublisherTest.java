@@ -92,7 +92,7 @@ class StatusPublisherTest {
             List<CompletableFuture<Applied>> done = new ArrayList<>();
             for (int i = 0; i < 5000; i++) {
                 CompletableFuture<Applied> applied = node.propose(bytes("c"));
-                // Whoever has an answer sees a status that knows of it.
+                // A caller that has a result sees a status that includes the result's entry.
                 done.add(applied.whenComplete((answer, failure) -> {
                     if (answer != null && node.status().commitIndex() < answer.index()) {
                         offences.add(answer + " before " + node.status());
@@ -111,7 +111,7 @@ class StatusPublisherTest {
     }
 
     @Test
-    @DisplayName("is known to whoever is told that this is not the leader any more")
+    @DisplayName("is visible to a caller whose request fails because this node no longer leads")
     void knownToWhoIsRefused() {
         try (SteppedNode node = new SteppedNode(3).start().lead()) {
             node.agents.makeEager("apply");

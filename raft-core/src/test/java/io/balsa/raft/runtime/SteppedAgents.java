@@ -82,7 +82,7 @@ public final class SteppedAgents implements AgentScheduler {
         }
     }
 
-    /** From now on this agent works as soon as it is woken, whoever wakes it: as if its thread were the fastest. */
+    /** From now on this agent runs as soon as it is woken, as if its thread were the fastest. */
     public void makeEager(String... names) {
         eager.addAll(Set.of(names));
     }

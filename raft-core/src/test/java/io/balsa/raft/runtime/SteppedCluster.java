@@ -194,7 +194,7 @@ final class SteppedCluster implements AutoCloseable {
                         e -> assertThat(e.reason()).isEqualTo(reason));
     }
 
-    /** Brings a message once more, or one that nobody sent. */
+    /** Delivers a duplicate or an invented message. */
     void deliver(Message message) {
         deliver(frameOf(message));
     }
@@ -216,7 +216,7 @@ final class SteppedCluster implements AutoCloseable {
         return new Frame(Sender.GROUP, Lane.ENTRIES, parts);
     }
 
-    /** Until nobody has anything to do, and nothing is on its way. */
+    /** Runs until every agent is idle and no message is in flight. */
     void settle() {
         for (int i = 0; i < FOR_EVER; i++) {
             servers.values().forEach(server -> server.agents.runAll());
@@ -248,7 +248,7 @@ final class SteppedCluster implements AutoCloseable {
         }
     }
 
-    /** Waits until somebody leads whom all who run follow. */
+    /** Waits for a leader that all running nodes follow. */
     long awaitLeader() {
         for (int i = 0; i < 400; i++) {
             for (var each : servers.entrySet()) {

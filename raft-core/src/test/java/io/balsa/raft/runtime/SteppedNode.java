@@ -251,11 +251,11 @@ public final class SteppedNode implements AutoCloseable {
         return this;
     }
 
-    /** Makes it the leader of a new term, whose no-op nobody has acknowledged yet. */
+    /** Makes this node the leader of a new term, whose no-op no follower has acknowledged yet. */
     public SteppedNode elect() {
         do {
             advance(Duration.ofSeconds(3));
-        } while (status().role() == RaftRole.FOLLOWER); // a leader that nobody answered becomes one first
+        } while (status().role() == RaftRole.FOLLOWER); // a leader without replies first steps down
         if (!status().isLeader()) {
             receive(new RequestVoteReply(status().term(), TWO, ONE, true));
         }
@@ -278,7 +278,7 @@ public final class SteppedNode implements AutoCloseable {
         }
     }
 
-    /** Time passes, and nobody notices. */
+    /** Advances the clock without running any agent. */
     void pause(Duration time) {
         nowNanos += time.toNanos();
     }

@@ -71,7 +71,7 @@ class StoppingTest {
         throw new AssertionError("it did not fail");
     }
 
-    /** Blocks in the state machine, whatever anybody does about it. */
+    /** Blocks in the state machine, even when interrupted. */
     private byte[] block(Command command) {
         applied.incrementAndGet();
         blocked.countDown();

@@ -201,7 +201,7 @@ class WaitingForAnswersTest {
     }
 
     @Test
-    @DisplayName("is refused when the leader loses its office meanwhile")
+    @DisplayName("is refused when the leader is deposed meanwhile")
     void deposed() {
         CompletableFuture<Applied> waiting = ask("b");
 
@@ -224,7 +224,7 @@ class WaitingForAnswersTest {
     }
 
     @Test
-    @DisplayName("waits for an entry that answers nobody, too, as the first of a new leader")
+    @DisplayName("also waits for an entry that has no caller, such as a new leader's no-op")
     void afterNoOp() {
         node.receive(new Heartbeat(node.status().term() + 1, TWO, ONE, 0, 1));
         node.advance(Duration.ofSeconds(3));

@@ -107,7 +107,7 @@ class WaitingReadsTest {
 
     @Test
     @DisplayName(
-            "refuses to wait for too many, knows no barrier without a leader, and keeps nobody waiting when it stops")
+            "limits the waiting reads, refuses a barrier without a leader, and fails all reads when it stops")
     void failures() {
         CompletableFuture<Long> first = node.node.awaitApplied(10);
         CompletableFuture<Long> second = node.node.awaitApplied(10);

@@ -55,7 +55,7 @@ final class ProcessGroup implements AutoCloseable {
         ports = freePorts(subject.ports());
     }
 
-    /** Somebody else may take one before our process does; then that process says so and ends. */
+    /** Another program may take a port before our process binds it. Our process then reports that and exits. */
     static List<Integer> freePorts(int count) throws IOException {
         List<ServerSocket> sockets = new ArrayList<>();
         List<Integer> ports = new ArrayList<>();

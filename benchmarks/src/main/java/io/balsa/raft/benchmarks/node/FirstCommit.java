@@ -45,7 +45,7 @@ final class FirstCommit {
         }
     }
 
-    /** Somebody else's was the first. */
+    /** Another node committed the first command. */
     void stop() {
         stopped = true;
     }

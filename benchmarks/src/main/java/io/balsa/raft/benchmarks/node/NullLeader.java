@@ -30,7 +30,7 @@ final class NullLeader implements Server {
     private static final long CONNECT_SECONDS = 30;
     private static final long CONNECT_RETRY_MILLIS = 50;
 
-    @SuppressWarnings("ArrayRecordComponent") // nobody compares two of them
+    @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Proposal(byte[] command, CompletableFuture<Long> future) {}
 
     private record Batch(long end, List<Proposal> proposals) {}

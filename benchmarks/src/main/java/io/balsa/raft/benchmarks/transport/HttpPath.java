@@ -49,7 +49,7 @@ final class HttpPath implements MessagePath {
                 arrived.run();
             }
 
-            /** Whoever waits for an acknowledgement will notice. */
+            /** The sender notices, because its acknowledgement does not arrive. */
             @Override
             public void onUnreachable(NodeId peer) {}
         };

@@ -52,7 +52,7 @@ final class MessagePublisher implements Flow.Publisher<ByteBuffer>, Flow.Subscri
         demand.set(0);
     }
 
-    /** Whoever finds nobody at work does the work, for all that come meanwhile. */
+    /** One thread at a time does the work, also for the threads that call meanwhile. */
     private void publish() {
         if (calls.getAndIncrement() > 0) {
             return;

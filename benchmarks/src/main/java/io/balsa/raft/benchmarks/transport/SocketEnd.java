@@ -69,7 +69,7 @@ final class SocketEnd implements MessageEnd {
                     try {
                         work.run();
                     } catch (IOException e) {
-                        // One of the ends was closed. Whoever still waits for an acknowledgement will notice.
+                        // One end was closed. A sender notices, because its acknowledgement does not arrive.
                     }
                 },
                 "socket-" + name + "-" + role);

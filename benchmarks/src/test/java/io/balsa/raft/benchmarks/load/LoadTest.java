@@ -37,7 +37,7 @@ final class LoadTest {
         }
     }
 
-    /** Answers until nobody waits any more. */
+    /** Replies until no request is pending. */
     private void stop(Load load) {
         CompletableFuture<Void> stopped = CompletableFuture.runAsync(() -> {
             try {
@@ -148,7 +148,7 @@ final class LoadTest {
 
     @Test
     @DisplayName(
-            "in an open loop goes on asking while nobody answers, and counts the whole time that each request waited")
+            "in an open loop keeps sending while no reply arrives, and counts the whole wait of each request")
     void openLoop() {
         OpenLoop loop = new OpenLoop(1000, this::ask);
         loop.start();

@@ -57,7 +57,7 @@ public final class AdminCommands {
         }
 
         final void print(Object answer, String text) {
-            GroupZero.print(options, new Output(spec, asJson, new ProgressOption()), answer, text);
+            GroupZeroWarning.print(options, new Output(spec, asJson, new ProgressOption()), answer, text);
         }
     }
 

@@ -73,7 +73,7 @@ public final class BootstrapCommand extends Subcommand {
     private int oneGroup(GroupBootstrap bootstrap, Output output) throws CommandFailure {
         GroupBootstrap.Result result = bootstrap.run(this::survey);
         String text = result.changed() ? "bootstrapped the cluster" : "the cluster already exists";
-        GroupZero.print(
+        GroupZeroWarning.print(
                 options,
                 output,
                 result,

@@ -314,7 +314,7 @@ public final class ApplyAgent extends AbstractAgent {
             return work;
         }
         snapshots.onRestoreEnded();
-        boolean settled = home.onCurrent();
+        boolean settled = home.onCaughtUp();
         if (settled) {
             watches.resumeDeferred();
         }

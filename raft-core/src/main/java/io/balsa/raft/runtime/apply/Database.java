@@ -325,8 +325,8 @@ public final class Database {
         }
 
         @Override
-        public boolean onCurrent() {
-            return rebuild.onCurrent();
+        public boolean onCaughtUp() {
+            return rebuild.onCaughtUp();
         }
 
         /** Compares the database's position with the repaired log, once that index is committed and durable. */

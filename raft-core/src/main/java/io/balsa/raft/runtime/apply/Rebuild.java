@@ -125,7 +125,7 @@ public final class Rebuild {
     }
 
     /** The database has reached the index that was applied before. Returns false if a rebuild is still waiting to start. */
-    boolean onCurrent() {
+    boolean onCaughtUp() {
         if (stage == Stage.REPLAYING) {
             stage = Stage.SOUND;
             parts.log().info("the database is rebuilt");

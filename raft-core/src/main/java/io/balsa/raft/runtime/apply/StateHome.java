@@ -51,7 +51,7 @@ public interface StateHome {
     }
 
     /** The state has reached the published index. Returns whether routine cycles suffice. */
-    default boolean onCurrent() {
+    default boolean onCaughtUp() {
         return true;
     }
 }

@@ -320,7 +320,7 @@ public final class ConsensusAgent extends AbstractAgent {
         reportedDeadlineNanos = nowNanos;
         // A little more than a heartbeat interval, so that a follower usually receives the next heartbeat first.
         long pauseNanos = core.heartbeatIntervalNanos() + core.heartbeatIntervalNanos() / 4;
-        nextUpkeepNanos = upkeep.earlierEntry(nowNanos + Math.min(pauseNanos, core.nextDeadlineNanos() - nowNanos));
+        nextUpkeepNanos = upkeep.earlierAppendDeadline(nowNanos + Math.min(pauseNanos, core.nextDeadlineNanos() - nowNanos));
         return work;
     }
 
@@ -395,7 +395,7 @@ public final class ConsensusAgent extends AbstractAgent {
 
     @Override
     public long nanosToDeadline() {
-        long deadline = upkeep.earlierEntry(core.nextDeadlineNanos());
+        long deadline = upkeep.earlierAppendDeadline(core.nextDeadlineNanos());
         deadline = mayHoldBatch() ? batching.earlierDeadline(deadline) : deadline;
         deadline = steady ? deadline : upkeep.earlierDeadline(deadline);
         if (deadline - reportedDeadlineNanos > 0) {

@@ -13,7 +13,7 @@ public interface ProposalHook {
      * The earlier of the given time and the time at which this feature must append its next entry. Even a steady leader
      * must meet that time.
      */
-    default long earlierEntry(long deadlineNanos) {
+    default long earlierAppendDeadline(long deadlineNanos) {
         return deadlineNanos;
     }
 }

@@ -116,7 +116,7 @@ public record Stamp(
         return this == ABSENT;
     }
 
-    public boolean isStrict() {
+    public boolean requiresHistoryIds() {
         return LibraryFeature.HISTORY_IDS.isActiveAt(levels.library());
     }
 

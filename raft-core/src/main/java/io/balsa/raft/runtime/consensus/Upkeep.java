@@ -231,10 +231,10 @@ public final class Upkeep {
      * The earlier of the given time and the time at which a feature must append its next entry. Even a steady or
      * quiescent leader must meet that time.
      */
-    long earlierEntry(long deadlineNanos) {
+    long earlierAppendDeadline(long deadlineNanos) {
         long earliest = deadlineNanos;
         for (ProposalHook hook : proposalHooks) {
-            earliest = hook.earlierEntry(earliest);
+            earliest = hook.earlierAppendDeadline(earliest);
         }
         return earliest;
     }

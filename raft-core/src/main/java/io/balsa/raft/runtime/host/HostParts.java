@@ -40,7 +40,7 @@ public record HostParts(
     /**
      * Threads and concurrency, as {@code RaftHost.Builder} explains them.
      *
-     * @param crowd a number of replicas. The host is crowded if more than this many are awake, and overloaded if more than
+     * @param crowdedThreshold a number of replicas. The host is crowded if more than this many are awake, and overloaded if more than
      *     this many wait long for a consensus thread
      * @param transfersPerPeer how many snapshot chunks may be in flight to one peer
      */
@@ -49,7 +49,7 @@ public record HostParts(
             int applyThreads,
             int snapshots,
             int elections,
-            int crowd,
+            int crowdedThreshold,
             IntPredicate dedicatedApplyThread,
             int transfersPerPeer) {}
 }

@@ -33,7 +33,7 @@ final class Workers {
     private final List<SpareWorkers> spares;
     private final long thresholdNanos;
     private final long maxSyncNanos;
-    private final int crowd;
+    private final int crowdedThreshold;
     private volatile Optional<String> stall = Optional.empty();
     private volatile boolean diskStalled;
     private volatile boolean overloaded;
@@ -55,7 +55,7 @@ final class Workers {
                 parts.config().silenceThreshold().toNanos(),
                 parts.config().electionTimeout().toNanos());
         maxSyncNanos = parts.config().maxSyncDelay().toNanos();
-        crowd = limits.crowd();
+        crowdedThreshold = limits.crowdedThreshold();
         connectPools(flush);
     }
 
@@ -107,7 +107,7 @@ final class Workers {
     /** Samples the workers, and returns whether the host can take part in consensus. For one thread. */
     boolean sample(long nowNanos, AgentScheduler.FailureHandler onFailure) {
         overloadSamples =
-                consensus.sampleBacklog(nowNanos, crowd) ? OVERLOAD_SAMPLES : Math.max(0, overloadSamples - 1);
+                consensus.sampleBacklog(nowNanos, crowdedThreshold) ? OVERLOAD_SAMPLES : Math.max(0, overloadSamples - 1);
         overloaded = overloadSamples > 0;
         Stream.concat(Stream.of(load, largeSnapshot), dedicated.stream()).forEach(pool -> pool.sampleStall(nowNanos));
         spares.forEach(spare -> spare.sample(nowNanos, onFailure));
@@ -129,7 +129,7 @@ final class Workers {
     }
 
     boolean isCrowded() {
-        return awakeReplicas.get() > crowd;
+        return awakeReplicas.get() > crowdedThreshold;
     }
 
     boolean isOverloaded() {

@@ -116,7 +116,7 @@ public record GroupState(
         return payload.hasRemaining() && payload.get(payload.position()) == VERSION;
     }
 
-    public boolean isStrict() {
+    public boolean requiresHistoryIds() {
         return LibraryFeature.HISTORY_IDS.isActiveAt(levels.library());
     }
 

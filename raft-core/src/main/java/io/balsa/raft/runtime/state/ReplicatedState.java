@@ -319,12 +319,12 @@ public final class ReplicatedState {
         SessionSection captured = sessions.capture();
         List<SnapshotContent.Captured> sections = new ArrayList<>();
         // Releases without feature levels refuse an unknown section, but ignore bytes after the sessions.
-        byte[] trailer = group.history().exists() && !group.isStrict() ? group.encode() : new byte[0];
+        byte[] trailer = group.history().exists() && !group.requiresHistoryIds() ? group.encode() : new byte[0];
         sections.add(new SnapshotContent.Captured(SESSIONS, captured.sizeBytes() + trailer.length, out -> {
             captured.writeTo(out);
             out.write(trailer);
         }));
-        if (group.isStrict()) {
+        if (group.requiresHistoryIds()) {
             sections.add(SnapshotContent.Captured.of(GROUP, group.encode()));
         }
         hashes.capture().ifPresent(bytes -> sections.add(SnapshotContent.Captured.of(HASHES, bytes)));

@@ -45,7 +45,7 @@ class ThreadSchedulerTest {
             wake();
         }
 
-        /** Does it on the calling thread, if nobody else is at work. */
+        /** Does the work on the calling thread, unless another thread is running the agent. */
         void lend(Runnable task) {
             tasks.put(task);
             runNow();
@@ -273,7 +273,7 @@ class ThreadSchedulerTest {
     }
 
     @Test
-    @DisplayName("sleeps even though somebody's callback has left it interrupted")
+    @DisplayName("sleeps even though a callback has left its thread interrupted")
     void parksThoughInterrupted() {
         start(IdleStrategy.PARK);
         worker.give(() -> Thread.currentThread().interrupt());

@@ -246,7 +246,7 @@ class ApplyAgentTest {
     }
 
     @Test
-    @DisplayName("gives a query's exception, or error, to whoever asked, and goes on")
+    @DisplayName("passes a query's exception or error to the caller, and continues")
     void throwingQuery() {
         ApplyAgent agent = agent(new CommittedEntries(new ByteBudget(100)));
         IllegalStateException exception = new IllegalStateException("mine");
@@ -304,7 +304,7 @@ class ApplyAgentTest {
     }
 
     @Test
-    @DisplayName("answers at once whoever comes after its end")
+    @DisplayName("completes a request at once if it arrives after the agent has stopped")
     void afterTheEnd() {
         ApplyAgent agent = agent(new CommittedEntries(new ByteBudget(100)));
         agent.onStop();

@@ -48,7 +48,7 @@ class BudgetsTest {
     }
 
     @Test
-    @DisplayName("is never refused because of somebody who was refused at the same moment")
+    @DisplayName("is never refused because of another request that was refused at the same moment")
     void budgetOfMany() throws Exception {
         ByteBudget budget = new ByteBudget(1000);
         assertThat(budget.tryReserve(500)).isTrue();

@@ -55,7 +55,7 @@ class HandOverTest {
     }
 
     @Test
-    @DisplayName("a part that reaches further than the commit index first seen loses nobody's answer")
+    @DisplayName("a part that reaches beyond the commit index first seen loses no result")
     void answersWhatIsCommittedMeanwhile() {
         SteppedNode.Recorder recorder = new SteppedNode.Recorder();
         CommittedEntries committed = new CommittedEntries(new ByteBudget(1000));

@@ -37,7 +37,7 @@ class RestorerTest {
 
     private final TracedStorage storage = new TracedStorage(new ArrayList<>(), new MemoryStorage());
     private final SteppedNode.Recorder stateMachine = new SteppedNode.Recorder();
-    private final SnapshotPublisher board = new SnapshotPublisher(SELF, Optional.empty());
+    private final SnapshotPublisher publisher = new SnapshotPublisher(SELF, Optional.empty());
     private SnapshotInfo first = new SnapshotInfo(at(1, 1), 0, SteppedNode.voters(1), 1, 0);
 
     @BeforeEach
@@ -56,7 +56,7 @@ class RestorerTest {
                         new ResultHashes(0, quarantine, checkpoint -> {}),
                         SupportedLevels.DEFAULT,
                         SessionLimits.STANDARD),
-                board,
+                publisher,
                 Optional.of(first));
     }
 
@@ -70,14 +70,14 @@ class RestorerTest {
 
     private SnapshotInfo publish(long index) throws IOException {
         try (SnapshotSink sink = written(index)) {
-            return board.publish(sink);
+            return publisher.publish(sink);
         }
     }
 
     /** Runs {@code meanwhile} after the storage has committed the snapshot, but before the publisher makes it the newest. */
     private void publish(long index, Runnable meanwhile) throws IOException {
         try (SnapshotSink sink = written(index)) {
-            board.publish(new SnapshotSink() {
+            publisher.publish(new SnapshotSink() {
                 @Override
                 public long position() {
                     return sink.position();
@@ -109,7 +109,7 @@ class RestorerTest {
     }
 
     @Test
-    @DisplayName("gives way to a newer one that is committed, if it is gone by now")
+    @DisplayName("and has been deleted is replaced by a newer, committed snapshot")
     void goneForACommittedOne() throws IOException {
         Restorer restorer = restorer();
         publish(20);
@@ -121,7 +121,7 @@ class RestorerTest {
     }
 
     @Test
-    @DisplayName("gives way to the newer one as soon as that is known to be committed, without being told of it")
+    @DisplayName("and has been deleted is replaced as soon as the commit index reaches a newer snapshot")
     void goneForOneThatIsCommittedLater() throws IOException {
         Restorer restorer = restorer();
         publish(20);
@@ -135,7 +135,7 @@ class RestorerTest {
     }
 
     @Test
-    @DisplayName("gives way to the newer one when that is installed")
+    @DisplayName("and has been deleted is replaced when a newer snapshot is installed")
     void goneForOneThatIsInstalled() throws IOException {
         Restorer restorer = restorer();
         publish(20);
@@ -149,10 +149,10 @@ class RestorerTest {
     }
 
     @Test
-    @DisplayName("is waited for, if it is gone because of one that the storage is just publishing")
+    @DisplayName("and has been deleted is replaced once the storage has published its successor")
     void goneWhileTheNextOneIsPublished() throws IOException {
         List<String> told = new ArrayList<>();
-        board.whenPublished(() -> told.add("published"));
+        publisher.whenPublished(() -> told.add("published"));
         Restorer restorer = restorer();
         publish(20);
         publish(30, () -> {
@@ -162,7 +162,7 @@ class RestorerTest {
 
         assertThat(told).containsExactly("published", "published");
         assertThat(restorer.hasWork(30)).isTrue();
-        assertThat(restorer.restore(30, snapshot -> {}, () -> {})).isEqualTo(board.newest());
+        assertThat(restorer.restore(30, snapshot -> {}, () -> {})).isEqualTo(publisher.newest());
         assertThat(stateMachine.applied).containsExactly("state of 30");
     }
 

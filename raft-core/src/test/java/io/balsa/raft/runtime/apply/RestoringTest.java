@@ -60,13 +60,13 @@ class RestoringTest {
     @BeforeEach
     void begin() throws IOException {
         storage.open(IDENTITY, MEMBERS);
-        SnapshotPublisher board = new SnapshotPublisher(IDENTITY, Optional.empty());
-        SnapshotInfo first = publish(10, board);
-        publish(20, board);
-        newest = publish(30, board);
+        SnapshotPublisher publisher = new SnapshotPublisher(IDENTITY, Optional.empty());
+        SnapshotInfo first = publish(10, publisher);
+        publish(20, publisher);
+        newest = publish(30, publisher);
         assertThat(storage.openSnapshot(first.last())).isEmpty();
 
-        agent = agent(first, board);
+        agent = agent(first, publisher);
         committed.commit(
                 25,
                 List.of(EntryRun.of(
@@ -77,16 +77,16 @@ class RestoringTest {
         agent.readAt(0, new PendingRead<>(index -> List.copyOf(recorder.applied), read, () -> {}, 0, false));
     }
 
-    private SnapshotInfo publish(long index, SnapshotPublisher board) throws IOException {
+    private SnapshotInfo publish(long index, SnapshotPublisher publisher) throws IOException {
         ByteArrayOutputStream content = new ByteArrayOutputStream();
         SnapshotContent.write(content, false, List.of(), to -> to.write(bytes("state of " + index)));
         try (SnapshotSink sink = storage.beginSnapshot(at(index, 1), 0, MEMBERS)) {
             sink.write(ByteBuffer.wrap(content.toByteArray()));
-            return board.publish(sink);
+            return publisher.publish(sink);
         }
     }
 
-    private ApplyAgent agent(SnapshotInfo wanted, SnapshotPublisher board) {
+    private ApplyAgent agent(SnapshotInfo wanted, SnapshotPublisher publisher) {
         Completer completer = new Completer(Runnable::run, Probe.NONE);
         Quarantine quarantine = new Quarantine(1);
         ReplicatedState library = new ReplicatedState(
@@ -94,14 +94,14 @@ class RestoringTest {
                 new ResultHashes(0, quarantine, checkpoint -> {}),
                 SupportedLevels.DEFAULT,
                 SessionLimits.STANDARD);
-        SnapshotReceiver receiver = new SnapshotReceiver(storage, input -> {}, board, () -> 0, Probe.NONE);
-        SnapshotAgent writer = new SnapshotAgent(storage, false, input -> {}, board, receiver, Probe.NONE);
+        SnapshotReceiver receiver = new SnapshotReceiver(storage, input -> {}, publisher, () -> 0, Probe.NONE);
+        SnapshotAgent writer = new SnapshotAgent(storage, false, input -> {}, publisher, receiver, Probe.NONE);
         SnapshotTrigger trigger = new SnapshotTrigger(SnapshotConfig.defaults(), () -> 0, () -> 0);
-        snapshots = new LocalSnapshots(recorder, library, trigger, writer, board, completer);
+        snapshots = new LocalSnapshots(recorder, library, trigger, writer, publisher, completer);
         ApplyAgent.State state = new ApplyAgent.State(
                 library,
                 new AppliedPosition(MEMBERS, true),
-                new Restorer(storage, recorder, library, board, Optional.of(wanted)),
+                new Restorer(storage, recorder, library, publisher, Optional.of(wanted)),
                 snapshots,
                 quarantine);
         return new ApplyAgent(

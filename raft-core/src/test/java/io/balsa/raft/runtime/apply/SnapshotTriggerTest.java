@@ -74,7 +74,7 @@ class SnapshotTriggerTest {
     }
 
     @Test
-    @DisplayName("never at once after a pause in which the node became busy, so that nobody asks again and again")
+    @DisplayName("never at once after a pause in which the node became busy, which would cause a busy loop")
     void busyAfterThePause() {
         apply(10);
         trigger.failed();

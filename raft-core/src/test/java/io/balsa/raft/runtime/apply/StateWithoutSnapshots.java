@@ -31,9 +31,9 @@ public final class StateWithoutSnapshots {
 
     public static ApplyAgent.State of(StateMachine stateMachine) {
         MemoryStorage storage = new MemoryStorage();
-        SnapshotPublisher board = new SnapshotPublisher(new NodeIdentity("test", SteppedNode.ONE, 1), Optional.empty());
-        SnapshotReceiver receiver = new SnapshotReceiver(storage, input -> {}, board, () -> 0, Probe.NONE);
-        SnapshotAgent writer = new SnapshotAgent(storage, false, input -> {}, board, receiver, Probe.NONE);
+        SnapshotPublisher publisher = new SnapshotPublisher(new NodeIdentity("test", SteppedNode.ONE, 1), Optional.empty());
+        SnapshotReceiver receiver = new SnapshotReceiver(storage, input -> {}, publisher, () -> 0, Probe.NONE);
+        SnapshotAgent writer = new SnapshotAgent(storage, false, input -> {}, publisher, receiver, Probe.NONE);
         Quarantine quarantine = new Quarantine(1);
         ReplicatedState library = new ReplicatedState(
                 stateMachine,
@@ -43,13 +43,13 @@ public final class StateWithoutSnapshots {
         return new ApplyAgent.State(
                 library,
                 new AppliedPosition(Membership.ofVoters(List.of(Member.of(1, "local:1"))), true),
-                new Restorer(storage, stateMachine, library, board, Optional.empty()),
+                new Restorer(storage, stateMachine, library, publisher, Optional.empty()),
                 new LocalSnapshots(
                         stateMachine,
                         library,
                         new SnapshotTrigger(SnapshotConfig.defaults(), () -> 0, () -> 0),
                         writer,
-                        board,
+                        publisher,
                         new Completer(Runnable::run, Probe.NONE)),
                 quarantine);
     }

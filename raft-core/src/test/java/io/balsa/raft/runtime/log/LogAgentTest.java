@@ -251,7 +251,7 @@ class LogAgentTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"term", "append", "sync"})
-    @DisplayName("that fails says nothing, never tries again, stops the node, and everybody hears why")
+    @DisplayName("that fails sends nothing, is never retried, and stops the node with its cause")
     void failingDisk(String operation) {
         SteppedNode node = new SteppedNode(3).start().lead();
         CompletableFuture<?> committed = node.propose("committed");

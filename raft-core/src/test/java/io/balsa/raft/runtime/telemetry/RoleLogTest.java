@@ -67,7 +67,7 @@ class RoleLogTest {
 
     @Test
     @DisplayName(
-            "is not what a server without a leader asks itself: an election that nobody wins is not one line each time")
+            "omits the campaigns of a server without a leader, so failed elections do not fill the log")
     void elections() {
         for (long term = 1; term < 10; term++) {
             roleChanges(RaftRole.PRE_CANDIDATE, term, Optional.empty());

@@ -125,7 +125,7 @@ class RemoteSimulationTest {
                 ClientCore client = clients.get(random.nextInt(clients.size()));
                 request(client, random.nextInt(3) == 0 ? "" : (client.equals(patient) ? "patient " : "value ") + step);
                 if (step == 60) {
-                    replaceSeed();
+                    replaceInitialEndpoint();
                 } else if (random.nextInt(15) == 0) {
                     disturb();
                 }
@@ -186,7 +186,7 @@ class RemoteSimulationTest {
         }
 
         /** Replaces server 1, the only address that the clients were configured with, by server 4. */
-        private void replaceSeed() {
+        private void replaceInitialEndpoint() {
             change(
                     now -> now.contains(NodeId.of(4)),
                     admin -> admin.addLearner(4, Plan.member(4).address()));

@@ -66,7 +66,7 @@ final class SimulatedHost extends SimulatedProcess {
     private long backlogUntilNanos;
     private boolean starting;
     private int crashes;
-    private @Nullable String refusableFile; // a corrupt file because of which a replica may refuse to open
+    private @Nullable String expectedCorruptFile; // a corrupt file because of which a replica may refuse to open
     private boolean refused;
 
     SimulatedHost(HostCluster cluster, int number) {
@@ -147,12 +147,12 @@ final class SimulatedHost extends SimulatedProcess {
     }
 
     /** Starts the host, and returns whether a replica refused to open because this file is corrupt. Other failures are violations. */
-    boolean startRefuses(String corruptFile) {
-        refusableFile = corruptFile;
+    boolean startAndDetectRefusal(String corruptFile) {
+        expectedCorruptFile = corruptFile;
         refused = false;
         start();
         cluster.advance(HostCluster.ELECTION_TIMEOUT);
-        refusableFile = null;
+        expectedCorruptFile = null;
         return refused;
     }
 
@@ -205,7 +205,7 @@ final class SimulatedHost extends SimulatedProcess {
     }
 
     boolean canBeOverloaded() {
-        return replicas.values().stream().filter(SimulatedReplica::isRunning).count() > limits.crowd();
+        return replicas.values().stream().filter(SimulatedReplica::isRunning).count() > limits.crowdedThreshold();
     }
 
     boolean isPaused() {
@@ -290,7 +290,7 @@ final class SimulatedHost extends SimulatedProcess {
     void onFailure(Object where, Throwable cause) {
         for (Throwable reason = cause; reason != null; reason = reason.getCause()) {
             if (reason instanceof CorruptionException corruption
-                    && corruption.file().equals(refusableFile)) {
+                    && corruption.file().equals(expectedCorruptFile)) {
                 refused = true;
                 return;
             }

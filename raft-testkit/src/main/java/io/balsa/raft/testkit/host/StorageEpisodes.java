@@ -98,7 +98,7 @@ final class StorageEpisodes {
      */
     boolean restoreIfRefused(SimulatedGroup group, SimulatedReplica victim, HostFiles.FlippedBit bit) {
         boolean refused =
-                bit.isInHeader() && victim.isSoleVoterInPreviousSnapshot() && victim.host.startRefuses(bit.file());
+                bit.isInHeader() && victim.isSoleVoterInPreviousSnapshot() && victim.host.startAndDetectRefusal(bit.file());
         if (refused) {
             victim.host.crash();
             victim.host.files().restoreSnapshot(group, bit);

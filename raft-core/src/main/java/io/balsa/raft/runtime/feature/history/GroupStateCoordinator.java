@@ -423,7 +423,7 @@ public final class GroupStateCoordinator implements Duty, MessageFilter, Proposa
      * leaders it looks like a cluster of an older release.
      */
     private boolean isNewCluster(GroupState current) {
-        return current.history().exists() && (!current.isStrict() || bootstrapTerm == core.currentTerm());
+        return current.history().exists() && (!current.requiresHistoryIds() || bootstrapTerm == core.currentTerm());
     }
 
     /** Whether the leader knows the committed levels and members, and no change of either is under way. */

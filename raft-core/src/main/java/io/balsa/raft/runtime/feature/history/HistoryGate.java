@@ -196,7 +196,7 @@ public final class HistoryGate implements MessageFilter, InputObserver {
                 log.latest(),
                 log.committed().levels(),
                 log.isEstablished(),
-                binding.isStrict() && log.latest().history().exists(),
+                binding.requiresHistoryIds() && log.latest().history().exists(),
                 readiness.get());
     }
 
@@ -277,7 +277,7 @@ public final class HistoryGate implements MessageFilter, InputObserver {
     private Stamp stamp(View now, NodeId peer) {
         // Below library level 2, the enrolled map holds only the initial stores. Those are not sent, because they must
         // not make an earlier release trust another history.
-        long enrolled = now.latest.isStrict() ? now.latest.enrolled().getOrDefault(peer, 0L) : 0;
+        long enrolled = now.latest.requiresHistoryIds() ? now.latest.enrolled().getOrDefault(peer, 0L) : 0;
         return new Stamp(
                 now.latest.history(), now.established, now.committed, supported, storeId, enrolled, now.readiness);
     }
@@ -289,7 +289,7 @@ public final class HistoryGate implements MessageFilter, InputObserver {
         steadyLevels = Stamp.packed(committed.levels());
         boolean steady = !log.hasPending()
                 && log.isEstablished()
-                && committed.isStrict()
+                && committed.requiresHistoryIds()
                 && !rules.isCopying()
                 && supported.highest().isAtLeast(committed.levels());
         for (Link link : links.values()) {
@@ -351,7 +351,7 @@ public final class HistoryGate implements MessageFilter, InputObserver {
             sendNotice(link, new LevelReply(core.self(), message.from(), LevelProbe.NO_SURVEY));
             return false;
         }
-        if (peer.isAbsent() && log.committed().isStrict()) {
+        if (peer.isAbsent() && log.committed().requiresHistoryIds()) {
             return message instanceof PreVote || message instanceof RemovalInquiry; // neither message changes any state
         }
         if (message instanceof AppendEntriesAccepted) {

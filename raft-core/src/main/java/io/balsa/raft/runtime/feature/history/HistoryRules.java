@@ -24,7 +24,7 @@ import java.util.Set;
  *
  * <ul>
  *   <li>A history is <em>established</em> once the entry that holds its id is known to be committed.
- *   <li>A node is <em>strict</em> from library level 2, which requires history ids. The <em>activation</em> is the entry that raised
+ *   <li>Library level 2 requires history ids. The <em>activation</em> is the entry that raised
  *       an existing cluster to that level.
  *   <li>A store is <em>enrolled</em> if it belonged to a member at the activation. Such a store may hold data without a history id.
  * </ul>
@@ -64,7 +64,7 @@ final class HistoryRules {
         if (core.role() == RaftRole.LEADER) {
             source = Stamp.ABSENT;
         }
-        if (isCopying() && (other.exists() || source.isStrict())) {
+        if (isCopying() && (other.exists() || source.requiresHistoryIds())) {
             // A forced membership may have ended the history that this node began to copy.
             boolean continuesSource = other.id() == source.history().id()
                     || other.forkFrom(source.history()).filter(this::endsWithin).isPresent();
@@ -73,10 +73,10 @@ final class HistoryRules {
         if (own.id() == other.id()) {
             return Verdict.TRUSTED;
         }
-        boolean strict = log.committed().isStrict();
+        boolean requiresIds = log.committed().requiresHistoryIds();
         boolean enrolled =
                 peer.enrolledStore() == storeId && !log.committed().history().exists();
-        if (!strict && (!other.exists() || enrolled)) {
+        if (!requiresIds && (!other.exists() || enrolled)) {
             return Verdict.TRUSTED;
         }
         if (log.isEstablished()) {
@@ -85,7 +85,7 @@ final class HistoryRules {
         if (log.isBootstrapping()) {
             return Verdict.TRUSTED; // this log's history id is not committed, and may still lose to a rival's id
         }
-        return peer.isStrict() && !mayPrecede(other) ? Verdict.FOREIGN : Verdict.TRUSTED;
+        return peer.requiresHistoryIds() && !mayPrecede(other) ? Verdict.FOREIGN : Verdict.TRUSTED;
     }
 
     /**
@@ -123,8 +123,8 @@ final class HistoryRules {
     private Verdict judgeAgainst(History own, Stamp peer) {
         boolean mayCatchUp = !peer.established()
                 || own.forkFrom(peer.history()).isPresent()
-                || (!peer.isStrict()
-                        && log.latest().isStrict()
+                || (!peer.requiresHistoryIds()
+                        && log.latest().requiresHistoryIds()
                         && log.latest().enrolled().containsValue(peer.storeId()));
         return mayCatchUp ? Verdict.BEHIND : Verdict.FOREIGN;
     }

@@ -131,7 +131,7 @@ public final class LevelSurvey {
     private GroupState enrolling(GroupState current, Levels levels) {
         // Keep the initial stores until a membership entry repeats them, because until then a snapshot can get them
         // only from this state.
-        if (current.isStrict()
+        if (current.requiresHistoryIds()
                 || (core.membershipIndex() == 0 && !current.enrolled().isEmpty())) {
             return new GroupState(levels, current.history(), false, current.enrolled())
                     .withPolicyPaused(current.policyPaused());
@@ -152,7 +152,7 @@ public final class LevelSurvey {
      */
     private History adoptOrCreateHistory() {
         return replies.values().stream()
-                .filter(stamp -> stamp.established() && !stamp.isStrict())
+                .filter(stamp -> stamp.established() && !stamp.requiresHistoryIds())
                 .map(stamp ->
                         new History(stamp.history().id(), true, stamp.history().forks()))
                 .findFirst()

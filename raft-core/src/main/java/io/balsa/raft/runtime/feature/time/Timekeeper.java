@@ -189,7 +189,7 @@ public final class Timekeeper implements Duty, ProposalFilter, ProposalHook {
     }
 
     @Override
-    public long earlierEntry(long deadlineNanos) {
+    public long earlierAppendDeadline(long deadlineNanos) {
         return scheduled && dueNanos - deadlineNanos < 0 ? dueNanos : deadlineNanos;
     }
 

@@ -87,7 +87,7 @@ class DivergenceJudgeTest implements DivergenceJudge.Actions {
     }
 
     @Test
-    @DisplayName("says what it knows if nobody tells the hashes in time")
+    @DisplayName("reports what it knows if no member sends its hashes in time")
     void convictsWithoutHashes() {
         report();
         look(PATIENCE - 1);
@@ -137,7 +137,7 @@ class DivergenceJudgeTest implements DivergenceJudge.Actions {
     }
 
     @Test
-    @DisplayName("waits for who may decide it before it says that nobody can, and says it once")
+    @DisplayName("waits for the members that could decide before it reports a tie, and reports it once")
     void undecidable() {
         judge.onReport(ONE, 1, 4, 44, nowNanos);
         judge.onReport(TWO, 2, 4, 55, nowNanos);

@@ -50,7 +50,7 @@ class QuarantineTest {
     }
 
     @Test
-    @DisplayName("applies nothing, and tells whoever proposed something that nobody here knows what came of it")
+    @DisplayName("applies nothing, and fails pending proposals with an unknown outcome")
     void appliesNothing() {
         Proposal proposal = new Proposal(new byte[] {1});
         assertThat(budget.tryReserve(proposal.sizeBytes())).isTrue();
@@ -128,7 +128,7 @@ class QuarantineTest {
     }
 
     @Test
-    @DisplayName("or not, holds the latest checkpoints only, however long nobody takes them")
+    @DisplayName("or not, keeps only the latest checkpoints, however long they stay uncollected")
     void latestCheckpoints() {
         var latest = new DivergenceMonitor.LatestCheckpoints();
         assertThat(latest.takeAll()).isEmpty();

@@ -11,11 +11,11 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /** Without {@code --group}, the single-group commands act on a host's group 0. An operator must not take that for the cluster. */
-final class GroupZero {
+final class GroupZeroWarning {
 
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
 
-    private GroupZero() {}
+    private GroupZeroWarning() {}
 
     /** Prints a command's result. If that covers only group 0 of multi-group hosts, it names the group and warns. */
     static void print(ClusterOptions options, Output output, Object result, String text) {
