@@ -256,6 +256,8 @@ final class ServerSupervisor {
         if (!faultsEnded) {
             server.database().injectFaults();
         }
+        // A failed start closes the database, which may then lose its unsynced transactions.
+        boolean hasDatabase = server.database().contents.size() > 0;
         Optional<SimulatedServer.StartFailure> failure = server.start();
         if (failure.isPresent() && failure.get().hasDiskFault()) {
             world.log(server, () -> "cannot start: " + failure.get().reason());
@@ -268,7 +270,7 @@ final class ServerSupervisor {
             integrity.onStarted(server);
             return;
         }
-        if (mayStop.test(server) && server.database().contents.size() > 0) {
+        if (mayStop.test(server) && hasDatabase) {
             world.log(server, () -> "refuses its database: " + failure.get().reason());
             return;
         }
