@@ -138,8 +138,7 @@ class EventLoggersTest {
     }
 
     @Test
-    @DisplayName(
-            "to a file continues after another program has rotated it, or after an unfinished compression")
+    @DisplayName("to a file continues after another program has rotated it, or after an unfinished compression")
     void survivesOthers() throws IOException {
         Path file = directory.resolve("events.log");
         Path part = directory.resolve("events.log.20200101T000000.000Z.part");

@@ -106,8 +106,7 @@ class WaitingReadsTest {
     }
 
     @Test
-    @DisplayName(
-            "limits the waiting reads, refuses a barrier without a leader, and fails all reads when it stops")
+    @DisplayName("limits the waiting reads, refuses a barrier without a leader, and fails all reads when it stops")
     void failures() {
         CompletableFuture<Long> first = node.node.awaitApplied(10);
         CompletableFuture<Long> second = node.node.awaitApplied(10);

@@ -320,7 +320,8 @@ public final class ConsensusAgent extends AbstractAgent {
         reportedDeadlineNanos = nowNanos;
         // A little more than a heartbeat interval, so that a follower usually receives the next heartbeat first.
         long pauseNanos = core.heartbeatIntervalNanos() + core.heartbeatIntervalNanos() / 4;
-        nextUpkeepNanos = upkeep.earlierAppendDeadline(nowNanos + Math.min(pauseNanos, core.nextDeadlineNanos() - nowNanos));
+        nextUpkeepNanos =
+                upkeep.earlierAppendDeadline(nowNanos + Math.min(pauseNanos, core.nextDeadlineNanos() - nowNanos));
         return work;
     }
 

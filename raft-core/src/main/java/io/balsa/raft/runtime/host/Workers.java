@@ -106,8 +106,9 @@ final class Workers {
 
     /** Samples the workers, and returns whether the host can take part in consensus. For one thread. */
     boolean sample(long nowNanos, AgentScheduler.FailureHandler onFailure) {
-        overloadSamples =
-                consensus.sampleBacklog(nowNanos, crowdedThreshold) ? OVERLOAD_SAMPLES : Math.max(0, overloadSamples - 1);
+        overloadSamples = consensus.sampleBacklog(nowNanos, crowdedThreshold)
+                ? OVERLOAD_SAMPLES
+                : Math.max(0, overloadSamples - 1);
         overloaded = overloadSamples > 0;
         Stream.concat(Stream.of(load, largeSnapshot), dedicated.stream()).forEach(pool -> pool.sampleStall(nowNanos));
         spares.forEach(spare -> spare.sample(nowNanos, onFailure));

@@ -31,7 +31,8 @@ public final class StateWithoutSnapshots {
 
     public static ApplyAgent.State of(StateMachine stateMachine) {
         MemoryStorage storage = new MemoryStorage();
-        SnapshotPublisher publisher = new SnapshotPublisher(new NodeIdentity("test", SteppedNode.ONE, 1), Optional.empty());
+        SnapshotPublisher publisher =
+                new SnapshotPublisher(new NodeIdentity("test", SteppedNode.ONE, 1), Optional.empty());
         SnapshotReceiver receiver = new SnapshotReceiver(storage, input -> {}, publisher, () -> 0, Probe.NONE);
         SnapshotAgent writer = new SnapshotAgent(storage, false, input -> {}, publisher, receiver, Probe.NONE);
         Quarantine quarantine = new Quarantine(1);

@@ -66,8 +66,7 @@ class RoleLogTest {
     }
 
     @Test
-    @DisplayName(
-            "omits the campaigns of a server without a leader, so failed elections do not fill the log")
+    @DisplayName("omits the campaigns of a server without a leader, so failed elections do not fill the log")
     void elections() {
         for (long term = 1; term < 10; term++) {
             roleChanges(RaftRole.PRE_CANDIDATE, term, Optional.empty());

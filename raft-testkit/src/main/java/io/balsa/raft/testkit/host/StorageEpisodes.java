@@ -97,8 +97,9 @@ final class StorageEpisodes {
      * @return whether it refused
      */
     boolean restoreIfRefused(SimulatedGroup group, SimulatedReplica victim, HostFiles.FlippedBit bit) {
-        boolean refused =
-                bit.isInHeader() && victim.isSoleVoterInPreviousSnapshot() && victim.host.startAndDetectRefusal(bit.file());
+        boolean refused = bit.isInHeader()
+                && victim.isSoleVoterInPreviousSnapshot()
+                && victim.host.startAndDetectRefusal(bit.file());
         if (refused) {
             victim.host.crash();
             victim.host.files().restoreSnapshot(group, bit);
