@@ -11,6 +11,7 @@ import io.balsa.raft.RaftNode;
 import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
+import io.balsa.raft.fixtures.Threads;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -18,7 +19,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -35,13 +35,6 @@ class EndOfANodeTest {
     @AfterEach
     void release() {
         release.countDown();
-    }
-
-    private static List<String> threads() {
-        return Thread.getAllStackTraces().keySet().stream()
-                .map(Thread::getName)
-                .filter(name -> name.startsWith("raft-1"))
-                .collect(Collectors.toList());
     }
 
     private static RaftNode started(LocalCluster cluster, Duration closeTimeout, StateMachine stateMachine) {
@@ -68,7 +61,7 @@ class EndOfANodeTest {
             List<CompletableFuture<?>> asked = new CopyOnWriteArrayList<>();
             List<CompletableFuture<?>> open = new CopyOnWriteArrayList<>();
             CompletableFuture<?> told = node.terminated().handle((nothing, failure) -> {
-                left.addAll(threads());
+                left.addAll(Threads.named("raft-1"));
                 asked.stream().filter(future -> !future.isDone()).forEach(open::add);
                 return failure;
             });

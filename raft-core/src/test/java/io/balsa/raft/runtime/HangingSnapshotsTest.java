@@ -12,6 +12,7 @@ import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
+import io.balsa.raft.fixtures.Threads;
 import io.balsa.raft.storage.SnapshotInfo;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -44,9 +45,7 @@ class HangingSnapshotsTest {
     @AfterEach
     void noThreadIsLeft() {
         release.countDown();
-        await().atMost(PATIENCE)
-                .until(() -> Thread.getAllStackTraces().keySet().stream()
-                        .noneMatch(thread -> thread.getName().startsWith("raft-")));
+        await().atMost(PATIENCE).until(() -> Threads.named("raft-").isEmpty());
     }
 
     private abstract static class State implements StateMachine {

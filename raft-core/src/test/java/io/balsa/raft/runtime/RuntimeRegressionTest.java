@@ -32,11 +32,10 @@ import io.balsa.raft.storage.MemoryStorage;
 import io.balsa.raft.storage.Storage;
 import io.balsa.raft.transport.Frame;
 import io.balsa.raft.transport.Lane;
-import io.balsa.raft.transport.Transport;
+import io.balsa.raft.transport.SilentTransport;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -117,7 +116,7 @@ class RuntimeRegressionTest {
         }
     }
 
-    private static final class Silent implements Transport {
+    private static final class Silent extends SilentTransport {
 
         private Receiver receiver = new Receiver() {
             @Override
@@ -131,18 +130,6 @@ class RuntimeRegressionTest {
         public void start(NodeIdentity self, Receiver newReceiver) {
             receiver = newReceiver;
         }
-
-        @Override
-        public void members(Collection<Member> peers) {}
-
-        @Override
-        public void send(NodeId to, Frame frame) {}
-
-        @Override
-        public void flush() {}
-
-        @Override
-        public void close() {}
 
         void deliver(Message message) {
             Frame frame = new Frame(Sender.GROUP, Lane.ENTRIES, MessageCodec.encode(message));

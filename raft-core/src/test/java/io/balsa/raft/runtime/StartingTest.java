@@ -18,6 +18,7 @@ import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.NodeIdentity;
+import io.balsa.raft.fixtures.Threads;
 import io.balsa.raft.runtime.agent.AgentScheduler;
 import io.balsa.raft.runtime.agent.NodeParts;
 import io.balsa.raft.runtime.agent.Probe;
@@ -60,13 +61,6 @@ class StartingTest {
                 SupportedLevels.DEFAULT);
     }
 
-    private static List<String> threadsOf(String prefix) {
-        return Thread.getAllStackTraces().keySet().stream()
-                .map(Thread::getName)
-                .filter(name -> name.startsWith(prefix))
-                .toList();
-    }
-
     private static void assertUseless(RaftNode node, Class<? extends Exception> reason) {
         assertThat(failureOf(node.terminated())).isInstanceOf(reason);
         assertThat(failureOf(node.propose(bytes("x")))).isInstanceOf(NodeStoppedException.class);
@@ -101,7 +95,7 @@ class StartingTest {
         if (operation.equals("bind")) {
             assertThat(trace).doesNotContain("open");
         }
-        assertThat(threadsOf("raft-starting")).isEmpty();
+        assertThat(Threads.named("raft-starting")).isEmpty();
         assertUseless(node, TransportException.class);
         assertThat(trace).containsOnlyOnce("storage closed");
     }
@@ -115,7 +109,7 @@ class StartingTest {
         assertThatThrownBy(node::start).isInstanceOf(StorageException.class);
 
         assertThat(trace).containsExactly("bind", "open", "transport closed", "storage closed");
-        assertThat(threadsOf("raft-starting")).isEmpty();
+        assertThat(Threads.named("raft-starting")).isEmpty();
         assertUseless(node, StorageException.class);
     }
 
@@ -133,7 +127,7 @@ class StartingTest {
 
         assertThatThrownBy(node::start).hasMessage("no more threads");
 
-        assertThat(threadsOf("raft-starting")).isEmpty();
+        assertThat(Threads.named("raft-starting")).isEmpty();
         assertThat(trace).endsWith("transport closed", "storage closed");
         assertUseless(node, IllegalStateException.class);
     }
@@ -216,7 +210,7 @@ class StartingTest {
         }
         clusters.forEach(LocalCluster::close);
 
-        await().atMost(PATIENCE).until(() -> threadsOf("raft-").isEmpty());
+        await().atMost(PATIENCE).until(() -> Threads.named("raft-").isEmpty());
     }
 
     @Test

@@ -3,9 +3,6 @@ package io.balsa.raft.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.balsa.raft.Applied;
 import io.balsa.raft.Command;
 import io.balsa.raft.RaftConfig;
@@ -15,6 +12,7 @@ import io.balsa.raft.StateMachine;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.event.EventEmitter;
+import io.balsa.raft.fixtures.CapturedLog;
 import io.balsa.raft.message.Message;
 import io.balsa.raft.runtime.agent.NodeParts;
 import java.io.DataInputStream;
@@ -33,7 +31,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
-import org.slf4j.LoggerFactory;
 
 /** A {@link SteppedCluster} of state machines that can be made to diverge. It captures the nodes' log output. */
 final class TallyCluster implements AutoCloseable {
@@ -107,13 +104,12 @@ final class TallyCluster implements AutoCloseable {
 
     private final String name = "stepped-" + CLUSTERS.incrementAndGet();
     private final Map<NodeId, Tally> tallies = new HashMap<>();
-    private final ListAppender<ILoggingEvent> log = new ListAppender<>();
+    private final CapturedLog log = CapturedLog.ofWarnings();
     private final SteppedCluster stepped;
     private final List<Server> servers;
 
     TallyCluster(int size, RaftConfig config) {
-        log.start();
-        logger().addAppender(log);
+
         long[] ids = LongStream.rangeClosed(1, size).toArray();
         Membership voters = SteppedNode.voters(ids);
         stepped = new SteppedCluster(voters, config, parts -> {
@@ -134,10 +130,6 @@ final class TallyCluster implements AutoCloseable {
         servers = LongStream.of(ids).mapToObj(Server::new).toList();
         lose(message -> false);
         advance(Duration.ofSeconds(4)); // long enough for a leader to be elected and to record the store ids
-    }
-
-    private static Logger logger() {
-        return (Logger) LoggerFactory.getLogger("io.balsa.raft");
     }
 
     Server server(long id) {
@@ -207,18 +199,16 @@ final class TallyCluster implements AutoCloseable {
         return future;
     }
 
-    /** What this cluster has logged at this level. */
+    /** Returns the lines that this cluster has logged at this level. Each line starts with the level. */
     List<String> logged(Level level) {
-        return List.copyOf(log.list).stream()
-                .filter(event -> event.getLevel().equals(level))
-                .map(ILoggingEvent::getFormattedMessage)
-                .filter(message -> message.contains("cluster=" + name + " "))
+        return log.containing("cluster=" + name + " ").stream()
+                .filter(line -> line.startsWith(level + " "))
                 .toList();
     }
 
     @Override
     public void close() {
         stepped.close();
-        logger().detachAppender(log);
+        log.close();
     }
 }

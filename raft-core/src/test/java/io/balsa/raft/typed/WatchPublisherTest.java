@@ -9,6 +9,7 @@ import io.balsa.raft.NodeStoppedException;
 import io.balsa.raft.NotLeaderException;
 import io.balsa.raft.ProposalRefusedException;
 import io.balsa.raft.ReadPolicy;
+import io.balsa.raft.fixtures.RecordingSubscriber;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -20,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Flow;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -36,13 +38,11 @@ class WatchPublisherTest {
 
     private final Queue<Alarm> alarms = new PriorityQueue<>(Comparator.comparing(Alarm::time));
     private final List<String> calls = new ArrayList<>();
-    private final List<String> values = new ArrayList<>();
-    private final List<Throwable> errors = new ArrayList<>();
+    private final RecordingSubscriber<Object> subscriber = new RecordingSubscriber<>();
+    private final List<Throwable> errors = subscriber.errors;
     private Duration now = Duration.ZERO;
     private CompletableFuture<byte[]> call;
     private Consumer<CompletableFuture<byte[]>> server = future -> {};
-    private Runnable afterValue = () -> {};
-    private Flow.Subscription subscription;
 
     private final ServiceChannel channel = new ServiceChannel() {
         @Override
@@ -58,29 +58,6 @@ class WatchPublisherTest {
         @Override
         public CompletableFuture<byte[]> awaitChange(byte[] query, byte[] known, Duration maxWait) {
             return called(new String(known, UTF_8) + " " + maxWait);
-        }
-    };
-
-    private final Flow.Subscriber<Object> subscriber = new Flow.Subscriber<>() {
-        @Override
-        public void onSubscribe(Flow.Subscription started) {
-            subscription = started;
-        }
-
-        @Override
-        public void onNext(Object value) {
-            values.add(value.toString());
-            afterValue.run();
-        }
-
-        @Override
-        public void onError(Throwable failure) {
-            errors.add(failure);
-        }
-
-        @Override
-        public void onComplete() {
-            errors.add(new AssertionError("completed"));
         }
     };
 
@@ -112,7 +89,7 @@ class WatchPublisherTest {
 
     private void subscribeAndRequest(long count) {
         subscribe(Runnable::run);
-        subscription.request(count);
+        subscriber.subscription().request(count);
     }
 
     private void answer(String... answers) {
@@ -125,11 +102,11 @@ class WatchPublisherTest {
     @DisplayName("emits the current answer and each change, and renews silently")
     void changes() {
         subscribeAndRequest(Long.MAX_VALUE);
-        subscription.request(Long.MAX_VALUE);
+        subscriber.subscription().request(Long.MAX_VALUE);
 
         answer("a", "a", "b", "a");
 
-        assertThat(values).containsExactly("a", "b", "a");
+        assertThat(subscriber.items()).containsExactly("a", "b", "a");
         assertThat(calls).containsExactly("LINEARIZABLE", "a PT3S", "a PT3S", "b PT3S", "a PT3S");
     }
 
@@ -142,10 +119,10 @@ class WatchPublisherTest {
         assertThat(calls).hasSize(1);
         assertThat(alarms).isEmpty();
 
-        subscription.request(1);
+        subscriber.subscription().request(1);
         answer("c");
 
-        assertThat(values).containsExactly("a", "c");
+        assertThat(subscriber.items()).containsExactly("a", "c");
         assertThat(errors).isEmpty();
     }
 
@@ -153,15 +130,16 @@ class WatchPublisherTest {
     @DisplayName("does not recurse when a subscriber requests from onNext")
     void recursion() {
         server = future -> future.complete(Integer.toString(calls.size()).getBytes(UTF_8));
-        afterValue = () -> {
-            if (values.size() < 50_000) {
-                subscription.request(1);
+        AtomicInteger received = new AtomicInteger();
+        subscriber.afterItem = () -> {
+            if (received.incrementAndGet() < 50_000) {
+                subscriber.subscription().request(1);
             }
         };
 
         subscribeAndRequest(1);
 
-        assertThat(values).hasSize(50_000);
+        assertThat(subscriber.items()).hasSize(50_000);
     }
 
     @Test
@@ -169,8 +147,8 @@ class WatchPublisherTest {
     void invalidRequest() {
         subscribeAndRequest(1);
 
-        subscription.request(0);
-        subscription.request(-1);
+        subscriber.subscription().request(0);
+        subscriber.subscription().request(-1);
 
         assertThat(errors).singleElement().isInstanceOf(IllegalArgumentException.class);
         assertThat(call).isCancelled();
@@ -190,8 +168,8 @@ class WatchPublisherTest {
         subscribeAndRequest(5);
         answer("a");
 
-        subscription.cancel();
-        subscription.request(0);
+        subscriber.subscription().cancel();
+        subscriber.subscription().request(0);
         advance(100);
 
         assertThat(call).isCancelled();
@@ -203,7 +181,7 @@ class WatchPublisherTest {
     @DisplayName("ends when the subscriber throws")
     void subscriberThrows() {
         RuntimeException thrown = new IllegalStateException();
-        afterValue = () -> {
+        subscriber.afterItem = () -> {
             throw thrown;
         };
         subscribeAndRequest(5);
@@ -228,7 +206,7 @@ class WatchPublisherTest {
             answer(answer);
         }
 
-        assertThat(values).containsExactly("a", "b");
+        assertThat(subscriber.items()).containsExactly("a", "b");
         assertThat(errors).isEmpty();
     }
 
@@ -282,7 +260,7 @@ class WatchPublisherTest {
                 .client(channel)
                 .watch("q", Runnable::run, this::after)
                 .subscribe(subscriber);
-        subscription.request(1);
+        subscriber.subscription().request(1);
 
         answer("abc");
 
@@ -296,7 +274,7 @@ class WatchPublisherTest {
             throw new RejectedExecutionException();
         });
 
-        assertThat(subscription).isNotNull();
+        assertThat(subscriber.subscription()).isNotNull();
         assertThat(errors).singleElement().isInstanceOf(RejectedExecutionException.class);
     }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.ExportedSnapshot;
 import io.balsa.raft.SnapshotFiles;
+import io.balsa.raft.fixtures.Directories;
 import io.balsa.raft.storage.FileManifest;
 import java.io.IOException;
 import java.io.InputStream;
@@ -13,11 +14,9 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
@@ -84,11 +83,11 @@ final class RocksImportTest {
             db.createColumnFamily(new ColumnFamilyDescriptor(bytes("empty"))).close();
             put(db, "", "e");
         }
-        Map<Path, String> before = sourceFiles();
+        Map<Path, String> before = Directories.fingerprints(source);
 
         assertThat(imported()).containsExactly("=", "a=a+more", "d=d", "e=e");
 
-        assertThat(sourceFiles()).isEqualTo(before);
+        assertThat(Directories.fingerprints(source)).isEqualTo(before);
     }
 
     @Test
@@ -265,7 +264,7 @@ final class RocksImportTest {
     }
 
     private void editOptions(String pattern, String replacement) throws IOException {
-        for (Path file : sourceFiles().keySet()) {
+        for (Path file : Directories.fingerprints(source).keySet()) {
             if (file.toString().contains("OPTIONS")) {
                 Files.writeString(file, Files.readString(file).replaceAll(pattern, replacement));
             }
@@ -349,11 +348,11 @@ final class RocksImportTest {
             }
             db.releaseSnapshot(pinned);
         }
-        Map<Path, String> before = sourceFiles();
+        Map<Path, String> before = Directories.fingerprints(source);
 
         assertRefused("wide-column entities");
 
-        assertThat(sourceFiles()).isEqualTo(before);
+        assertThat(Directories.fingerprints(source)).isEqualTo(before);
     }
 
     @ParameterizedTest
@@ -439,7 +438,7 @@ final class RocksImportTest {
             flush(db);
             put(db, "d", "e", "f");
         }
-        Path file = sourceFiles().keySet().stream()
+        Path file = Directories.fingerprints(source).keySet().stream()
                 .filter(path -> path.toString().endsWith(suffix))
                 .findFirst()
                 .orElseThrow();
@@ -490,16 +489,6 @@ final class RocksImportTest {
                 return entries;
             });
         }
-    }
-
-    private Map<Path, String> sourceFiles() throws IOException {
-        Map<Path, String> contents = new TreeMap<>();
-        try (Stream<Path> files = Files.list(source)) {
-            for (Path file : files.toList()) {
-                contents.put(file, Files.getLastModifiedTime(file) + " " + Arrays.hashCode(Files.readAllBytes(file)));
-            }
-        }
-        return contents;
     }
 
     private static void put(RocksDB db, String... keys) throws RocksDBException {

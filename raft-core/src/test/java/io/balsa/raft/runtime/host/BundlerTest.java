@@ -2,15 +2,12 @@ package io.balsa.raft.runtime.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.NodeId;
-import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.transport.Frame;
 import io.balsa.raft.transport.Lane;
-import io.balsa.raft.transport.Transport;
+import io.balsa.raft.transport.SilentTransport;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -116,7 +113,7 @@ final class BundlerTest {
     }
 
     /** Unpacks what is sent, and reports congestion once it has taken {@code capacity} frames. */
-    private static final class Link implements Transport {
+    private static final class Link extends SilentTransport {
 
         private final Map<Integer, List<Integer>> received = new TreeMap<>();
         private int capacity = Integer.MAX_VALUE;
@@ -146,14 +143,5 @@ final class BundlerTest {
         public synchronized void flush() {
             unflushed = false;
         }
-
-        @Override
-        public void start(NodeIdentity self, Receiver receiver) {}
-
-        @Override
-        public void members(Collection<Member> peers) {}
-
-        @Override
-        public void close() {}
     }
 }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.raft.RaftHost;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.SnapshotConfig;
+import io.balsa.raft.fixtures.Threads;
 import io.balsa.raft.runtime.GatedDatabase;
 import java.util.List;
 import java.util.Map;
@@ -65,9 +66,8 @@ final class GatedHosts implements AutoCloseable {
     }
 
     static List<String> threads(String part) {
-        return Thread.getAllStackTraces().keySet().stream()
-                .map(Thread::getName)
-                .filter(name -> name.startsWith("raft-") && name.contains(part))
+        return Threads.named("raft-").stream()
+                .filter(name -> name.contains(part))
                 .toList();
     }
 

@@ -1,10 +1,12 @@
 package io.balsa.raft.runtime.host;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.fixtures.Launcher;
+import io.balsa.raft.fixtures.Threads;
 import java.io.IOException;
 import java.nio.file.Path;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -13,28 +15,12 @@ final class HostThreadsTest {
 
     @ParameterizedTest
     @CsvSource({"1, 1, 4", "12, 6, 6", "100, 8, 32"})
-    void theDefaultsAreHalfTheProcessorsWithinLimits(int processors, int consensus, int apply)
-            throws IOException, InterruptedException {
-        Process process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:ActiveProcessorCount=" + processors,
-                        "-XX:+UseSerialGC",
-                        "-XX:TieredStopAtLevel=1",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        Child.class.getName(),
-                        Integer.toString(consensus),
-                        Integer.toString(apply))
-                .redirectErrorStream(true)
-                .start();
-
-        try {
-            String output = new String(process.getInputStream().readAllBytes(), UTF_8);
-
-            assertThat(process.waitFor()).as(output).isZero();
-        } finally {
-            process.destroyForcibly();
-        }
+    void theDefaultsAreHalfTheProcessorsWithinLimits(int processors, int consensus, int apply, @TempDir Path directory)
+            throws IOException {
+        Launcher.java("-XX:ActiveProcessorCount=" + processors)
+                .mainClass(Child.class, Integer.toString(consensus), Integer.toString(apply))
+                .run(directory)
+                .succeeded();
     }
 
     /** Fails unless a host has the given numbers of consensus and apply threads. */
@@ -50,9 +36,7 @@ final class HostThreadsTest {
         }
 
         private static String count(String pool) {
-            return Long.toString(Thread.getAllStackTraces().keySet().stream()
-                    .filter(thread -> thread.getName().startsWith("raft-1-" + pool))
-                    .count());
+            return Long.toString(Threads.named("raft-1-" + pool).size());
         }
     }
 }

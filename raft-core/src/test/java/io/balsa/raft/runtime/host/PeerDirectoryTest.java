@@ -5,9 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.NodeId;
-import io.balsa.raft.cluster.NodeIdentity;
-import io.balsa.raft.transport.Frame;
-import io.balsa.raft.transport.Transport;
+import io.balsa.raft.transport.SilentTransport;
 import java.util.Collection;
 import java.util.List;
 import org.junit.jupiter.api.DisplayName;
@@ -64,23 +62,11 @@ class PeerDirectoryTest {
         assertThat(dialled).containsExactly(RIGHT);
     }
 
-    private final class Dialler implements Transport {
+    private final class Dialler extends SilentTransport {
 
         @Override
         public void members(Collection<Member> members) {
             dialled = List.copyOf(members);
         }
-
-        @Override
-        public void start(NodeIdentity identity, Receiver receiver) {}
-
-        @Override
-        public void send(NodeId to, Frame frame) {}
-
-        @Override
-        public void flush() {}
-
-        @Override
-        public void close() {}
     }
 }

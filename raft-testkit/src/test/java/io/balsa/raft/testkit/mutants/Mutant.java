@@ -1,5 +1,6 @@
 package io.balsa.raft.testkit.mutants;
 
+import io.balsa.raft.fixtures.Directories;
 import io.balsa.raft.testkit.plan.ActionKind;
 import io.balsa.raft.testkit.plan.Fault;
 import io.balsa.raft.testkit.plan.Plan;
@@ -38,12 +39,8 @@ record Mutant(String name, Map<String, String> header, Patch patch) {
     /** All mutants in this folder, by name. */
     static List<Mutant> allIn(Path folder) throws IOException {
         List<Mutant> mutants = new ArrayList<>();
-        try (Stream<Path> files = Files.list(folder)) {
-            for (Path file : files.filter(path -> path.toString().endsWith(SUFFIX))
-                    .sorted()
-                    .toList()) {
-                mutants.add(read(file));
-            }
+        for (Path file : Directories.list(folder, fileName -> fileName.endsWith(SUFFIX))) {
+            mutants.add(read(file));
         }
         return mutants;
     }

@@ -96,8 +96,7 @@ final class MutantRunner {
         List<Search> searches = new ArrayList<>();
         ThreadLocal<Search> threadSearch = ThreadLocal.withInitial(() -> {
             synchronized (searches) {
-                Path errors = TARGET.resolve("worker-" + searches.size() + ".err");
-                searches.add(new Search(errors));
+                searches.add(new Search(TARGET, "worker-" + searches.size()));
                 return searches.get(searches.size() - 1);
             }
         });

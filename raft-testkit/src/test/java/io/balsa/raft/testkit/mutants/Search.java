@@ -1,16 +1,12 @@
 package io.balsa.raft.testkit.mutants;
 
-import java.io.BufferedReader;
+import io.balsa.raft.fixtures.ChildProcess;
+import io.balsa.raft.fixtures.Launcher;
 import java.io.Closeable;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.io.OutputStreamWriter;
 import java.io.UncheckedIOException;
-import java.io.Writer;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -45,31 +41,31 @@ final class Search implements Closeable {
 
     private static final String END_OF_REPLIES = "";
 
-    private final Path errors;
+    private final Path directory;
+    private final String name;
 
-    private Optional<Process> worker = Optional.empty();
+    private Optional<ChildProcess> worker = Optional.empty();
     private LinkedBlockingQueue<String> replies = new LinkedBlockingQueue<>();
 
-    /** A search whose workers write their errors to this file. */
-    Search(Path errors) {
-        this.errors = errors;
+    /** A search whose workers write their errors to {@code NAME.log} in this directory. */
+    Search(Path directory, String name) {
+        this.directory = directory;
+        this.name = name;
     }
 
     /** The first of these seeds that kills the mutant with these classes. */
     Optional<Kill> search(Path classes, Loading loading, List<Long> seeds) {
         try {
-            Process process = worker();
-            Writer requests = new OutputStreamWriter(process.getOutputStream(), StandardCharsets.UTF_8);
+
             String request = seeds.stream().map(String::valueOf).collect(Collectors.joining(" "));
-            requests.write(classes.toAbsolutePath() + "\t" + loading + "\t" + request + "\n");
-            requests.flush();
+            worker().send(classes.toAbsolutePath() + "\t" + loading + "\t" + request);
             for (long seed : seeds) {
                 String reply = replies.poll(SEED_TIMEOUT_SECONDS, TimeUnit.SECONDS);
                 if (reply == null || reply.equals(END_OF_REPLIES)) {
                     close();
                     if (reply != null) { // the worker catches a mutant's errors, so its death is not a kill
-                        throw new IllegalStateException(
-                                "the worker died at seed " + seed + " of " + classes + "; see " + errors);
+                        throw new IllegalStateException("the worker died at seed " + seed + " of " + classes + "; see "
+                                + directory.resolve(name + ".log"));
                     }
                     return Optional.of(new Kill(seed, HUNG, "no end after " + SEED_TIMEOUT_SECONDS + " s"));
                 }
@@ -87,45 +83,28 @@ final class Search implements Closeable {
         }
     }
 
-    private Process worker() throws IOException {
-        Optional<Process> running = worker.filter(Process::isAlive);
+    private ChildProcess worker() throws IOException {
+        Optional<ChildProcess> running = worker.filter(ChildProcess::isAlive);
         if (running.isPresent()) {
             return running.get();
         }
-        List<String> command = new ArrayList<>(
-                List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString()));
-        command.addAll(List.of("-XX:+UseSerialGC", "-Xmx768m", "-Xmn128m"));
-        // Less inlining: the JIT warms up sooner, and a swapped class invalidates less compiled code.
-        command.addAll(List.of("-XX:FreqInlineSize=50", "-XX:InlineSmallCode=500", "-XX:MaxInlineLevel=6"));
-        Files.createDirectories(errors.resolveSibling("."));
-        command.add("-javaagent:" + HotSwap.writeAgent(Path.of(errors + ".jar")));
-        command.add(MutantRunner.ASSERTIONS ? "-ea" : "-da");
-        command.addAll(List.of("-cp", System.getProperty("java.class.path"), MutantWorker.class.getName()));
-        Process started = new ProcessBuilder(command)
-                .redirectError(ProcessBuilder.Redirect.appendTo(errors.toFile()))
-                .start();
+        Path agent = Files.createDirectories(directory).resolve(name + ".jar");
         LinkedBlockingQueue<String> newReplies = new LinkedBlockingQueue<>();
-        Thread reader = new Thread(() -> read(started, newReplies), "mutant-worker-reader");
-        reader.setDaemon(true);
-        reader.start();
+        ChildProcess started = Launcher.jdkTool("java", "-XX:+UseSerialGC", "-Xmx768m", "-Xmn128m")
+                // Less inlining: the JIT warms up sooner, and a swapped class invalidates less compiled code.
+                .with("-XX:FreqInlineSize=50", "-XX:InlineSmallCode=500", "-XX:MaxInlineLevel=6")
+                .with("-javaagent:" + HotSwap.writeAgent(agent), MutantRunner.ASSERTIONS ? "-ea" : "-da")
+                .mainClass(MutantWorker.class)
+                .start(directory, name, (process, line) -> newReplies.add(line));
+        var unused = started.lastLineRead().whenComplete((done, failure) -> newReplies.add(END_OF_REPLIES));
         replies = newReplies;
         worker = Optional.of(started);
         return started;
     }
 
-    private static void read(Process process, LinkedBlockingQueue<String> replies) {
-        try (BufferedReader in =
-                new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8))) {
-            in.lines().forEach(replies::add);
-        } catch (IOException | UncheckedIOException e) {
-            // The worker was killed while writing, which also ends its replies.
-        }
-        replies.add(END_OF_REPLIES);
-    }
-
     @Override
     public void close() {
-        worker.ifPresent(Process::destroyForcibly);
+        worker.ifPresent(ChildProcess::kill);
         worker = Optional.empty();
     }
 }

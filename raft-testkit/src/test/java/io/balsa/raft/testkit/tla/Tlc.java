@@ -1,11 +1,13 @@
 package io.balsa.raft.testkit.tla;
 
+import io.balsa.raft.fixtures.ChildProcess;
+import io.balsa.raft.fixtures.Launcher;
 import java.io.IOException;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.util.ArrayList;
+import java.time.Duration;
 import java.util.List;
 
 /** Runs TLC on a copy of the specification. It gets a process of its own, because it keeps static state and exits the JVM. */
@@ -13,6 +15,8 @@ final class Tlc {
 
     static final Path SPEC = Path.of("..", "verification", "spec");
     static final String NO_ERROR = "Model checking completed. No error has been found.";
+
+    private static final Duration TIMEOUT = Duration.ofDays(1);
 
     private final Path directory;
 
@@ -24,34 +28,17 @@ final class Tlc {
     }
 
     /** Returns TLC's output. */
-    String check(String module, String configuration, String... options) throws IOException, InterruptedException {
+    String check(String module, String configuration, String... options) throws IOException {
         Files.writeString(directory.resolve(module + ".cfg"), configuration);
-        Path output = directory.resolve(module + ".out");
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:+UseParallelGC",
-                "-Xmx2g",
-                "-Xss16m",
-                "-Djava.io.tmpdir=" + directory,
-                "-cp",
-                jar().toString(),
-                "tlc2.TLC",
-                "-cleanup",
-                "-fp",
-                "1"));
-        command.addAll(List.of(options));
-        command.add(module);
-        Process process = new ProcessBuilder(command)
-                .directory(directory.toFile())
-                .redirectErrorStream(true)
-                .redirectOutput(output.toFile())
-                .start();
-        try {
-            process.waitFor();
-        } finally {
-            process.destroyForcibly();
+        Files.deleteIfExists(directory.resolve(module + ".out"));
+        Launcher tlc = Launcher.jdkTool("java", "-XX:+UseParallelGC", "-Xmx2g", "-Xss16m")
+                .with("-Djava.io.tmpdir=" + directory, "-cp", jar().toString(), "tlc2.TLC", "-cleanup", "-fp", "1")
+                .with(options)
+                .with(module)
+                .workingDirectory(directory);
+        try (ChildProcess process = tlc.start(directory, module)) {
+            return process.result(TIMEOUT).both();
         }
-        return Files.readString(output);
     }
 
     private static Path jar() throws IOException {

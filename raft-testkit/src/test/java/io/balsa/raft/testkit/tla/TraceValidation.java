@@ -35,8 +35,7 @@ public final class TraceValidation {
     private TraceValidation() {}
 
     /** For each run, the seed and the step at which it is rejected, if it is. The runs are written to {@code Recorded.tla}. */
-    public static List<Optional<String>> check(List<String> runs, Path directory)
-            throws IOException, InterruptedException {
+    public static List<Optional<String>> check(List<String> runs, Path directory) throws IOException {
         Map<String, Long> possibleSteps = new HashMap<>();
         for (List<String> group : runs.stream()
                 .distinct()
@@ -52,8 +51,7 @@ public final class TraceValidation {
     }
 
     /** The runs must have the same initial voters, which are a constant of the specification. */
-    private static List<MatchResult> runTlc(List<String> runs, Path directory)
-            throws IOException, InterruptedException {
+    private static List<MatchResult> runTlc(List<String> runs, Path directory) throws IOException {
         Tlc tlc = new Tlc(directory);
         Files.writeString(
                 directory.resolve("Recorded.tla"),

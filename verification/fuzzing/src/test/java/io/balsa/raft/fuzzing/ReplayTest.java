@@ -2,6 +2,7 @@ package io.balsa.raft.fuzzing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.fixtures.Directories;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,7 +27,7 @@ class ReplayTest {
     }
 
     static List<Path> findings() throws IOException {
-        return Search.filesIn(Path.of("src/test/findings"));
+        return Directories.filesBelow(Path.of("src/test/findings"));
     }
 
     @ParameterizedTest

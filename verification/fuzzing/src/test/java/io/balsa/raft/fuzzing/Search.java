@@ -3,6 +3,7 @@ package io.balsa.raft.fuzzing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.fixtures.ChildProcess;
+import io.balsa.raft.fixtures.Directories;
 import io.balsa.raft.fixtures.Launcher;
 import java.io.File;
 import java.io.IOException;
@@ -10,7 +11,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * One run of Jazzer on a family, in a process of its own. It starts from the targets' seeds, never from stored findings.
@@ -55,12 +55,12 @@ record Search(Family family, Path directory) {
                 .start(directory, "jazzer")) {
             exitCode = jazzer.result(duration.plusMinutes(5)).exitCode();
         }
-        for (Path file : filesIn(fatal)) { // an input that ended the process, for example by a timeout
+        for (Path file : Directories.filesBelow(fatal)) { // an input that ended the process, for example by a timeout
             byte[] data = Files.readAllBytes(file);
             Target<?> target = targets.get(Recipe.target(data, targets.size()));
             write(findings.resolve(target.name()).resolve(file.getFileName()), Recipe.input(data, target));
         }
-        List<Path> found = filesIn(findings);
+        List<Path> found = Directories.filesBelow(findings);
         assertThat(exitCode == 0 || !found.isEmpty())
                 .as("Jazzer runs; see jazzer.log and jazzer.out in %s", directory)
                 .isTrue();
@@ -118,11 +118,5 @@ record Search(Family family, Path directory) {
     static void write(Path file, byte[] bytes) throws IOException {
         Files.createDirectories(file.getParent());
         Files.write(file, bytes);
-    }
-
-    static List<Path> filesIn(Path root) throws IOException {
-        try (Stream<Path> files = Files.walk(root)) {
-            return files.filter(Files::isRegularFile).sorted().toList();
-        }
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.raft.examples.kvstore.client.KvClient;
 import io.balsa.raft.examples.kvstore.demo.LocalCluster;
 import io.balsa.raft.fixtures.ChildProcess.Result;
+import io.balsa.raft.fixtures.Directories;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -90,7 +91,7 @@ class KvBadInputIT {
     @Test
     @DisplayName("files that cannot be read")
     void unreadableFiles() throws Exception {
-        for (Path file : filesOf(data)) {
+        for (Path file : Directories.filesBelow(data)) {
             byte[] content = Files.readAllBytes(file);
             if (content.length == 0 || file.toString().endsWith(".new") || file.endsWith("election-reserve")) {
                 continue; // the lock, a temporary file or a reserve, whose contents do not matter
@@ -151,15 +152,9 @@ class KvBadInputIT {
         return Arrays.asList(all);
     }
 
-    private static List<Path> filesOf(Path directory) throws IOException {
-        try (Stream<Path> all = Files.walk(directory)) {
-            return all.filter(Files::isRegularFile).sorted().toList();
-        }
-    }
-
     private static Map<Path, Integer> contentOf(Path directory) throws IOException {
         Map<Path, Integer> content = new TreeMap<>();
-        for (Path file : filesOf(directory)) {
+        for (Path file : Directories.filesBelow(directory)) {
             content.put(file, Arrays.hashCode(Files.readAllBytes(file)));
         }
         return content;

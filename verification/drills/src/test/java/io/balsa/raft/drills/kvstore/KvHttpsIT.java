@@ -61,10 +61,7 @@ class KvHttpsIT {
     }
 
     private static SSLContext selfSigned(Path keys) throws Exception {
-        Launcher.jdkTool("keytool", "-genkeypair", "-keyalg", "EC", "-dname", "CN=proxy", "-ext", "SAN=ip:127.0.0.1")
-                .with("-keystore", keys.toString(), "-storepass", PASSWORD)
-                .run(keys.getParent())
-                .succeeded();
+        Launcher.keytool(keys, PASSWORD, "-genkeypair -keyalg EC -dname CN=proxy -ext SAN=ip:127.0.0.1");
         KeyManagerFactory factory = KeyManagerFactory.getInstance("PKIX");
         factory.init(KeyStore.getInstance(keys.toFile(), PASSWORD.toCharArray()), PASSWORD.toCharArray());
         SSLContext context = SSLContext.getInstance("TLS");
