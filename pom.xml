@@ -27,6 +27,7 @@
     <module>integrations/raft-bom</module>
     <module>raft-core</module>
     <module>verification/fixtures</module>
+    <module>verification/node-fixtures</module>
     <module>raft-storage-file</module>
     <module>raft-transport-http</module>
     <module>raft-testkit</module>
@@ -160,6 +161,11 @@
       <dependency>
         <groupId>io.balsa</groupId>
         <artifactId>fixtures</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.balsa</groupId>
+        <artifactId>node-fixtures</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

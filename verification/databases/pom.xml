@@ -57,6 +57,11 @@
     </dependency>
     <dependency>
       <groupId>io.balsa</groupId>
+      <artifactId>node-fixtures</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.balsa</groupId>
       <artifactId>raft-testkit</artifactId>
       <scope>test</scope>
     </dependency>

@@ -9,6 +9,7 @@ import io.balsa.raft.RaftStatus;
 import io.balsa.raft.cli.common.ExitCode;
 import io.balsa.raft.fixtures.ChildProcess.Result;
 import io.balsa.raft.fixtures.InProcess;
+import io.balsa.raft.fixtures.Threads;
 import io.balsa.raft.remote.admin.AdminClient;
 import io.balsa.raft.remote.admin.HttpCallException;
 import io.balsa.raft.remote.admin.json.StrictJson;
@@ -169,8 +170,7 @@ class BalsaMainTest {
             assertThat(shown).isTrue();
         }
         await("the watch ends with its browser")
-                .until(() -> Thread.getAllStackTraces().keySet().stream()
-                        .noneMatch(thread -> thread.getName().startsWith("raft-live")));
+                .until(() -> Threads.named("raft-live").isEmpty());
     }
 
     @Test

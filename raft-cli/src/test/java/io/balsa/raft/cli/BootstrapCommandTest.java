@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.RaftHealth;
-import io.balsa.raft.fixtures.ChildProcess.Result;
 import io.balsa.raft.fixtures.InProcess;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -200,10 +199,8 @@ class BootstrapCommandTest {
 
     /** Checks the exit code, and returns both output streams. */
     private static String run(int exitCode, Object... line) {
-        Result result = InProcess.run(BalsaMain.commandLine(), List.of(line));
-        assertThat(result.exitCode())
-                .as("%s printed %s", line[0], result.both())
-                .isEqualTo(exitCode);
-        return result.both();
+        return InProcess.run(BalsaMain.commandLine(), List.of(line))
+                .exitedWith(exitCode)
+                .both();
     }
 }

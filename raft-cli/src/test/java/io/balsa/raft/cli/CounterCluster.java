@@ -1,15 +1,13 @@
 package io.balsa.raft.cli;
 
-import static org.awaitility.Awaitility.await;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.HttpServer;
-import io.balsa.raft.Command;
 import io.balsa.raft.MembershipPolicy;
-import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftNode;
-import io.balsa.raft.SnapshotWriter;
-import io.balsa.raft.StateMachine;
 import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.fixtures.nodes.Counter;
+import io.balsa.raft.fixtures.nodes.Nodes;
 import io.balsa.raft.remote.admin.AddressBook;
 import io.balsa.raft.remote.admin.AdminApi;
 import io.balsa.raft.remote.admin.HealthApi;
@@ -22,13 +20,10 @@ import io.balsa.raft.remote.http.Router;
 import io.balsa.raft.remote.live.LiveApi;
 import io.balsa.raft.storage.file.FileStorage;
 import io.balsa.raft.storage.file.NioDisk;
-import io.balsa.raft.transport.LocalNetwork;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -45,17 +40,16 @@ final class CounterCluster implements AutoCloseable {
 
     static final int GROUP = 7;
 
-    private record Server(RaftNode node, HttpServer http, LiveApi live) {}
+    private record Server(HttpServer http, LiveApi live) {}
 
-    private final String name;
+    private final Nodes nodes;
     private final Path directory;
-    private final LocalNetwork network = new LocalNetwork(1);
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final Map<Long, Server> running = new TreeMap<>();
     private final Map<NodeId, String> addresses = new ConcurrentHashMap<>();
 
     CounterCluster(String name, Path directory) {
-        this.name = name;
+        this.nodes = new Nodes(name).timingMillis(600, 50);
         this.directory = directory;
     }
 
@@ -93,39 +87,31 @@ final class CounterCluster implements AutoCloseable {
     }
 
     private RaftNode.Builder builder(long id, long... members) {
-        RaftNode.Builder builder = RaftNode.builder()
-                .cluster(name)
-                .id(id)
+        RaftNode.Builder builder = nodes.builder(id)
                 .stateMachine(new Counter())
                 .applicationLevels(1, 2)
-                .storage(FileStorage.on(new NioDisk(data(id))))
-                .transport(network.transport())
-                .config(RaftConfig.builder()
-                        .electionTimeout(Duration.ofMillis(600))
-                        .heartbeatInterval(Duration.ofMillis(50))
-                        .build());
+                .storage(FileStorage.on(new NioDisk(data(id))));
         Arrays.stream(members).forEach(member -> builder.member(member, peer(member)));
         return builder;
     }
 
     private void start(RaftNode.Builder builder) throws IOException {
-        RaftNode node = builder.build();
-        node.start();
+        RaftNode node = nodes.start(builder);
         running.put(node.identity().node().value(), serve(node));
     }
 
     private Server serve(RaftNode node) throws IOException {
-        IntFunction<RaftNode> nodes = group -> {
+        IntFunction<RaftNode> groups = group -> {
             if (group != GROUP) {
                 throw new HttpProblem(404, "no group " + group);
             }
             return node;
         };
         AddressBook book = id -> Optional.ofNullable(addresses.get(id));
-        LiveApi live = new LiveApi(nodes, book);
+        LiveApi live = new LiveApi(groups, book);
         List<Route> routes = new ArrayList<>(live.routes());
-        routes.addAll(new AdminApi(nodes, book, Optional.empty()).routes());
-        routes.addAll(new HealthApi(nodes, book, List::of).routes());
+        routes.addAll(new AdminApi(groups, book, Optional.empty()).routes());
+        routes.addAll(new HealthApi(groups, book, List::of).routes());
         AccessControl.Builder access = AccessControl.builder();
         List.of("read", "write", "admin").forEach(right -> access.token(right, token(right), Right.parse(right)));
         HttpServer http = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -134,7 +120,7 @@ final class CounterCluster implements AutoCloseable {
         http.start();
         addresses.put(
                 node.identity().node(), "http://127.0.0.1:" + http.getAddress().getPort() + "/raft");
-        return new Server(node, http, live);
+        return new Server(http, live);
     }
 
     String url(long id) {
@@ -147,28 +133,22 @@ final class CounterCluster implements AutoCloseable {
     }
 
     RaftNode node(long id) {
-        return running.get(id).node();
+        return nodes.get(id);
     }
 
     RaftNode leader() {
-        return await().until(
-                        () -> running.values().stream()
-                                .map(Server::node)
-                                .filter(node -> node.status().isLeader())
-                                .findFirst(),
-                        Optional::isPresent)
-                .orElseThrow();
+        return nodes.leader();
     }
 
     int increment() {
-        return leader().propose(new byte[1]).join().result()[0];
+        return Integer.parseInt(new String(leader().propose(new byte[1]).join().result(), UTF_8));
     }
 
     void stop(long id) {
         Server server = running.remove(id);
         server.live().close();
         server.http().stop(0);
-        server.node().close();
+        nodes.stop(id);
     }
 
     void stopAll() {
@@ -179,27 +159,6 @@ final class CounterCluster implements AutoCloseable {
     public void close() {
         stopAll();
         threads.shutdownNow();
-        network.close();
-    }
-
-    private static final class Counter implements StateMachine {
-
-        private byte count;
-
-        @Override
-        public byte[] apply(Command command) {
-            return new byte[] {++count};
-        }
-
-        @Override
-        public Optional<SnapshotWriter> snapshot() {
-            byte captured = count;
-            return Optional.of(out -> out.write(captured));
-        }
-
-        @Override
-        public void restore(InputStream in) throws IOException {
-            count = (byte) in.read();
-        }
+        nodes.close();
     }
 }

@@ -49,6 +49,7 @@ final class TidyTest {
             "verification/drills",
             "verification/fixtures",
             "verification/fuzzing",
+            "verification/node-fixtures",
             "benchmarks",
             "benchmarks/peers");
 

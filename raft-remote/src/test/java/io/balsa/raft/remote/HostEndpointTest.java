@@ -10,11 +10,10 @@ import io.balsa.raft.RaftHost;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.cluster.Member;
+import io.balsa.raft.fixtures.nodes.Nodes;
 import io.balsa.raft.remote.admin.AdminClient;
 import io.balsa.raft.remote.http.AccessControl;
 import io.balsa.raft.remote.http.Right;
-import io.balsa.raft.storage.MemoryHostStorage;
-import io.balsa.raft.transport.LocalNetwork;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -43,13 +42,13 @@ class HostEndpointTest {
     private static final List<Member> VOTERS = List.of(Member.of(1, "one"));
     private static final HttpClient HTTP = HttpClient.newHttpClient();
 
-    private static LocalNetwork network;
+    private static Nodes nodes;
     private static RaftHost host;
     private static RaftEndpoint endpoint;
 
     @BeforeAll
     static void start() {
-        network = new LocalNetwork(1);
+        nodes = new Nodes("shop");
         host = newHost(1);
         host.start();
         List.of(0, 7, 8).forEach(group -> host.create(group, VOTERS).join());
@@ -67,15 +66,11 @@ class HostEndpointTest {
     }
 
     private static RaftHost newHost(long id) {
-        return newHost(id, network);
+        return newHost(id, nodes);
     }
 
-    private static RaftHost newHost(long id, LocalNetwork network) {
-        return RaftHost.builder()
-                .cluster("shop")
-                .id(id)
-                .storage(new MemoryHostStorage())
-                .transport(network.transport())
+    private static RaftHost newHost(long id, Nodes nodes) {
+        return nodes.hostBuilder(id)
                 .stateMachines(group -> command -> new byte[0])
                 .build();
     }
@@ -84,7 +79,7 @@ class HostEndpointTest {
     static void stop() {
         endpoint.close();
         host.close();
-        network.close();
+        nodes.close();
     }
 
     @ParameterizedTest
@@ -235,7 +230,7 @@ class HostEndpointTest {
 
     @Test
     void aSearchIgnoresADiscoveredHostOfAnotherCluster() {
-        try (LocalNetwork elsewhere = new LocalNetwork(2);
+        try (Nodes elsewhere = new Nodes("shop");
                 RaftHost namesake = newHost(1, elsewhere);
                 RaftEndpoint seed = RaftEndpoint.builder(namesake)
                         .advertise(endpoint.uri().toString())

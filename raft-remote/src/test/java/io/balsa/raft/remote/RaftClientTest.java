@@ -15,6 +15,7 @@ import io.balsa.raft.ProposalRefusedException.Reason;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.fixtures.Threads;
 import io.balsa.raft.remote.http.AccessControl;
 import io.balsa.raft.remote.http.Limits;
 import io.balsa.raft.remote.protocol.Batch;
@@ -145,8 +146,7 @@ class RaftClientTest {
 
         assertThatThrownBy(pending::get).hasCauseInstanceOf(NodeStoppedException.class);
         assertThatThrownBy(group.propose(new byte[8])::get).hasCauseInstanceOf(NodeStoppedException.class);
-        await().until(() -> Thread.getAllStackTraces().keySet().stream()
-                .noneMatch(thread -> thread.getName().startsWith("raft-client")));
+        await().until(() -> Threads.named("raft-client").isEmpty());
     }
 
     @Test

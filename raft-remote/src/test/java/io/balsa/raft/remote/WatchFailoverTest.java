@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.RaftNode;
+import io.balsa.raft.fixtures.RecordingSubscriber;
 import io.balsa.raft.testkit.junit.RaftCluster;
 import io.balsa.raft.typed.Codec;
 import java.io.IOException;
@@ -15,11 +16,9 @@ import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.Objects;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Flow;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -70,12 +69,13 @@ class WatchFailoverTest {
     @Test
     void aSubscriberSeesRisingTotalsAcrossTheLossOfTheLeader() {
         var account = client(0).typed(Account.PROTOCOL);
-        Totals totals = new Totals();
+        RecordingSubscriber<Long> totals = new RecordingSubscriber<>();
         account.watch("total").subscribe(totals);
+        await().until(totals::subscription, Objects::nonNull).request(Long.MAX_VALUE);
         for (int i = 0; i < 10; i++) {
             account.propose(1L).join();
         }
-        await().until(() -> totals.seen.contains(10L) && holdsWatch(0));
+        await().until(() -> totals.items().contains(10L) && holdsWatch(0));
 
         nodes.get(0).close();
         endpoints.get(0).close();
@@ -83,9 +83,9 @@ class WatchFailoverTest {
             account.propose(1L).join();
         }
 
-        await().until(() -> totals.seen.contains(20L));
-        assertThat(totals.seen).isSorted().doesNotHaveDuplicates();
-        assertThat(totals.ended).isNotDone();
+        await().until(() -> totals.items().contains(20L));
+        assertThat(totals.items()).isSorted().doesNotHaveDuplicates();
+        assertThat(totals.errors).isEmpty();
     }
 
     @Test
@@ -180,30 +180,5 @@ class WatchFailoverTest {
 
     private static byte[] total(long amount) {
         return Codec.int64().encode(amount);
-    }
-
-    private static final class Totals implements Flow.Subscriber<Long> {
-        final List<Long> seen = new CopyOnWriteArrayList<>();
-        final CompletableFuture<Void> ended = new CompletableFuture<>();
-
-        @Override
-        public void onSubscribe(Flow.Subscription subscription) {
-            subscription.request(Long.MAX_VALUE);
-        }
-
-        @Override
-        public void onNext(Long total) {
-            seen.add(total);
-        }
-
-        @Override
-        public void onError(Throwable failure) {
-            ended.completeExceptionally(failure);
-        }
-
-        @Override
-        public void onComplete() {
-            ended.complete(null);
-        }
     }
 }

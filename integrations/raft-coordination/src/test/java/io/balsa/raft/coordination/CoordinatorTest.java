@@ -11,12 +11,12 @@ import io.balsa.raft.OutcomeUnknownException;
 import io.balsa.raft.ProposalRefusedException;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.coordination.CoordinationException.Reason;
+import io.balsa.raft.fixtures.RecordingSubscriber;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Flow;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -214,7 +214,7 @@ class CoordinatorTest {
     @Test
     void pendingRequestsAreLimited() {
         List<CompletableFuture<Void>> watches = new ArrayList<>();
-        Recorder idle = new Recorder();
+        RecordingSubscriber<Object> idle = new RecordingSubscriber<>();
         IntStream.range(1, Connection.MAX_PENDING)
                 .forEach(i -> coordinator.watch("").subscribe(idle));
         watches.add(coordinator.watch("", list -> {}));
@@ -425,29 +425,31 @@ class CoordinatorTest {
 
     @Test
     void aWatchSkipsToTheLatestListWhenDemandReturns() {
-        Recorder recorder = new Recorder();
+        RecordingSubscriber<Object> recorder = new RecordingSubscriber<>();
         coordinator.watch("a").subscribe(recorder);
-        recorder.subscription.request(1);
+        recorder.subscription().request(1);
         now(coordinator.put("a", "1"));
         long revision = now(coordinator.put("a", "2"));
 
-        recorder.subscription.request(Long.MAX_VALUE);
-        recorder.subscription.request(Long.MAX_VALUE);
+        recorder.subscription().request(Long.MAX_VALUE);
+        recorder.subscription().request(Long.MAX_VALUE);
         now(coordinator.put("b", "1"));
         cluster.pass(10_000);
         now(coordinator.delete("a"));
 
-        assertThat(recorder.signals).containsExactly(List.of(), List.of(new KeyValue("a", "2", revision)), List.of());
+        assertThat(recorder.errors).isEmpty();
+        assertThat(recorder.items()).containsExactly(List.of(), List.of(new KeyValue("a", "2", revision)), List.of());
     }
 
     @Test
     void aWatchFailsOnDemandThatIsNotPositive() {
-        Recorder recorder = new Recorder();
+        RecordingSubscriber<Object> recorder = new RecordingSubscriber<>();
         coordinator.watch("a").subscribe(recorder);
 
-        recorder.subscription.request(0);
+        recorder.subscription().request(0);
 
-        assertThat(recorder.signals).singleElement().isInstanceOf(IllegalArgumentException.class);
+        assertThat(recorder.items()).isEmpty();
+        assertThat(recorder.errors).singleElement().isInstanceOf(IllegalArgumentException.class);
     }
 
     @Test
@@ -540,30 +542,5 @@ class CoordinatorTest {
 
     private static Reason reasonOf(CompletableFuture<?> future) {
         return ((CoordinationException) failureOf(future)).reason();
-    }
-
-    private static final class Recorder implements Flow.Subscriber<Object> {
-        private final List<Object> signals = new ArrayList<>();
-        private Flow.Subscription subscription;
-
-        @Override
-        public void onSubscribe(Flow.Subscription given) {
-            subscription = given;
-        }
-
-        @Override
-        public void onNext(Object item) {
-            signals.add(item);
-        }
-
-        @Override
-        public void onError(Throwable failure) {
-            signals.add(failure);
-        }
-
-        @Override
-        public void onComplete() {
-            signals.add("complete");
-        }
     }
 }

@@ -9,11 +9,10 @@ import io.balsa.raft.RaftNode;
 import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
+import io.balsa.raft.fixtures.nodes.Nodes;
 import io.balsa.raft.remote.RaftClient;
 import io.balsa.raft.remote.RaftEndpoint;
-import io.balsa.raft.storage.MemoryHostStorage;
 import io.balsa.raft.testkit.junit.RaftCluster;
-import io.balsa.raft.transport.LocalNetwork;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -51,15 +50,8 @@ class RealNodesTest {
 
     @Test
     void worksOnAGroupOfAHostAndThroughARemoteGroup() {
-        try (LocalNetwork network = new LocalNetwork(1);
-                RaftHost host = RaftHost.builder()
-                        .cluster("shop")
-                        .id(1)
-                        .storage(new MemoryHostStorage())
-                        .transport(network.transport())
-                        .stateMachines(group -> new CoordinationStateMachine())
-                        .build()) {
-            host.start();
+        try (Nodes nodes = new Nodes("shop")) {
+            RaftHost host = nodes.start(nodes.hostBuilder(1).stateMachines(group -> new CoordinationStateMachine()));
             RaftNode group = host.create(7, Membership.ofVoters(List.of(Member.of(1, "local:1"))))
                     .join();
             try (RaftEndpoint endpoint =

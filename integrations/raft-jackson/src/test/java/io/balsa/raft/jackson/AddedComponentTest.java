@@ -8,9 +8,8 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.StateMachine;
+import io.balsa.raft.fixtures.nodes.Nodes;
 import io.balsa.raft.runtime.state.ApplyScope;
-import io.balsa.raft.storage.MemoryStorage;
-import io.balsa.raft.transport.LocalNetwork;
 import io.balsa.raft.typed.Codec;
 import io.balsa.raft.typed.Protocol;
 import java.nio.file.Files;
@@ -60,15 +59,8 @@ final class AddedComponentTest {
                 .stateMachine(state, JacksonCodec.of(New.class), (current, command) -> "", (current, query) -> "");
         Path backup = directory.resolve("backup");
 
-        try (RaftNode node = RaftNode.builder()
-                .cluster("c")
-                .id(1)
-                .member(1, "one")
-                .stateMachine(machine)
-                .storage(new MemoryStorage())
-                .transport(new LocalNetwork(1).transport())
-                .build()) {
-            node.start();
+        try (Nodes nodes = new Nodes("c")) {
+            RaftNode node = nodes.start(nodes.builder(1, 1).stateMachine(machine));
             node.snapshots().backup(1, backup).get(30, TimeUnit.SECONDS);
         }
 

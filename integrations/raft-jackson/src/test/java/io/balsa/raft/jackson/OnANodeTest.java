@@ -8,13 +8,13 @@ import io.balsa.raft.Command;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateMachine;
+import io.balsa.raft.fixtures.nodes.Nodes;
 import io.balsa.raft.jackson.UserTypes.Point;
-import io.balsa.raft.storage.MemoryStorage;
-import io.balsa.raft.transport.LocalNetwork;
 import io.balsa.raft.typed.Codec;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** What a node reports to the codecs that its state machine calls. */
@@ -22,7 +22,8 @@ final class OnANodeTest {
 
     record Shape(Map<Point, Double> weights) {}
 
-    private final LocalNetwork network = new LocalNetwork(1);
+    @AutoClose
+    private final Nodes nodes = new Nodes("c");
 
     @Test
     @SuppressWarnings("FloatingPointLiteralPrecision") // JDK 17 prints it with other digits than later ones
@@ -66,17 +67,6 @@ final class OnANodeTest {
     }
 
     private RaftNode start(int id, int size, StateMachine machine) {
-        RaftNode.Builder builder = RaftNode.builder()
-                .cluster("c")
-                .id(id)
-                .stateMachine(machine)
-                .storage(new MemoryStorage())
-                .transport(network.transport());
-        for (int member = 1; member <= size; member++) {
-            builder.member(member, "node" + member);
-        }
-        RaftNode node = builder.build();
-        node.start();
-        return node;
+        return nodes.start(nodes.builder(id, size).stateMachine(machine));
     }
 }

@@ -3,23 +3,19 @@ package io.balsa.raft.micrometer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftHost;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.cluster.Member;
-import io.balsa.raft.storage.MemoryHostStorage;
-import io.balsa.raft.storage.MemoryStorage;
-import io.balsa.raft.transport.LocalNetwork;
+import io.balsa.raft.fixtures.ChildProcess;
+import io.balsa.raft.fixtures.Launcher;
+import io.balsa.raft.fixtures.nodes.Nodes;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -27,11 +23,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 @DisplayName("The Micrometer binder")
 @Timeout(30)
@@ -39,15 +36,13 @@ class RaftMeterBinderTest {
 
     private static final Pattern NAME = Pattern.compile("\\braft_[a-z_]+\\b");
 
-    private final LocalNetwork network = new LocalNetwork(1);
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-    private final List<RaftNode> nodes = new ArrayList<>();
 
-    @AfterEach
-    void stop() {
-        nodes.forEach(RaftNode::close);
-        network.close();
-    }
+    @AutoClose
+    private final Nodes nodes = new Nodes("test").timingMillis(200, 20).config(config -> config.divergenceInterval(2));
+
+    @TempDir
+    private Path directory;
 
     @Test
     @DisplayName("follows a node from before its start until it closes, without being referenced or refreshed")
@@ -81,7 +76,7 @@ class RaftMeterBinderTest {
     void reportsPeersOfALeader() {
         startCluster();
 
-        nodes.forEach(RaftNode::close);
+        nodes.all().forEach(RaftNode::close);
 
         await().untilAsserted(
                         () -> assertThat(registry.get("raft_peer_lag_entries").gauges())
@@ -94,9 +89,11 @@ class RaftMeterBinderTest {
         startCluster();
 
         await().until(() -> {
-            nodes.forEach(node ->
-                    node.propose(new byte[1]).exceptionally(notLeader -> null).join());
-            return !nodes.get(2).divergences().isEmpty();
+            nodes.all()
+                    .forEach(node -> node.propose(new byte[1])
+                            .exceptionally(notLeader -> null)
+                            .join());
+            return !nodes.get(3).divergences().isEmpty();
         });
 
         awaitLines(
@@ -189,24 +186,18 @@ class RaftMeterBinderTest {
         assertThat(registry.getMeters()).isEmpty();
     }
 
-    private static String promtool(int exitCode, String input, String... arguments) throws Exception {
-        ProcessBuilder builder = new ProcessBuilder("promtool").redirectErrorStream(true);
-        builder.command().addAll(List.of(arguments));
-        Process process = builder.start();
-        try (OutputStream stdin = process.getOutputStream()) {
-            stdin.write(input.getBytes(StandardCharsets.UTF_8));
+    private String promtool(int exitCode, String input, String... arguments) throws Exception {
+        try (ChildProcess process = Launcher.program("promtool", arguments).start(directory)) {
+            if (!input.isEmpty()) {
+                process.send(input);
+            }
+            process.closeInput();
+            return process.result(Duration.ofSeconds(30)).exitedWith(exitCode).both();
         }
-        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(process.waitFor()).as(output).isEqualTo(exitCode);
-        return output;
     }
 
     private RaftHost host() {
-        return RaftHost.builder()
-                .cluster("metrics")
-                .id(9)
-                .storage(new MemoryHostStorage())
-                .transport(network.transport())
+        return nodes.hostBuilder(9)
                 .stateMachines(group -> command -> new byte[0])
                 .build();
     }
@@ -218,7 +209,7 @@ class RaftMeterBinderTest {
         for (int id = 1; id <= 3; id++) {
             new RaftMeterBinder(node(id, 3), Tags.of("node", "" + id)).bindTo(registry);
         }
-        nodes.forEach(RaftNode::start);
+        nodes.all().forEach(RaftNode::start);
         await().untilAsserted(() -> assertThat(registry.scrape())
                 .containsPattern("raft_peer_lag_entries\\{.*} 0.0")
                 .contains("raft_peer_round_trip_seconds"));
@@ -226,23 +217,7 @@ class RaftMeterBinderTest {
 
     /** Node 3 returns different results from the others. */
     private RaftNode node(int id, int voters) {
-        RaftNode.Builder builder = RaftNode.builder()
-                .cluster("test")
-                .id(id)
-                .stateMachine(command -> new byte[id / 3])
-                .storage(new MemoryStorage())
-                .transport(network.transport())
-                .config(RaftConfig.builder()
-                        .electionTimeout(Duration.ofMillis(200))
-                        .heartbeatInterval(Duration.ofMillis(20))
-                        .divergenceInterval(2)
-                        .build());
-        for (int member = 1; member <= voters; member++) {
-            builder.member(member, "node" + member);
-        }
-        RaftNode node = builder.build();
-        nodes.add(node);
-        return node;
+        return nodes.add(nodes.builder(id, voters).stateMachine(command -> new byte[id / 3]));
     }
 
     private void awaitLines(String... lines) {

@@ -10,6 +10,7 @@ import io.balsa.raft.RaftHost.GroupSetup;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.cluster.Member;
+import io.balsa.raft.fixtures.nodes.Nodes;
 import io.balsa.raft.micrometer.RaftHostMeterBinder;
 import io.balsa.raft.micrometer.RaftMeterBinder;
 import io.balsa.raft.remote.RaftEndpoint;
@@ -18,7 +19,6 @@ import io.balsa.raft.storage.HostStorage;
 import io.balsa.raft.storage.MemoryHostStorage;
 import io.balsa.raft.storage.MemoryStorage;
 import io.balsa.raft.storage.Storage;
-import io.balsa.raft.transport.LocalNetwork;
 import java.lang.reflect.Proxy;
 import java.net.URI;
 import java.nio.file.Path;
@@ -257,10 +257,10 @@ class HostStarterTest {
     @Test
     @DisplayName("leaves a node beside the application's own host as it is")
     void keepsANodeBesideAnOwnHost() {
-        try (LocalNetwork network = new LocalNetwork(1)) {
+        try (Nodes nodes = new Nodes("own")) {
             node("balsa.endpoint.listen=127.0.0.1:0")
                     .withBean(GroupSetup.class, () -> ECHOES)
-                    .withBean("raftHost", RaftHost.class, () -> ownHost(network))
+                    .withBean("raftHost", RaftHost.class, () -> ownHost(nodes))
                     .withInitializer(context -> context.getEnvironment()
                             .getPropertySources()
                             .addFirst(new SystemEnvironmentPropertySource(
@@ -283,8 +283,8 @@ class HostStarterTest {
     @Test
     @DisplayName("serves the application's own host at the endpoint if there is no node, and adds nothing else")
     void servesAnOwnHost() {
-        try (LocalNetwork network = new LocalNetwork(1)) {
-            empty.withBean(RaftHost.class, () -> ownHost(network), host -> host.setInitMethodName("start"))
+        try (Nodes nodes = new Nodes("own")) {
+            empty.withBean(RaftHost.class, () -> ownHost(nodes), host -> host.setInitMethodName("start"))
                     .withPropertyValues("balsa.endpoint.listen=127.0.0.1:0")
                     .run(context -> {
                         URI uri = context.getBean(RaftEndpoint.class).uri();
@@ -348,14 +348,8 @@ class HostStarterTest {
         });
     }
 
-    private static RaftHost ownHost(LocalNetwork network) {
-        return RaftHost.builder()
-                .cluster("own")
-                .id(1)
-                .storage(new MemoryHostStorage())
-                .transport(network.transport())
-                .groups(ECHOES)
-                .build();
+    private static RaftHost ownHost(Nodes nodes) {
+        return nodes.hostBuilder(1).groups(ECHOES).build();
     }
 
     private static AdminClient admin(URI uri) {

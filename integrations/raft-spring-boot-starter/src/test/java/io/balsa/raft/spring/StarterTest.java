@@ -12,6 +12,7 @@ import io.balsa.raft.RaftNode;
 import io.balsa.raft.RecordChanges;
 import io.balsa.raft.RecordSink;
 import io.balsa.raft.StateMachine;
+import io.balsa.raft.fixtures.Launcher;
 import io.balsa.raft.fixtures.Ports;
 import io.balsa.raft.remote.RaftClient;
 import io.balsa.raft.remote.RaftEndpoint;
@@ -391,14 +392,10 @@ class StarterTest {
 
     /** A bundle with a self-signed certificate for one node, which trusts that of another. */
     private String[] sslBundle(int id, int trusted) throws Exception {
-        ProcessBuilder keytool = new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
-                "-keystore",
-                directory.resolve(id + ".p12").toString());
-        String arguments = "-genkeypair -keyalg EC -storepass secret -dname CN=node" + id
-                + " -ext san=ip:127.0.0.1,uri:raft://test/" + id;
-        keytool.command().addAll(List.of(arguments.split(" ", -1)));
-        assertThat(keytool.start().waitFor()).isZero();
+        Launcher.keytool(
+                directory.resolve(id + ".p12"),
+                "secret",
+                "-genkeypair -keyalg EC -dname CN=node" + id + " -ext san=ip:127.0.0.1,uri:raft://test/" + id);
         return Stream.of(
                         "keystore.location=" + directory.resolve(id + ".p12").toUri(),
                         "keystore.password=secret",

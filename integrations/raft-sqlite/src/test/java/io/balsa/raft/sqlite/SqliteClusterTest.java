@@ -8,15 +8,12 @@ import io.balsa.raft.Applied;
 import io.balsa.raft.Levels;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.ReadPolicy;
-import io.balsa.raft.storage.MemoryStorage;
+import io.balsa.raft.fixtures.nodes.Nodes;
 import io.balsa.raft.testkit.junit.RaftCluster;
-import io.balsa.raft.transport.LocalNetwork;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -58,30 +55,19 @@ final class SqliteClusterTest {
 
     @Test
     void aCommandThatIsProposedAtTheFirstElectionIsAlreadyStrict() {
-        LocalNetwork network = new LocalNetwork(1);
-        List<RaftNode> nodes = LongStream.rangeClosed(1, 3)
-                .mapToObj(id -> RaftNode.builder()
-                        .cluster("first")
-                        .id(id)
-                        .member(1, "one")
-                        .member(2, "two")
-                        .member(3, "three")
-                        .stateMachine(new SqliteStateMachine(directory.resolve("first-" + id + ".db"), APPLICATION))
-                        .storage(new MemoryStorage())
-                        .transport(network.transport())
-                        .build())
-                .toList();
-        try {
-            nodes.forEach(RaftNode::start);
+        try (Nodes nodes = new Nodes("first")) {
+            for (int id = 1; id <= 3; id++) {
+                nodes.add(nodes.builder(id, 3)
+                        .stateMachine(new SqliteStateMachine(directory.resolve("first-" + id + ".db"), APPLICATION)));
+            }
+            nodes.all().forEach(RaftNode::start);
 
-            CompletableFuture<Applied> first = nodes.get(0)
+            CompletableFuture<Applied> first = nodes.get(1)
                     .awaitLeader()
-                    .thenCompose(leader ->
-                            nodes.get((int) leader.id().value() - 1).propose("SELECT current_date".getBytes(UTF_8)));
+                    .thenCompose(
+                            leader -> nodes.get(leader.id().value()).propose("SELECT current_date".getBytes(UTF_8)));
 
             assertThat(first.join().result()).asString(UTF_8).contains("refused: CURRENT_DATE");
-        } finally {
-            nodes.forEach(RaftNode::close);
         }
     }
 

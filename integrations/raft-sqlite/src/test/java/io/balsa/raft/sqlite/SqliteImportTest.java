@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.ExportedSnapshot;
 import io.balsa.raft.SnapshotFiles;
+import io.balsa.raft.fixtures.Directories;
 import io.balsa.raft.imports.DatabaseImport;
 import io.balsa.raft.storage.FileManifest;
 import java.io.IOException;
@@ -17,12 +18,9 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -98,11 +96,11 @@ final class SqliteImportTest {
             Files.copy(running, source);
             Files.copy(Path.of(running + log), Path.of(source + log));
         }
-        Map<Path, String> before = sourceFiles();
+        Map<Path, String> before = Directories.fingerprints(source.getParent());
 
         assertThat(imported("SELECT count(DISTINCT text) FROM notes")).containsExactly("20000");
 
-        assertThat(sourceFiles()).isEqualTo(before);
+        assertThat(Directories.fingerprints(source.getParent())).isEqualTo(before);
     }
 
     @ParameterizedTest
@@ -238,15 +236,5 @@ final class SqliteImportTest {
                 statement.execute(sql);
             }
         }
-    }
-
-    private Map<Path, String> sourceFiles() throws IOException {
-        Map<Path, String> contents = new TreeMap<>();
-        try (Stream<Path> files = Files.list(source.getParent())) {
-            for (Path file : files.toList()) {
-                contents.put(file, Files.getLastModifiedTime(file) + " " + Arrays.hashCode(Files.readAllBytes(file)));
-            }
-        }
-        return contents;
     }
 }

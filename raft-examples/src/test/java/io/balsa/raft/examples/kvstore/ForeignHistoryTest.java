@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.ChangeRefusedException;
-import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftHealth;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.examples.kvstore.demo.FreePorts;
+import io.balsa.raft.fixtures.nodes.Nodes;
 import io.balsa.raft.storage.file.FileStorage;
 import io.balsa.raft.transport.http.HttpTransport;
 import java.nio.file.Path;
@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,15 +28,11 @@ import org.junit.jupiter.api.io.TempDir;
 @DisplayName("On real files and HTTP")
 final class ForeignHistoryTest {
 
-    private final List<RaftNode> nodes = new ArrayList<>();
+    @AutoClose
+    private final Nodes nodes = new Nodes("same-name").config(config -> config.catchUpTimeout(Duration.ofSeconds(1)));
 
     @TempDir
     private Path directory;
-
-    @AfterEach
-    void closeNodes() {
-        nodes.forEach(RaftNode::close);
-    }
 
     @Test
     @DisplayName("a node that once ran alone is refused as a voter and keeps its data")
@@ -60,22 +56,14 @@ final class ForeignHistoryTest {
     }
 
     private RaftNode start(int id, int port, List<Byte> applied) {
-        RaftNode node = RaftNode.builder()
-                .cluster("same-name")
-                .id(id)
+        RaftNode node = nodes.start(nodes.builder(id)
                 .member(id, "127.0.0.1:" + port)
-                .config(RaftConfig.builder()
-                        .catchUpTimeout(Duration.ofSeconds(1))
-                        .build())
                 .stateMachine(command -> {
                     applied.add(command.data()[0]);
                     return new byte[0];
                 })
                 .storage(FileStorage.open(directory.resolve("node" + id)))
-                .transport(HttpTransport.builder().listen("127.0.0.1:" + port).build())
-                .build();
-        nodes.add(node);
-        node.start();
+                .transport(HttpTransport.builder().listen("127.0.0.1:" + port).build()));
         await().until(
                         node::status,
                         status -> status.isLeader()

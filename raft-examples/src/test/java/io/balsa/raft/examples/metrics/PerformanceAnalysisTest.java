@@ -1,14 +1,15 @@
 package io.balsa.raft.examples.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.event.EventLevel;
 import io.balsa.raft.event.EventLogConfig;
-import io.balsa.raft.storage.MemoryStorage;
-import io.balsa.raft.transport.LocalNetwork;
+import io.balsa.raft.fixtures.nodes.Nodes;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -26,19 +27,13 @@ class PerformanceAnalysisTest {
     @DisplayName("reports how many entries were committed since its last report")
     void reportsCommitsPerInterval() throws Exception {
         Path log = directory.resolve("monitor.log");
-        try (LocalNetwork network = new LocalNetwork(1);
-                RaftNode node = RaftNode.builder()
-                        .cluster("test")
-                        .id(1)
-                        .member(1, "local:1")
-                        .stateMachine(command -> command.data())
-                        .storage(new MemoryStorage())
-                        .transport(network.transport())
-                        .events(EventLogConfig.json(EventLevel.DEBUG, log).create())
-                        .build()) {
-            node.start();
-            node.awaitLeader().get(30, TimeUnit.SECONDS);
-            node.propose(new byte[1]).get(30, TimeUnit.SECONDS);
+        try (Nodes nodes = new Nodes("test")) {
+            RaftNode node = nodes.start(nodes.builder(1, 1)
+                    .events(EventLogConfig.json(EventLevel.DEBUG, log).create()));
+            // The leader appends a membership entry by itself, which must not fall into the measured interval.
+            await().atMost(Duration.ofSeconds(30)).until(() -> node.status().membershipIndex() > 0);
+            long first = node.propose(new byte[1]).get(30, TimeUnit.SECONDS).index();
+            await().until(() -> node.status().commitIndex() >= first);
             PerformanceAnalysis analysis = new PerformanceAnalysis(node);
             for (int i = 0; i < 5; i++) {
                 node.propose(new byte[1]).get(30, TimeUnit.SECONDS);

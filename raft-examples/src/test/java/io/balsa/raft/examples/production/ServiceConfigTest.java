@@ -3,10 +3,7 @@ package io.balsa.raft.examples.production;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
+import io.balsa.raft.fixtures.CapturedLog;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,7 +14,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.slf4j.LoggerFactory;
 
 @DisplayName("The configuration of the production example")
 class ServiceConfigTest {
@@ -43,21 +39,13 @@ class ServiceConfigTest {
     @Test
     @DisplayName("accepts a secret beside certificate paths, with a warning")
     void warnsOfSecretAndCertificates() throws IOException {
-        Logger logger = (Logger) LoggerFactory.getLogger(ServiceConfig.class);
-        ListAppender<ILoggingEvent> log = new ListAppender<>();
-        log.start();
-        logger.addAppender(log);
-        logger.setLevel(Level.WARN);
-        try {
+        try (CapturedLog log = CapturedLog.ofWarnings()) {
             assertThat(readWith("\"key\"", "\"secret\": \"s\", \"key\"")
                             .security()
                             .secret())
                     .contains(Path.of("s"));
-        } finally {
-            logger.detachAppender(log);
-            logger.setLevel(null);
+            assertThat(log.containing("")).singleElement().asString().contains("WARN", "ignored");
         }
-        assertThat(log.list).singleElement().asString().contains("WARN", "ignored");
     }
 
     @Test

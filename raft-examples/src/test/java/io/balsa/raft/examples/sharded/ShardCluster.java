@@ -224,11 +224,8 @@ final class ShardCluster implements AutoCloseable {
 
     /** Runs a command exactly as given, and checks its exit code. */
     static Result run(int exitCode, String command) {
-        Result result = InProcess.run(BalsaMain.commandLine(), List.of(command.split(" ", -1)));
-        assertThat(result.exitCode())
-                .as("%s printed %s", command, result.both())
-                .isEqualTo(exitCode);
-        return result;
+        return InProcess.run(BalsaMain.commandLine(), List.of(command.split(" ", -1)))
+                .exitedWith(exitCode);
     }
 
     @Override

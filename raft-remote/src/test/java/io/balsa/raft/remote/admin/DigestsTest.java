@@ -10,13 +10,12 @@ import io.balsa.raft.Command;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.StateContents;
 import io.balsa.raft.StateMachine;
+import io.balsa.raft.fixtures.nodes.Nodes;
 import io.balsa.raft.remote.http.AccessControl;
 import io.balsa.raft.remote.http.Limits;
 import io.balsa.raft.remote.http.Right;
 import io.balsa.raft.remote.http.Route;
 import io.balsa.raft.remote.http.Router;
-import io.balsa.raft.storage.MemoryStorage;
-import io.balsa.raft.transport.LocalNetwork;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
@@ -31,6 +30,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import tools.jackson.databind.JsonNode;
@@ -47,7 +47,9 @@ class DigestsTest {
         }
     };
 
-    private final LocalNetwork network = new LocalNetwork(1);
+    @AutoClose
+    private final Nodes nodes = new Nodes("shop");
+
     private final AtomicInteger closedViews = new AtomicInteger();
     private volatile StateContents contents = parts -> parts.apply("all").write("abc".getBytes(UTF_8));
     private RaftNode node;
@@ -59,9 +61,7 @@ class DigestsTest {
     void stop() {
         if (node != null) {
             http.stop(0);
-            node.close();
         }
-        network.close();
     }
 
     @Test
@@ -153,17 +153,7 @@ class DigestsTest {
 
     /** The node has no quorum, so it stays at index 0. */
     private void start(Duration lease) throws IOException {
-        node = RaftNode.builder()
-                .cluster("shop")
-                .id(1)
-                .member(1, "one")
-                .member(2, "two")
-                .member(3, "three")
-                .storage(new MemoryStorage())
-                .transport(network.transport())
-                .stateMachine(new Machine())
-                .build();
-        node.start();
+        node = nodes.start(nodes.builder(1, 3).stateMachine(new Machine()));
         Digests digests = new Digests(lease);
         List<Route> routes = Stream.of("POST", "DELETE")
                 .map(method -> new Route(

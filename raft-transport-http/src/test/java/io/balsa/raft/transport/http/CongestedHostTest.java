@@ -3,13 +3,12 @@ package io.balsa.raft.transport.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftHost;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.NodeIdentity;
-import io.balsa.raft.storage.MemoryHostStorage;
+import io.balsa.raft.fixtures.nodes.Nodes;
 import io.balsa.raft.transport.Frame;
 import io.balsa.raft.transport.Lane;
 import io.balsa.raft.transport.Transport;
@@ -31,6 +30,9 @@ class CongestedHostTest {
     private static final int BUSY_GROUPS = 10;
     private static final int UNLIMITED = 1 << 29;
 
+    /** Without CheckQuorum, the leaders stay in place while the link is blocked. */
+    private final Nodes nodes = new Nodes("shop").timingMillis(200, 20).config(config -> config.checkQuorum(false));
+
     private final Semaphore readableBytes = new Semaphore(UNLIMITED);
     private final HttpTransport leaderTransport = transport();
     private final HttpTransport followerTransport = transport();
@@ -40,8 +42,7 @@ class CongestedHostTest {
     @AfterEach
     void close() {
         readableBytes.release(UNLIMITED);
-        leader.close();
-        follower.close();
+        nodes.close();
     }
 
     @Test
@@ -104,22 +105,8 @@ class CongestedHostTest {
                 .build();
     }
 
-    /** Without CheckQuorum, the leaders stay in place while the link is blocked. */
-    private static RaftHost start(long id, Transport transport) {
-        RaftHost host = RaftHost.builder()
-                .cluster("shop")
-                .id(id)
-                .storage(new MemoryHostStorage())
-                .transport(transport)
-                .config(RaftConfig.builder()
-                        .electionTimeout(Duration.ofMillis(200))
-                        .heartbeatInterval(Duration.ofMillis(20))
-                        .checkQuorum(false)
-                        .build())
-                .stateMachines(group -> command -> new byte[0])
-                .build();
-        host.start();
-        return host;
+    private RaftHost start(long id, Transport transport) {
+        return nodes.start(nodes.hostBuilder(id).transport(transport).stateMachines(group -> command -> new byte[0]));
     }
 
     private record ThrottledTransport(Transport http, Semaphore readableBytes) implements Transport {

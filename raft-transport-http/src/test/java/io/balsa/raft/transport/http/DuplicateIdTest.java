@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.balsa.raft.RaftHealth;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.cluster.Member;
-import io.balsa.raft.storage.MemoryStorage;
+import io.balsa.raft.fixtures.nodes.Nodes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -124,16 +124,11 @@ class DuplicateIdTest {
     @Test
     void theRefusedNodeReportsItInItsHealth() {
         connectedMember(one);
-        try (RaftNode other = RaftNode.builder()
-                .cluster("test")
-                .id(2)
-                .member(1, one.transport.address())
-                .member(2, listed)
-                .stateMachine(command -> command.data())
-                .storage(new MemoryStorage())
-                .transport(HttpTransport.builder().listen(ANY_PORT).build())
-                .build()) {
-            other.start();
+        try (Nodes nodes = new Nodes("test")) {
+            RaftNode other = nodes.start(nodes.builder(2)
+                    .member(1, one.transport.address())
+                    .member(2, listed)
+                    .transport(HttpTransport.builder().listen(ANY_PORT).build()));
 
             await().until(() -> other.health().has(RaftHealth.Kind.DUPLICATE_ID));
             assertThat(other.health().ready()).isFalse();

@@ -3,14 +3,13 @@ package io.balsa.raft.transport.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftNode;
-import io.balsa.raft.storage.MemoryStorage;
+import io.balsa.raft.fixtures.nodes.Nodes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -23,12 +22,9 @@ class FailOverTest {
     private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(40);
 
     private final List<HttpTransport> transports = new ArrayList<>();
-    private final List<RaftNode> nodes = new ArrayList<>();
 
-    @AfterEach
-    void close() {
-        nodes.forEach(RaftNode::close);
-    }
+    @AutoClose
+    private final Nodes nodes = new Nodes("test").config(config -> config.electionTimeout(ELECTION_TIMEOUT));
 
     private void start() {
         for (int id = 1; id <= 3; id++) {
@@ -37,26 +33,18 @@ class FailOverTest {
             transport.bind();
             transports.add(transport);
         }
-        RaftConfig config =
-                RaftConfig.builder().electionTimeout(ELECTION_TIMEOUT).build();
         for (int id = 1; id <= 3; id++) {
-            RaftNode.Builder builder = RaftNode.builder()
-                    .cluster("test")
-                    .id(id)
-                    .stateMachine(command -> command.data())
-                    .storage(new MemoryStorage())
-                    .transport(transports.get(id - 1))
-                    .config(config);
+            RaftNode.Builder builder = nodes.builder(id).transport(transports.get(id - 1));
             for (int member = 1; member <= 3; member++) {
                 builder.member(member, transports.get(member - 1).address());
             }
-            nodes.add(builder.build());
+            nodes.add(builder);
         }
-        nodes.forEach(RaftNode::start);
+        nodes.all().forEach(RaftNode::start);
     }
 
     private Optional<RaftNode> leaderAfter(long term) {
-        return nodes.stream()
+        return nodes.all().stream()
                 .filter(node -> node.status().isLeader() && node.status().term() > term)
                 .findFirst();
     }
@@ -74,7 +62,7 @@ class FailOverTest {
         RaftNode first = awaitLeaderAfter(0);
         first.propose(new byte[] {1}).join(); // at least one follower now knows the leader
 
-        transports.get(nodes.indexOf(first)).close();
+        transports.get(nodes.all().indexOf(first)).close();
 
         RaftNode second = awaitLeaderAfter(first.status().term());
         assertThat(second).isNotSameAs(first);

@@ -8,8 +8,7 @@ import static org.awaitility.Awaitility.await;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.NodeId;
-import io.balsa.raft.storage.MemoryStorage;
-import io.balsa.raft.transport.Transport;
+import io.balsa.raft.fixtures.nodes.Nodes;
 import io.balsa.raft.transport.http.wire.Address;
 import io.balsa.raft.transport.http.wire.Hello;
 import java.io.IOException;
@@ -131,13 +130,12 @@ class PeerAddressTest {
     void letsANodeJoinWhoseSeedsDoNotIncludeTheLeader() {
         HttpTransport first = boundTransport();
         HttpTransport second = boundTransport();
-        try (RaftNode leader = node(2, first).member(2, first.address()).build();
-                RaftNode joining = node(3, second)
-                        .member(1, one.transport.address())
-                        .join()
-                        .build()) {
-            leader.start();
-            joining.start();
+        try (Nodes nodes = new Nodes("test")) {
+            RaftNode leader = nodes.start(nodes.builder(2).transport(first).member(2, first.address()));
+            nodes.start(nodes.builder(3)
+                    .transport(second)
+                    .member(1, one.transport.address())
+                    .join());
             leader.awaitLeader().join();
             leader.propose(new byte[1]).join();
 
@@ -156,14 +154,5 @@ class PeerAddressTest {
         HttpTransport transport = HttpTransport.builder().listen("127.0.0.1:0").build();
         transport.bind();
         return transport;
-    }
-
-    private static RaftNode.Builder node(int id, Transport transport) {
-        return RaftNode.builder()
-                .cluster("test")
-                .id(id)
-                .stateMachine(command -> command.data())
-                .storage(new MemoryStorage())
-                .transport(transport);
     }
 }

@@ -4,12 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.MembershipPolicy;
-import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftHealth;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.fixtures.Launcher;
-import io.balsa.raft.storage.MemoryStorage;
+import io.balsa.raft.fixtures.nodes.Nodes;
 import io.balsa.raft.transport.http.wire.Address;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -96,15 +95,11 @@ class SecondBootstrapTest {
 
         private final Duration pause;
         private final SortedMap<Integer, Integer> ports = new TreeMap<>();
-        private final SortedMap<Integer, RaftNode> nodes = new TreeMap<>();
+        private final Nodes nodes = new Nodes("test").timingMillis(150, 15);
 
         /** Every failed dial is followed by this pause. */
         Cluster(Duration pause) {
             this.pause = pause;
-        }
-
-        RaftNode node(int id) {
-            return nodes.get(id);
         }
 
         int port(int id) {
@@ -114,8 +109,8 @@ class SecondBootstrapTest {
         void bootstrap(String host) {
             start(List.of(1, 2, 3, SPARE), "127.0.0.1", host);
             await().atMost(PATIENCE)
-                    .until(() -> node(SPARE).status().membership().contains(NodeId.of(SPARE))
-                            && node(SPARE).health().ready());
+                    .until(() -> nodes.get(SPARE).status().membership().contains(NodeId.of(SPARE))
+                            && nodes.get(SPARE).health().ready());
         }
 
         /** Starts these nodes empty, each on the port that it had before. */
@@ -131,45 +126,37 @@ class SecondBootstrapTest {
                 ports.put(id, Address.parse(transport.address()).port());
                 transports.put(id, transport);
             }
-            transports.forEach((id, transport) -> nodes.put(id, build(id, transport, host)));
-            ids.forEach(id -> node(id).start());
+            transports.forEach((id, transport) -> nodes.add(builder(id, transport, host)));
+            ids.forEach(id -> nodes.get(id).start());
         }
 
-        private RaftNode build(int id, HttpTransport transport, String host) {
-            RaftNode.Builder builder = RaftNode.builder()
-                    .cluster("test")
-                    .id(id)
-                    .stateMachine(command -> command.data())
-                    .storage(new MemoryStorage())
+        private RaftNode.Builder builder(int id, HttpTransport transport, String host) {
+            RaftNode.Builder builder = nodes.builder(id)
                     .transport(transport)
-                    .config(RaftConfig.builder()
-                            .electionTimeout(Duration.ofMillis(150))
-                            .heartbeatInterval(Duration.ofMillis(15))
-                            .build())
                     .selfManaged(host + ":" + port(id), MembershipPolicy.voters(3));
             INITIAL.forEach(member -> builder.member(member, host + ":" + port(member)));
-            return builder.build();
+            return builder;
         }
 
         void stopInitialMembers() {
-            INITIAL.parallelStream().forEach(id -> node(id).close());
+            INITIAL.parallelStream().forEach(id -> nodes.get(id).close());
         }
 
         void requireNoBootstrap() {
             await().atMost(PATIENCE)
                     .until(() -> INITIAL.stream()
-                            .map(this::node)
+                            .map(nodes::get)
                             .allMatch(node -> node.status().lastIndex() > 0
                                     || node.health().has(RaftHealth.Kind.CANNOT_VOTE)));
             assertThat(INITIAL)
-                    .allSatisfy(id -> assertThat(node(id).status().lastIndex())
+                    .allSatisfy(id -> assertThat(nodes.get(id).status().lastIndex())
                             .as("the last index of node %d", id)
                             .isZero());
         }
 
         @Override
         public void close() {
-            nodes.values().forEach(RaftNode::close);
+            nodes.close();
         }
     }
 

@@ -3,14 +3,14 @@ package io.balsa.raft.ledger;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.SnapshotConfig;
 import io.balsa.raft.StateMachine;
+import io.balsa.raft.fixtures.Directories;
+import io.balsa.raft.fixtures.nodes.Nodes;
 import io.balsa.raft.storage.file.FileStorage;
 import io.balsa.raft.storage.file.NioDisk;
-import io.balsa.raft.transport.LocalNetwork;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
@@ -24,7 +24,7 @@ import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -53,19 +53,20 @@ final class DatabaseCorruptionTest {
     @TempDir
     private Path root;
 
-    private final LocalNetwork network = new LocalNetwork(1);
-    private final Map<Integer, RaftNode> nodes = new TreeMap<>();
+    @AutoClose
+    private final Nodes nodes = new Nodes("corruption")
+            .timingMillis(200, 20)
+            .config(config -> config.snapshots(SnapshotConfig.builder()
+                    .trailingEntries(0)
+                    .chunkBytes(32 << 10)
+                    .build()));
+
     private final Map<Integer, StateMachine> machines = new TreeMap<>();
     private final Map<Integer, Integer> expected = new TreeMap<>();
     private RowStore engine;
     private Random random;
     private int size = 3;
     private int version;
-
-    @AfterEach
-    void closeNodes() {
-        nodes.values().forEach(RaftNode::close);
-    }
 
     static Stream<Arguments> manySeeds() {
         long from = Long.getLong("corruption.from", 100);
@@ -96,7 +97,7 @@ final class DatabaseCorruptionTest {
         makeLeader(leader);
         write(3);
         snapshot(VICTIM);
-        nodes.remove(LAGGING).close();
+        nodes.stop(LAGGING);
         write(3);
         String situation =
                 corrupt(pattern, Damage.values()[random.nextInt(Damage.values().length)]) + ", leader " + leader;
@@ -108,7 +109,7 @@ final class DatabaseCorruptionTest {
         start(LAGGING);
 
         requireRecovery(situation);
-        nodes.remove(VICTIM).close(); // the node may have served the rows from its cache
+        nodes.stop(VICTIM); // the node may have served the rows from its cache
         start(VICTIM);
         requireRecovery(situation + ", after a restart");
     }
@@ -119,7 +120,7 @@ final class DatabaseCorruptionTest {
         startCluster(store, 2);
         snapshot(VICTIM);
         write(3);
-        nodes.remove(VICTIM).close();
+        nodes.stop(VICTIM);
         overwrite(newest(engine.firstFile()), 0, new byte[PAGE_BYTES]);
 
         start(VICTIM);
@@ -132,7 +133,7 @@ final class DatabaseCorruptionTest {
     void aSoleMemberWithoutASnapshotRebuildsFromItsLog(RowStore store) throws IOException {
         size = 1;
         startCluster(store, 3);
-        nodes.remove(VICTIM).close();
+        nodes.stop(VICTIM);
         Path file = newest(engine.dataFile());
         overwrite(file, Files.size(file) / 2 / PAGE_BYTES * PAGE_BYTES, new byte[PAGE_BYTES]);
         start(VICTIM);
@@ -153,28 +154,12 @@ final class DatabaseCorruptionTest {
 
     private void start(int id) {
         machines.put(id, engine.machine(root.resolve(id + "/database")));
-        RaftNode.Builder builder = RaftNode.builder()
-                .cluster("corruption")
-                .id(id)
-                .config(RaftConfig.builder()
-                        .heartbeatInterval(Duration.ofMillis(20))
-                        .electionTimeout(Duration.ofMillis(200))
-                        .snapshots(SnapshotConfig.builder()
-                                .trailingEntries(0)
-                                .chunkBytes(32 << 10)
-                                .build())
-                        .build())
+        nodes.start(nodes.builder(id, size)
                 .stateMachine(machines.get(id))
                 .storage(FileStorage.builder(new NioDisk(root.resolve(id + "/raft")))
                         .segmentBytes(64 << 10)
                         .scrubBytesPerSecond(64 << 20)
-                        .build())
-                .transport(network.transport());
-        for (int member = 1; member <= size; member++) {
-            builder.member(member, "node" + member);
-        }
-        nodes.put(id, builder.build());
-        nodes.get(id).start();
+                        .build()));
     }
 
     /** A command is idempotent, so one with an unknown outcome is simply repeated. */
@@ -187,18 +172,11 @@ final class DatabaseCorruptionTest {
                     .putInt(block)
                     .putInt(++version)
                     .array();
-            retry("a write", () -> leader().propose(command).get(10, TimeUnit.SECONDS));
+            retry("a write", () -> nodes.leader().propose(command).get(10, TimeUnit.SECONDS));
             for (int row = 0; row < RowStore.BLOCK_ROWS; row++) {
                 expected.put(block * RowStore.BLOCK_ROWS + row, version);
             }
         }
-    }
-
-    private RaftNode leader() {
-        return nodes.values().stream()
-                .filter(node -> node.status().isLeader())
-                .findFirst()
-                .orElseThrow();
     }
 
     private void makeLeader(int id) {
@@ -206,7 +184,7 @@ final class DatabaseCorruptionTest {
                 "a transfer",
                 () -> nodes.get(id).status().isLeader()
                         ? id
-                        : leader().transferLeadership(id).get(10, TimeUnit.SECONDS));
+                        : nodes.leader().transferLeadership(id).get(10, TimeUnit.SECONDS));
     }
 
     private void snapshot(int id) {
@@ -219,14 +197,15 @@ final class DatabaseCorruptionTest {
     }
 
     private void requireRecovery(String situation) {
-        nodes.forEach((id, node) -> {
+        machines.forEach((id, machine) -> {
+            RaftNode node = nodes.get(id);
             Map<Integer, Integer> rows = retry(
                     situation + ": a read on " + id,
-                    () -> node.read(ReadPolicy.LINEARIZABLE, () -> engine.rows(machines.get(id)))
+                    () -> node.read(ReadPolicy.LINEARIZABLE, () -> engine.rows(machine))
                             .get(10, TimeUnit.SECONDS));
             assertThat(rows).as("%s: the rows of %d", situation, id).isEqualTo(expected);
         });
-        nodes.values()
+        nodes.all()
                 .forEach(node -> await(situation)
                         .pollInSameThread()
                         .pollDelay(Duration.ZERO)
@@ -242,7 +221,7 @@ final class DatabaseCorruptionTest {
                 .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(10))
                 .atMost(Duration.ofSeconds(60))
-                .failFast(() -> nodes.values()
+                .failFast(() -> nodes.all()
                         .forEach(node -> assertThat(node.health().live())
                                 .as("%s: %s", what, node.health())
                                 .isTrue()))
@@ -281,14 +260,9 @@ final class DatabaseCorruptionTest {
     private List<Path> matching(String pattern) throws IOException {
         Path path = root.resolve(Integer.toString(VICTIM)).resolve(pattern.substring(0, pattern.lastIndexOf('/')));
         String name = pattern.substring(pattern.lastIndexOf('/') + 1);
-        try (Stream<Path> files = Files.list(path)) {
-            List<Path> found = files.filter(
-                            file -> file.getFileName().toString().matches(name))
-                    .sorted()
-                    .toList();
-            assertThat(found).as(pattern).isNotEmpty();
-            return found;
-        }
+        List<Path> found = Directories.list(path, file -> file.matches(name));
+        assertThat(found).as(pattern).isNotEmpty();
+        return found;
     }
 
     private static void overwrite(Path file, long offset, byte[] bytes) throws IOException {

@@ -8,8 +8,8 @@ import io.balsa.raft.RaftNode;
 import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.cli.BalsaMain;
-import io.balsa.raft.fixtures.ChildProcess.Result;
 import io.balsa.raft.fixtures.InProcess;
+import io.balsa.raft.fixtures.nodes.Nodes;
 import io.balsa.raft.imports.DatabaseImport;
 import io.balsa.raft.remote.RaftEndpoint;
 import io.balsa.raft.storage.file.FileStorage;
@@ -35,6 +35,7 @@ final class ImportScenario implements AutoCloseable {
 
     private final ImportedLedger ledger;
     private final Path directory;
+    private final Nodes nodes = new Nodes("ledger");
     private final Map<Integer, String> addresses = new TreeMap<>();
     private final Map<Integer, Server> servers = new TreeMap<>();
 
@@ -110,15 +111,12 @@ final class ImportScenario implements AutoCloseable {
 
     private RaftNode start(int id) {
         StateMachine machine = ledger.stateMachine(directory.resolve("database-" + id));
-        RaftNode.Builder builder = RaftNode.builder()
-                .cluster("ledger")
-                .id(id)
+        RaftNode.Builder builder = nodes.builder(id)
                 .member(1, url(1))
                 .storage(FileStorage.open(directory.resolve("raft-" + id)))
                 .transport(HttpTransport.builder().listen(addresses.get(id)).build())
                 .stateMachine(machine);
-        RaftNode node = (id == 1 ? builder : builder.join()).build();
-        node.start();
+        RaftNode node = nodes.start(id == 1 ? builder : builder.join());
         servers.put(
                 id, new Server(node, machine, RaftEndpoint.builder(node).admin().start()));
         return node;
@@ -136,19 +134,19 @@ final class ImportScenario implements AutoCloseable {
     }
 
     private static String balsa(int exitCode, String... arguments) {
-        Result result = InProcess.run(BalsaMain.commandLine(), List.of(arguments));
-        assertThat(result.exitCode()).as("%s", result.both()).isEqualTo(exitCode);
-        return result.both();
+        return InProcess.run(BalsaMain.commandLine(), List.of(arguments))
+                .exitedWith(exitCode)
+                .both();
     }
 
     private void stop(int id) {
-        Server server = servers.remove(id);
-        server.endpoint().close();
-        server.node().close();
+        servers.remove(id).endpoint().close();
+        nodes.stop(id);
     }
 
     @Override
     public void close() {
-        Map.copyOf(servers).keySet().forEach(this::stop);
+        servers.values().forEach(server -> server.endpoint().close());
+        nodes.close();
     }
 }

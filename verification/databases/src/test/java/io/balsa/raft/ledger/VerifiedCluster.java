@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.Applied;
-import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftHost;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.StateMachine;
@@ -12,6 +11,7 @@ import io.balsa.raft.cli.BalsaMain;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.fixtures.ChildProcess.Result;
 import io.balsa.raft.fixtures.InProcess;
+import io.balsa.raft.fixtures.nodes.Nodes;
 import io.balsa.raft.remote.RaftEndpoint;
 import io.balsa.raft.remote.http.AccessControl;
 import io.balsa.raft.remote.http.Right;
@@ -38,13 +38,8 @@ import tools.jackson.databind.json.JsonMapper;
 final class VerifiedCluster implements AutoCloseable {
 
     private static final List<Member> MEMBERS = IntStream.rangeClosed(1, 3)
-            .mapToObj(id -> Member.of(id, "node-" + id))
+            .mapToObj(id -> Member.of(id, "local:" + id))
             .toList();
-    private static final RaftConfig CONFIG = RaftConfig.builder()
-            .electionTimeout(Duration.ofMillis(400))
-            .heartbeatInterval(Duration.ofMillis(40))
-            .forwardProposals(true)
-            .build();
 
     /** What a command printed, and how it exited. */
     record Run(int exitCode, String out, String err) {
@@ -66,7 +61,9 @@ final class VerifiedCluster implements AutoCloseable {
 
     private record Server(IntFunction<RaftNode> groups, Runnable stop, RaftEndpoint endpoint) {}
 
-    final LocalNetwork network = new LocalNetwork(1);
+    private final Nodes nodes =
+            new Nodes("ledger").timingMillis(400, 40).config(config -> config.forwardProposals(true));
+    final LocalNetwork network = nodes.network;
 
     private final Path directory;
     private final Map<Integer, Server> servers = new TreeMap<>();
@@ -76,29 +73,16 @@ final class VerifiedCluster implements AutoCloseable {
     }
 
     void startNode(int id, StateMachine machine) {
-        RaftNode.Builder builder = RaftNode.builder()
-                .cluster("ledger")
-                .id(id)
-                .config(CONFIG)
+        RaftNode node = nodes.start(nodes.builder(id, 3)
                 .storage(FileStorage.open(directory.resolve("raft-" + id)))
-                .transport(network.transport())
-                .stateMachine(machine);
-        MEMBERS.forEach(member -> builder.member(member.id().value(), member.address()));
-        RaftNode node = builder.build();
-        node.start();
+                .stateMachine(machine));
         servers.put(id, new Server(group -> node, node::close, serve(RaftEndpoint.builder(node))));
     }
 
     void startHost(int id, IntFunction<StateMachine> machines, List<Integer> groups) {
-        RaftHost host = RaftHost.builder()
-                .cluster("ledger")
-                .id(id)
-                .config(CONFIG)
+        RaftHost host = nodes.start(nodes.hostBuilder(id)
                 .storage(SharedFileStorage.open(directory.resolve("raft-" + id)))
-                .transport(network.transport())
-                .stateMachines(machines)
-                .build();
-        host.start();
+                .stateMachines(machines));
         servers.put(id, new Server(host::group, host::close, serve(RaftEndpoint.builder(host))));
         groups.forEach(group -> host.create(group, MEMBERS).join());
     }
@@ -119,14 +103,8 @@ final class VerifiedCluster implements AutoCloseable {
     }
 
     RaftNode leader(int group) {
-        return await().pollInterval(Duration.ofMillis(10))
-                .until(
-                        () -> servers.keySet().stream()
-                                .map(id -> node(id, group))
-                                .filter(node -> node.status().isLeader())
-                                .findAny()
-                                .orElse(null),
-                        Objects::nonNull);
+        return Nodes.leaderAmong(
+                servers.keySet().stream().map(id -> node(id, group)).toList());
     }
 
     /** Commits a transfer, and waits until every running replica has applied it. */
@@ -165,7 +143,6 @@ final class VerifiedCluster implements AutoCloseable {
     public void close() {
         List.copyOf(servers.values()).parallelStream()
                 .forEach(server -> server.endpoint().close());
-        servers.values().forEach(server -> server.stop().run());
-        network.close();
+        nodes.close();
     }
 }

@@ -10,8 +10,7 @@ import io.balsa.raft.examples.kvstore.protocol.StrictJson;
 import io.balsa.raft.examples.kvstore.state.KvCodec;
 import io.balsa.raft.examples.kvstore.state.KvCommand;
 import io.balsa.raft.examples.kvstore.state.KvStateMachine;
-import io.balsa.raft.storage.MemoryStorage;
-import io.balsa.raft.transport.LocalNetwork;
+import io.balsa.raft.fixtures.nodes.Nodes;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintWriter;
@@ -46,18 +45,12 @@ class EventsCommandTest {
      */
     private List<Path> logs() throws Exception {
         for (long id = 1; id <= 2; id++) {
-            try (LocalNetwork network = new LocalNetwork(id);
-                    RaftNode node = RaftNode.builder()
-                            .cluster("test")
-                            .id(id)
-                            .member(id, "local:" + id)
-                            .stateMachine(new KvStateMachine())
-                            .storage(new MemoryStorage())
-                            .transport(network.transport())
-                            .events(EventLogConfig.json(EventLevel.DEBUG, directory.resolve("n" + id))
-                                    .create())
-                            .build()) {
-                node.start();
+            try (Nodes nodes = new Nodes("test")) {
+                RaftNode node = nodes.start(nodes.builder(id)
+                        .member(id, "local:" + id)
+                        .stateMachine(new KvStateMachine())
+                        .events(EventLogConfig.json(EventLevel.DEBUG, directory.resolve("n" + id))
+                                .create()));
                 node.awaitLeader().get(30, TimeUnit.SECONDS);
                 node.propose(KvCodec.encode(new KvCommand.Delete("key"))).get(30, TimeUnit.SECONDS);
             }

@@ -5,23 +5,21 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.raft.Command;
 import io.balsa.raft.DurableStateMachine;
-import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.RecordChanges;
 import io.balsa.raft.RecordSink;
 import io.balsa.raft.SnapshotWriter;
 import io.balsa.raft.StateDivergedException;
+import io.balsa.raft.fixtures.nodes.Nodes;
 import io.balsa.raft.storage.file.FileStorage;
-import io.balsa.raft.transport.LocalNetwork;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -32,23 +30,20 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(30)
 final class RebuildFromPeersTest {
 
-    private final LocalNetwork network = new LocalNetwork(1);
-    private final Map<Long, RaftNode> nodes = new TreeMap<>();
+    @AutoClose
+    private final Nodes nodes = new Nodes("test")
+            .timingMillis(3000, 100)
+            .config(config -> config.transferOnClose(false).divergenceInterval(16));
+
     private final Map<Long, Counter> counters = new TreeMap<>();
 
     @TempDir
     Path directory;
 
-    @AfterEach
-    void close() {
-        nodes.values().forEach(RaftNode::close);
-        network.close();
-    }
-
     @Test
     void discardsASnapshotOfDivergedState() throws Exception {
         for (long id = 1; id <= 3; id++) {
-            start(builder(id));
+            nodes.start(builder(id));
         }
         long leaderId = nodes.get(1L).awaitLeader().get().id().value();
         RaftNode leader = nodes.get(leaderId);
@@ -64,7 +59,7 @@ final class RebuildFromPeersTest {
                 .hasCauseInstanceOf(StateDivergedException.class);
         diverged.close();
 
-        RaftNode rebuilt = start(builder(id).rebuildState());
+        RaftNode rebuilt = nodes.start(builder(id).rebuildState());
 
         assertThat(rebuilt.read(ReadPolicy.LOCAL, increment(leader, 20), () -> counter.value)
                         .get())
@@ -73,28 +68,9 @@ final class RebuildFromPeersTest {
     }
 
     private RaftNode.Builder builder(long id) {
-        return RaftNode.builder()
-                .cluster("test")
-                .id(id)
-                .member(1, "local:1")
-                .member(2, "local:2")
-                .member(3, "local:3")
+        return nodes.builder(id, 3)
                 .stateMachine(counters.computeIfAbsent(id, any -> new Counter()))
-                .storage(FileStorage.open(directory.resolve("node" + id)))
-                .transport(network.transport())
-                .config(RaftConfig.builder()
-                        .electionTimeout(Duration.ofSeconds(3))
-                        .heartbeatInterval(Duration.ofMillis(100))
-                        .transferOnClose(false)
-                        .divergenceInterval(16)
-                        .build());
-    }
-
-    private RaftNode start(RaftNode.Builder builder) {
-        RaftNode node = builder.build();
-        nodes.put(node.identity().node().value(), node);
-        node.start();
-        return node;
+                .storage(FileStorage.open(directory.resolve("node" + id)));
     }
 
     private static long increment(RaftNode leader, int times) throws Exception {

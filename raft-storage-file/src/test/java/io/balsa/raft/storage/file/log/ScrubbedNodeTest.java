@@ -4,16 +4,15 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.SnapshotConfig;
+import io.balsa.raft.fixtures.Directories;
+import io.balsa.raft.fixtures.nodes.Counter;
+import io.balsa.raft.fixtures.nodes.Nodes;
 import io.balsa.raft.storage.file.FileStorage;
 import io.balsa.raft.storage.file.NioDisk;
 import io.balsa.raft.storage.file.directory.FileNames;
-import io.balsa.raft.storage.file.fixture.Counter;
-import io.balsa.raft.transport.LocalNetwork;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -22,8 +21,7 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
 import java.util.List;
-import java.util.function.Predicate;
-import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -37,41 +35,28 @@ class ScrubbedNodeTest {
     @TempDir
     private Path directory;
 
-    private RaftNode node(LocalNetwork network, Counter counter) {
-        return RaftNode.builder()
-                .cluster("orders")
-                .id(1)
-                .member(1, "local:1")
+    @AutoClose
+    private final Nodes nodes = new Nodes("orders")
+            .timingMillis(50, 10)
+            .config(config -> config.snapshots(SnapshotConfig.builder()
+                    .everyEntries(0)
+                    .everyBytes(0)
+                    .trailingEntries(1_000_000)
+                    .build()));
+
+    private RaftNode startLeader(Counter counter) {
+        RaftNode node = nodes.start(nodes.builder(1, 1)
                 .stateMachine(counter)
                 .storage(FileStorage.builder(new NioDisk(directory))
                         .segmentBytes(4096)
                         .repairFromPeers(false)
-                        .build())
-                .transport(network.transport())
-                .config(RaftConfig.builder()
-                        .electionTimeout(Duration.ofMillis(50))
-                        .heartbeatInterval(Duration.ofMillis(10))
-                        .snapshots(SnapshotConfig.builder()
-                                .everyEntries(0)
-                                .everyBytes(0)
-                                .trailingEntries(1_000_000)
-                                .build())
-                        .build())
-                .build();
+                        .build()));
+        node.awaitLeader().join();
+        return node;
     }
 
-    private List<Path> segments() {
-        return files(FileNames::isSegment);
-    }
-
-    private List<Path> files(Predicate<String> kind) {
-        try (Stream<Path> files = Files.list(directory)) {
-            return files.filter(file -> kind.test(file.getFileName().toString()))
-                    .sorted()
-                    .toList();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+    private List<Path> segments() throws IOException {
+        return Directories.list(directory, FileNames::isSegment);
     }
 
     private static Object fileKey(Path file) throws IOException {
@@ -91,30 +76,26 @@ class ScrubbedNodeTest {
     @DisplayName("finds a corrupt segment, takes a snapshot and compacts past it")
     void corruptSegment() throws IOException {
         Counter counter = new Counter();
-        try (LocalNetwork network = new LocalNetwork(1);
-                RaftNode node = node(network, counter)) {
-            node.start();
-            node.awaitLeader().join();
+        try (RaftNode node = startLeader(counter)) {
+
             for (int i = 0; i < 100; i++) {
                 node.propose(new byte[500]).join();
             }
             assertThat(segments()).hasSizeGreaterThan(5);
-            assertThat(files(FileNames::isSnapshot)).isEmpty();
+            assertThat(Directories.list(directory, FileNames::isSnapshot)).isEmpty();
             Path corrupt = segments().get(2);
             flip(corrupt, 700);
 
             await().atMost(TIMEOUT).until(() -> !segments().contains(corrupt));
 
-            assertThat(files(FileNames::isSnapshot)).hasSize(1);
+            assertThat(Directories.list(directory, FileNames::isSnapshot)).hasSize(1);
             assertThat(node.propose(new byte[1]).join().result())
                     .asString(UTF_8)
                     .isEqualTo("101");
         }
         Counter restored = new Counter();
-        try (LocalNetwork network = new LocalNetwork(1);
-                RaftNode node = node(network, restored)) {
-            node.start();
-            node.awaitLeader().join();
+        try (RaftNode node = startLeader(restored)) {
+
             node.barrier().join();
             assertThat(restored.count).hasValue(101);
         }
@@ -124,15 +105,13 @@ class ScrubbedNodeTest {
     @DisplayName("finds a corrupt snapshot, and replaces it although nothing was applied since")
     void corruptSnapshot() throws IOException {
         Counter counter = new Counter();
-        try (LocalNetwork network = new LocalNetwork(1);
-                RaftNode node = node(network, counter)) {
-            node.start();
-            node.awaitLeader().join();
+        try (RaftNode node = startLeader(counter)) {
+
             await().atMost(TIMEOUT)
                     .until(() -> node.status().membershipIndex() > 0); // the last entry that the node appends by itself
             node.propose(new byte[10]).join();
             node.snapshots().trigger().join();
-            Path corrupt = files(FileNames::isSnapshot).get(0);
+            Path corrupt = Directories.list(directory, FileNames::isSnapshot).get(0);
             Object corruptFileKey = fileKey(corrupt);
             flip(corrupt, Files.size(corrupt) - 1);
 
@@ -141,10 +120,8 @@ class ScrubbedNodeTest {
                             && node.health().problems().isEmpty());
         }
         Counter restored = new Counter();
-        try (LocalNetwork network = new LocalNetwork(1);
-                RaftNode node = node(network, restored)) {
-            node.start();
-            node.awaitLeader().join();
+        try (RaftNode node = startLeader(restored)) {
+
             node.barrier().join();
             assertThat(restored.count).hasValue(1);
             assertThat(node.snapshots().latest()).isPresent();

@@ -4,13 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftHost;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.NodeIdentity;
+import io.balsa.raft.fixtures.nodes.Counter;
+import io.balsa.raft.fixtures.nodes.Nodes;
 import io.balsa.raft.storage.DamagedSnapshotException;
 import io.balsa.raft.storage.SnapshotSource;
 import io.balsa.raft.storage.file.DiskFile;
@@ -21,15 +22,12 @@ import io.balsa.raft.storage.file.SharedFileStorage;
 import io.balsa.raft.storage.file.StoreInspection;
 import io.balsa.raft.storage.file.directory.FileNames;
 import io.balsa.raft.storage.file.directory.SharedNames;
-import io.balsa.raft.storage.file.fixture.Counter;
-import io.balsa.raft.transport.LocalNetwork;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -43,31 +41,20 @@ import org.junit.jupiter.api.io.TempDir;
 class SharedHostTest {
 
     private static final List<Member> SOLE_MEMBER = List.of(Member.of(1, "local:1"));
-    private static final RaftConfig CONFIG = RaftConfig.builder()
-            .electionTimeout(Duration.ofMillis(200))
-            .heartbeatInterval(Duration.ofMillis(20))
-            .build();
 
     @AutoClose
-    private final LocalNetwork network = new LocalNetwork(1);
+    private final Nodes nodes = new Nodes("shop").timingMillis(200, 20);
 
     @TempDir
     private Path directory;
 
     private RaftHost start() {
-        RaftHost host = RaftHost.builder()
-                .cluster("shop")
-                .id(1)
+        return nodes.start(nodes.hostBuilder(1)
                 .storage(SharedFileStorage.builder(new NioDisk(directory))
                         .segmentBytes(4096)
                         .maxLiveBytes(1 << 20)
                         .build())
-                .transport(network.transport())
-                .config(CONFIG)
-                .stateMachines(group -> new Counter())
-                .build();
-        host.start();
-        return host;
+                .stateMachines(group -> new Counter()));
     }
 
     private static String increment(RaftNode node) {
@@ -77,16 +64,10 @@ class SharedHostTest {
 
     @Test
     void importsAStandaloneNodesSnapshotAsAGroup(@TempDir Path standaloneDirectory) {
-        try (RaftNode node = RaftNode.builder()
+        try (RaftNode node = nodes.start(nodes.builder(1, 1)
                 .cluster("orders")
-                .id(1)
-                .member(1, "local:1")
                 .stateMachine(new Counter())
-                .storage(FileStorage.open(standaloneDirectory))
-                .transport(network.transport())
-                .config(CONFIG)
-                .build()) {
-            node.start();
+                .storage(FileStorage.open(standaloneDirectory)))) {
             increment(node);
             node.snapshots().trigger().join();
         }

@@ -6,11 +6,11 @@ import io.balsa.raft.Command;
 import io.balsa.raft.ExportedSnapshot;
 import io.balsa.raft.FileCapture;
 import io.balsa.raft.FileSnapshots;
-import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.SnapshotConfig;
 import io.balsa.raft.SnapshotFiles;
 import io.balsa.raft.StateMachine;
+import io.balsa.raft.fixtures.nodes.Nodes;
 import io.balsa.raft.storage.FileManifest;
 import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.MemoryStorage;
@@ -25,7 +25,6 @@ import io.balsa.raft.storage.file.StoreInspection;
 import io.balsa.raft.storage.file.directory.FileNames;
 import io.balsa.raft.storage.file.directory.IdentityFile;
 import io.balsa.raft.storage.file.fixture.Samples;
-import io.balsa.raft.transport.LocalNetwork;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.RandomAccessFile;
@@ -37,7 +36,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -48,8 +47,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Timeout(30)
 class FileSetNodeTest {
 
-    private final LocalNetwork network = new LocalNetwork(1);
-    private final List<RaftNode> nodes = new ArrayList<>();
+    @AutoClose
+    private final Nodes nodes = new Nodes("files")
+            .config(config -> config.snapshots(SnapshotConfig.builder()
+                    .trailingEntries(0)
+                    .chunkBytes(16_384)
+                    .bytesPerSecond(1 << 20)
+                    .build()));
 
     @TempDir
     private Path root;
@@ -91,30 +95,9 @@ class FileSetNodeTest {
         }
     }
 
-    @AfterEach
-    void stop() {
-        nodes.forEach(RaftNode::close);
-        network.close();
-    }
-
     private RaftNode start(int id, Storage storage, StateMachine machine) {
-        SnapshotConfig snapshots = SnapshotConfig.builder()
-                .trailingEntries(0)
-                .chunkBytes(16_384)
-                .bytesPerSecond(1 << 20)
-                .build();
-        RaftNode.Builder builder = RaftNode.builder()
-                .cluster("files")
-                .id(id)
-                .member(1, "local:1")
-                .stateMachine(machine)
-                .storage(storage)
-                .transport(network.transport())
-                .config(RaftConfig.builder().snapshots(snapshots).build());
-        RaftNode node = (id == 1 ? builder : builder.join()).build();
-        nodes.add(node);
-        node.start();
-        return node;
+        RaftNode.Builder builder = nodes.builder(id, 1).stateMachine(machine).storage(storage);
+        return nodes.start(id == 1 ? builder : builder.join());
     }
 
     private static long writeAndSnapshot(RaftNode leader, int... sizes) throws Exception {

@@ -2,6 +2,7 @@ package io.balsa.raft.transport.http.outbound;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.fixtures.RecordingSubscriber;
 import io.balsa.raft.transport.Lane;
 import io.balsa.raft.transport.http.Frames;
 import io.balsa.raft.transport.http.wire.FrameReader;
@@ -18,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
-import java.util.concurrent.Flow;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -26,49 +26,27 @@ import org.junit.jupiter.api.Test;
 @DisplayName("The body of a stream")
 class FramePublisherTest {
 
-    /** A subscriber that never requests buffers itself. */
-    private static final class Client implements Flow.Subscriber<ByteBuffer> {
-        private final List<ByteBuffer> buffers = new ArrayList<>();
-        private final List<Throwable> errors = new ArrayList<>();
-
-        @Override
-        public void onSubscribe(Flow.Subscription subscription) {}
-
-        @Override
-        public void onNext(ByteBuffer buffer) {
-            buffers.add(buffer);
-        }
-
-        @Override
-        public void onError(Throwable error) {
-            errors.add(error);
-        }
-
-        @Override
-        public void onComplete() {}
-
-        /** The number at the start of each published frame. */
-        List<Integer> numbers() throws IOException {
-            ByteArrayOutputStream wire = new ByteArrayOutputStream();
-            for (ByteBuffer buffer : buffers) {
-                byte[] bytes = new byte[buffer.remaining()];
-                buffer.duplicate().get(bytes);
-                wire.write(bytes);
-            }
-            FrameReader reader = new FrameReader(new ByteArrayInputStream(wire.toByteArray()), 1 << 20);
-            List<Integer> numbers = new ArrayList<>();
-            for (WireFrame next = reader.next(); next != null; next = reader.next()) {
-                numbers.add(ByteBuffer.wrap(next.payload()).getInt());
-            }
-            return numbers;
-        }
-    }
-
     private final FrameQueue queue = new FrameQueue(Map.of(Lane.URGENT, 1 << 20, Lane.ENTRIES, 4 << 20));
     private final Queue<Runnable> executorTasks = new ArrayDeque<>();
     private final List<String> events = new ArrayList<>();
-    private final Client client = new Client();
+    private final RecordingSubscriber<ByteBuffer> client = new RecordingSubscriber<>();
     private final FramePublisher publisher = publisher(/* encrypted= */ false);
+
+    /** The number at the start of each published frame. */
+    private List<Integer> numbers() throws IOException {
+        ByteArrayOutputStream wire = new ByteArrayOutputStream();
+        for (ByteBuffer buffer : client.items()) {
+            byte[] bytes = new byte[buffer.remaining()];
+            buffer.duplicate().get(bytes);
+            wire.write(bytes);
+        }
+        FrameReader reader = new FrameReader(new ByteArrayInputStream(wire.toByteArray()), 1 << 20);
+        List<Integer> numbers = new ArrayList<>();
+        for (WireFrame next = reader.next(); next != null; next = reader.next()) {
+            numbers.add(ByteBuffer.wrap(next.payload()).getInt());
+        }
+        return numbers;
+    }
 
     private FramePublisher publisher(boolean encrypted) {
         SendBuffers buffers = new SendBuffers(encrypted);
@@ -100,8 +78,8 @@ class FramePublisherTest {
 
         publisher.request(1);
 
-        assertThat(client.buffers).hasSize(1);
-        assertThat(client.numbers()).containsExactly(3, 1, 2);
+        assertThat(client.items()).hasSize(1);
+        assertThat(numbers()).containsExactly(3, 1, 2);
     }
 
     @Test
@@ -109,11 +87,11 @@ class FramePublisherTest {
     void waitsForDemand() throws IOException {
         queue.offer(Frames.numbered(Lane.ENTRIES, 1));
         publisher.flush();
-        assertThat(client.buffers).isEmpty();
+        assertThat(client.items()).isEmpty();
 
         publisher.request(1);
 
-        assertThat(client.numbers()).containsExactly(1);
+        assertThat(numbers()).containsExactly(1);
     }
 
     @Test
@@ -124,7 +102,7 @@ class FramePublisherTest {
 
         publisher.flush();
 
-        assertThat(client.numbers()).containsExactly(1);
+        assertThat(numbers()).containsExactly(1);
         assertThat(executorTasks).isEmpty();
     }
 
@@ -136,11 +114,11 @@ class FramePublisherTest {
         queue.offer(Frames.sized(Lane.ENTRIES, 2, 100));
 
         publisher.flush();
-        assertThat(client.buffers).hasSize(2);
+        assertThat(client.items()).hasSize(2);
         executorTasks.remove().run();
 
-        assertThat(client.numbers()).containsExactly(1, 2);
-        assertThat(client.buffers).allMatch(buffer -> buffer.remaining() <= SendBuffers.MAX_BYTES);
+        assertThat(numbers()).containsExactly(1, 2);
+        assertThat(client.items()).allMatch(buffer -> buffer.remaining() <= SendBuffers.MAX_BYTES);
     }
 
     @Test
@@ -154,7 +132,7 @@ class FramePublisherTest {
         publisher.endAfterCurrentFrame();
         publisher.request(100);
 
-        assertThat(client.numbers()).containsExactly(1);
+        assertThat(numbers()).containsExactly(1);
         assertThat(queue.bytes()).isEqualTo(4 + WireFrame.OVERHEAD_BYTES);
     }
 
@@ -178,11 +156,11 @@ class FramePublisherTest {
         for (int i = 0; i < 10; i++) {
             queue.offer(Frames.numbered(Lane.ENTRIES, i));
             sending.request(1);
-            ByteBuffer newest = client.buffers.get(i);
+            ByteBuffer newest = client.items().get(i);
             newest.position(newest.limit());
         }
         Set<ByteBuffer> distinct = Collections.newSetFromMap(new IdentityHashMap<>());
-        distinct.addAll(client.buffers);
+        distinct.addAll(client.items());
         return distinct.size();
     }
 
@@ -194,7 +172,7 @@ class FramePublisherTest {
             publisher.request(1);
         }
 
-        assertThat(client.numbers()).containsExactly(0, 1, 2, 3, 4, 5, 6, 7, 8, 9);
+        assertThat(numbers()).containsExactly(0, 1, 2, 3, 4, 5, 6, 7, 8, 9);
     }
 
     @Test
@@ -207,9 +185,9 @@ class FramePublisherTest {
         publisher.flush();
         assertThat(Thread.interrupted()).isTrue();
 
-        assertThat(client.buffers).isEmpty();
+        assertThat(client.items()).isEmpty();
         executorTasks.remove().run();
-        assertThat(client.numbers()).containsExactly(1);
+        assertThat(numbers()).containsExactly(1);
     }
 
     @Test
@@ -221,13 +199,13 @@ class FramePublisherTest {
 
         publisher.request(1);
 
-        assertThat(client.numbers()).containsExactly(9, 1);
+        assertThat(numbers()).containsExactly(9, 1);
     }
 
     @Test
     @DisplayName("rejects a second subscriber")
     void refusesASecondSubscriber() {
-        Client second = new Client();
+        RecordingSubscriber<ByteBuffer> second = new RecordingSubscriber<>();
 
         publisher.subscribe(second);
 
@@ -243,7 +221,7 @@ class FramePublisherTest {
         queue.offer(Frames.numbered(Lane.ENTRIES, 1));
         publisher.flush();
 
-        assertThat(client.buffers).isEmpty();
+        assertThat(client.items()).isEmpty();
         assertThat(events).containsExactly("open", "closed");
     }
 }
