@@ -1,5 +1,6 @@
 package io.balsa.raft.jackson;
 
+import java.time.temporal.ChronoField;
 import java.util.Date;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.databind.BeanDescription;
@@ -74,9 +75,10 @@ final class Losses extends ValueSerializerModifier {
         }
 
         /** Compares the class by name, because this module does not require {@code java.sql}. */
+        @SuppressWarnings("JavaUtilDate") // applications declare it
         private static void check(Date date, SerializationContext context) {
             if (date.getClass().getName().equals("java.sql.Timestamp")
-                    && date.toInstant().getNano() % 1_000_000 != 0) {
+                    && date.toInstant().get(ChronoField.NANO_OF_SECOND) % 1_000_000 != 0) {
                 report(context, "a java.sql.Timestamp keeps only its milliseconds; use an Instant");
             }
         }
