@@ -9,6 +9,7 @@ import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.cli.BalsaMain;
 import io.balsa.raft.fixtures.InProcess;
+import io.balsa.raft.fixtures.Ports;
 import io.balsa.raft.fixtures.nodes.Nodes;
 import io.balsa.raft.imports.DatabaseImport;
 import io.balsa.raft.remote.RaftEndpoint;
@@ -43,7 +44,7 @@ final class ImportScenario implements AutoCloseable {
         this.ledger = ledger;
         this.directory = directory;
         for (int id = 1; id <= 3; id++) {
-            addresses.put(id, "127.0.0.1:" + LedgerCluster.freePort());
+            addresses.put(id, "127.0.0.1:" + Ports.free(1).get(0));
         }
     }
 

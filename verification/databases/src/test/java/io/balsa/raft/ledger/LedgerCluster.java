@@ -4,10 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.fixtures.ChildProcess;
 import io.balsa.raft.fixtures.Launcher;
+import io.balsa.raft.fixtures.Ports;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
-import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -37,15 +35,7 @@ final class LedgerCluster implements AutoCloseable {
         this.database = database;
         this.directory = directory;
         while (ports.size() < ALL.size()) {
-            ports.add(Integer.toString(freePort()));
-        }
-    }
-
-    static int freePort() throws IOException {
-        try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-                Socket client = new Socket(server.getInetAddress(), server.getLocalPort())) {
-            server.accept().close(); // TIME_WAIT stops the kernel from assigning this port to a bind to port 0
-            return client.getPort();
+            ports.add(Integer.toString(Ports.free(1).get(0)));
         }
     }
 
