@@ -147,8 +147,7 @@ final class LoadTest {
     }
 
     @Test
-    @DisplayName(
-            "in an open loop keeps sending while no reply arrives, and counts the whole wait of each request")
+    @DisplayName("in an open loop keeps sending while no reply arrives, and counts the whole wait of each request")
     void openLoop() {
         OpenLoop loop = new OpenLoop(1000, this::ask);
         loop.start();
