@@ -83,7 +83,8 @@ final class FigureEight {
         }
     }
 
-    private void end() {
+    /** Heals the partitions, and cancels the steps that are still scheduled. */
+    void end() {
         over = true;
         heal(firstCut);
         heal(secondCut);

@@ -89,6 +89,7 @@ final class Nemesis {
     /** Ends the faults of the network and of all running servers. */
     void end() {
         ended = true;
+        figureEight.ifPresent(FigureEight::end);
         figureEight = Optional.empty();
         network.endFaults();
         supervisor.endFaults();
