@@ -49,11 +49,11 @@ class MixedSelfManagedIT {
 
         cluster.lead(1);
         wipeAndReadmit(2, majority);
-        admitAndRemoveSpare(majority);
+        admitAndRemoveSpare(majority, minority);
 
         cluster.lead(2);
         wipeAndReadmit(1, minority);
-        admitAndRemoveSpare(minority);
+        admitAndRemoveSpare(minority, majority);
 
         cluster.lead(1);
         cluster.admin().pausePolicy();
@@ -101,12 +101,14 @@ class MixedSelfManagedIT {
         awaitMembers(id, "1 voter", "2 voter", "3 voter");
     }
 
-    private void admitAndRemoveSpare(Build build) throws IOException {
-        cluster.start(SPARE, build);
-        awaitMembers(SPARE, "1 voter", "2 voter", "3 voter", "4 learner");
-        cluster.check();
-
-        cluster.kill(SPARE);
+    /** The spare joins with one version, and restarts with the other. */
+    private void admitAndRemoveSpare(Build first, Build second) throws IOException {
+        for (Build build : List.of(first, second)) {
+            cluster.start(SPARE, build);
+            awaitMembers(SPARE, "1 voter", "2 voter", "3 voter", "4 learner");
+            cluster.check();
+            cluster.kill(SPARE);
+        }
         cluster.wipe(SPARE);
         cluster.admin().remove(SPARE);
     }
