@@ -85,7 +85,7 @@ EmptyDisk == [term |-> 0, vote |-> None, log |-> <<>>, target |-> Nothing]
 Repaired(n) == IF AsUpToDate(Last(n.log), n.target) THEN [n EXCEPT !.target = Nothing] ELSE n
 Started(d, store, commit) ==
     [term |-> d.term, vote |-> d.vote, log |-> d.log, target |-> d.target,
-     store |-> store, role |-> "follower", commit |-> commit, matched |-> 0, bound |-> Nothing]
+     store |-> store, role |-> "follower", commit |-> commit, matched |-> 0, bound |-> Nothing, confirmation |-> <<>>]
 Stored(n) == [term |-> n.term, vote |-> n.vote, log |-> n.log, target |-> n.target]
 IsDurable(i, k) == Has(disk[i].log, node[i].log, k) \/ Has(snapshot[i], node[i].log, k)
 
@@ -150,16 +150,26 @@ InTerm(n, t) == [n EXCEPT !.term = t, !.vote = None, !.role = "follower", !.matc
 Supporters(grants, i) == {g[1] : g \in {g \in grants : g[2] = i}}
 Supports(n, request) == n.target = Nothing /\ AsUpToDate(request[2], Last(n.log))
 
+\* Server j confirms that its log names no other store for i. A confirmation is <<sender, its last position>>. It is addressed to
+\* i's store, which can use it at any later time.
+TakeConfirmation(i, sender, last) == Update(i, [node[i] EXCEPT !.confirmation = <<sender, last>>])
+ConfirmSeat(i, j) ==
+    /\ node[j].target = Nothing /\ (\E v \in All(Membership(node[j])) : CountsAs(Self(i), v)) = TRUE
+    /\ TakeConfirmation(i, Self(j), Last(node[j].log))
+IsConfirmed(n, m) == n.confirmation # <<>> /\ n.confirmation[1] \in All(m) /\ AsUpToDate(Last(n.log), n.confirmation[2])
+
 \* A marked store may have copied only the start of a log, so an empty seat does not show that it is a voter.
-IsNamed(i, voter) == IF IsMarked(Self(i)) /\ node[i].log # <<>> THEN voter = Self(i) ELSE CountsAs(Self(i), voter)
+HoldsSeat(i, m) ==
+    \E voter \in All(m) :
+        IF IsMarked(Self(i)) /\ node[i].log # <<>> /\ ~IsConfirmed(node[i], m) THEN voter = Self(i) ELSE CountsAs(Self(i), voter)
 
 \* A server that its latest membership removes may hold the only copy of that entry, so it campaigns until the entry is committed.
 MayCampaign(i) ==
     LET n == node[i]
         since == MembershipIndex(n.log, Len(n.log))
     IN  /\ n.role # "leader" /\ n.target = Nothing /\ n.term < MaxTerm
-        /\ IF i \in Ids(All(Membership(n))) THEN \E v \in All(Membership(n)) : IsNamed(i, v)
-           ELSE since > n.commit /\ \E former \in All(MembershipAt(n.log, since - 1)) : IsNamed(i, former)
+        /\ IF i \in Ids(All(Membership(n))) THEN HoldsSeat(i, Membership(n))
+           ELSE since > n.commit /\ HoldsSeat(i, MembershipAt(n.log, since - 1))
 
 AdoptTerm(i, t) == t > node[i].term /\ Write(i, InTerm(node[i], t))
 
@@ -312,7 +322,8 @@ DisksAfterCrash(i) ==
 Recover(i, found, entries, store) ==
     LET d == WithSnapshot(found, entries)
         recovered == IF Last(d.log)[1] > d.term THEN [d EXCEPT !.term = Last(d.log)[1], !.vote = None] ELSE d
-    IN  /\ Become(i, Started(recovered, store, Len(entries)))
+        confirmation == IF store = node[i].store THEN node[i].confirmation ELSE <<>>   \* it may arrive again
+    IN  /\ Become(i, [Started(recovered, store, Len(entries)) EXCEPT !.confirmation = confirmation])
         /\ queue' = [queue EXCEPT ![i] = <<>>]
         /\ disk' = [disk EXCEPT ![i] = recovered]
         /\ snapshot' = [snapshot EXCEPT ![i] = entries]
@@ -346,6 +357,7 @@ AllLeaders == UNION {Leaders(t) : t \in 0..MaxTerm}
 Next == \E i \in Server :
     \/ Sync(i) \/ StepDown(i) \/ RequestPreVote(i) \/ WinPreVote(i) \/ Campaign(i) \/ Win(i)
     \/ Read(i) \/ Crash(i) \/ Wipe(i) \/ FinishRepair(i)
+    \/ \E j \in Server : ConfirmSeat(i, j)
     \/ \E m \in [voters : SUBSET (Server \X Nat), old : SUBSET (Server \X Nat)] : Bootstrap(i, m) \/ BootstrapExplicitly(i, m) \/ Reconfigure(i, m)
     \/ \E t \in 0..MaxTerm, j, k \in Nat, position \in Nat \X Nat, candidate \in Server :
         \/ AdoptTerm(i, t) \/ GrantPreVote(i, t, <<candidate, position>>) \/ Vote(i, <<candidate, position>>)
@@ -369,7 +381,7 @@ HasFilledSeat(log, i) == ProvesHistory(log) /\ i \notin EmptySeats(MembershipAt(
 WindowIsClosed(i) ==
     \A leader \in AllLeaders : \A k \in 1..Len(leader.log), j \in Server :
         LET m == MembershipAt(leader.log, k)
-            mayCampaign == Self(j) \in All(m) \/ (j \in EmptySeats(m) /\ ~IsMarked(Self(j)))
+            mayCampaign == Self(j) \in All(m) \/ (j \in EmptySeats(m) /\ (~IsMarked(Self(j)) \/ (j # i /\ node[j].confirmation # <<>>)))
         IN  i \in EmptySeats(m) /\ mayCampaign => HasFilledSeat(disk[j].log, i)
 
 \* Assumed of every Bootstrap(i, m): no vote that a lost store of an empty seat cast for a later term is still on its way.

@@ -73,6 +73,8 @@ Step(i) ==
             \E m \in Targets(i) \ {Membership(n)} : m.voters # m.old /\ Reconfigure(i, m)
         \/ "seats" \in Features /\ Leads(i) /\ n.commit > 0 /\ EmptySeats(Membership(n)) # {} /\
             \E m \in Targets(i) : Ids(m.voters) = Ids(Membership(n).voters) /\ Reconfigure(i, m)
+        \/ "confirmations" \in Features /\ i \in Candidates /\ n.log # <<>> /\ n.confirmation = <<>> /\ i \in EmptySeats(Membership(n)) /\
+            \E j \in Server \ {i} : ConfirmSeat(i, j)
         \/ "reads" \in Features /\ Reads(n.term, n.log) = <<>> /\ Read(i)
         \/ "snapshots" \in Features /\ i \in Faulty /\
             \/ InstallSnapshot(i, Len(snapshot[i]))

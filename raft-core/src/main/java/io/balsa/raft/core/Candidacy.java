@@ -36,6 +36,7 @@ final class Candidacy {
     private long regularDeadlineNanos;
     private @Nullable NodeId deadLeader; // reported dead, and not heard from since
     private List<NodeId> missingVoters = List.of();
+    private Input.@Nullable SeatConfirmed seatConfirmation;
 
     private @Nullable Membership cachedMembership; // priorityDelays was computed from it
     private int priorityDelays;
@@ -195,20 +196,36 @@ final class Candidacy {
     }
 
     /**
-     * Whether this voter's marked store has entries, but none that names it. The store may have replaced a lost one, and
-     * have copied only the start of a log whose later entries are committed.
+     * Whether this voter's marked store has entries, but neither an entry nor another voter shows that the seat is its own.
+     * The store may have replaced a lost one, and have copied only the start of a log whose later entries are committed.
      */
     boolean isUnnamed() {
-        return core.isMarked() && log.lastIndex() > 0 && isVoter() && voterStore() == 0;
+        boolean hasEmptySeat = core.isMarked() && log.lastIndex() > 0 && isVoter() && namedStore(core.self()) == 0;
+        return hasEmptySeat && (seatConfirmation == null || !isValid(seatConfirmation));
     }
 
-    /** The store that the log names for this server, in the membership that makes it a voter. */
-    private long voterStore() {
+    void onSeatConfirmed(Input.SeatConfirmed confirmation) {
+        seatConfirmation = confirmation;
+    }
+
+    /**
+     * A confirmation counts only from a store that this log names, because any other store may be a partial copy too. A voter whose
+     * log is ahead of this one must lead instead.
+     */
+    private boolean isValid(Input.SeatConfirmed confirmation) {
+        long named = namedStore(confirmation.voter());
+        return named != 0 && named == confirmation.storeId() && log.last().isAtLeastAsUpToDateAs(confirmation.last());
+    }
+
+    /** The store that the log names for a voter, in the membership that makes this server a voter; 0 if there is none. */
+    private long namedStore(NodeId voter) {
         if (log.membership().isVoter(core.self())) {
-            return log.storeOf(core.self());
+            return log.membership().isVoter(voter) ? log.storeOf(voter) : 0;
         }
         MembershipHistory.IndexedMembership committed = committedMembership();
-        return log.storeIn(committed.membership(), committed.index(), core.self());
+        return committed.membership().isVoter(voter)
+                ? log.storeIn(committed.membership(), committed.index(), voter)
+                : 0;
     }
 
     /** Whether this server is a voter with its original store, a complete log and a responsive disk. */
@@ -224,7 +241,7 @@ final class Candidacy {
      * records the new store, but the right to campaign until that is committed belonged to the lost one.
      */
     private boolean hasLostStore() {
-        return isOtherStore(log.storeOf(core.self())) || isOtherStore(voterStore());
+        return isOtherStore(log.storeOf(core.self())) || isOtherStore(namedStore(core.self()));
     }
 
     private boolean isOtherStore(long recordedStore) {

@@ -6,6 +6,7 @@ import io.balsa.raft.message.Message;
 import io.balsa.raft.message.SnapshotBytes;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.EntryRun;
+import io.balsa.raft.storage.LogPosition;
 import io.balsa.raft.storage.SnapshotInfo;
 import java.util.List;
 import java.util.Optional;
@@ -251,6 +252,20 @@ public sealed interface Input {
     }
 
     /**
+     * A voter has reported that its log names no other store for this server. The voter must have sent the report after this
+     * server's store was created, and not during a repair (ADR 25).
+     *
+     * @param storeId the voter's store
+     * @param last the end of the voter's log
+     */
+    record SeatConfirmed(NodeId voter, long storeId, LogPosition last) implements Input {
+        @Override
+        public void dispatch(Handler handler) {
+            handler.onSeatConfirmed(this);
+        }
+    }
+
+    /**
      * Sets the entry that this server appends if it wins an election with an empty log. Ignored if the log has entries.
      *
      * @param campaign whether to start that election now, because an operator has asked for the bootstrap
@@ -369,6 +384,9 @@ public sealed interface Input {
 
         /** See {@link InitialStores}. */
         void onInitialStores(InitialStores input);
+
+        /** See {@link SeatConfirmed}. */
+        void onSeatConfirmed(SeatConfirmed input);
 
         /** See {@link FirstEntryChosen}. */
         void onFirstEntryChosen(FirstEntryChosen input);

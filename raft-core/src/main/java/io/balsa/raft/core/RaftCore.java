@@ -213,7 +213,7 @@ public final class RaftCore implements Input.Handler {
         return log.initialStores();
     }
 
-    /** Whether this voter does not campaign because its log has entries, but none that names its store. */
+    /** Whether this voter does not campaign because no entry of its log names its store, and no voter has confirmed its seat. */
     public boolean isUnnamed() {
         return candidacy.isUnnamed();
     }
@@ -451,6 +451,11 @@ public final class RaftCore implements Input.Handler {
     @Override
     public void onInitialStores(Input.InitialStores input) {
         log.setInitialStores(input.stores());
+    }
+
+    @Override
+    public void onSeatConfirmed(Input.SeatConfirmed input) {
+        candidacy.onSeatConfirmed(input);
     }
 
     @Override

@@ -40,6 +40,7 @@ public final class TracedTransport implements Transport {
     Runnable onClose = () -> {};
     int maxFrameBytes = Frame.MAX_BYTES;
     Optional<String> failure = Optional.empty();
+    Stamp lastStamp = Stamp.ABSENT;
     private boolean probing;
     private @Nullable Receiver receiver;
 
@@ -85,7 +86,10 @@ public final class TracedTransport implements Transport {
 
     /** Delivers a message with the stamp of a ready peer that has this history and these levels. */
     void receive(History history, Levels levels, Message message) {
-        Stamp stamp = new Stamp(history, true, levels, SupportedLevels.DEFAULT, 5, 0, Readiness.READY);
+        receive(new Stamp(history, true, levels, SupportedLevels.DEFAULT, 5, 0, Readiness.READY), message);
+    }
+
+    void receive(Stamp stamp, Message message) {
         Frame frame = new Frame(
                 Sender.GROUP, Lane.URGENT, MessageCodec.encode(stamp.encode().array(), message));
         receive(message.from(), Sender.GROUP, frame.joined());
@@ -116,6 +120,7 @@ public final class TracedTransport implements Transport {
     @Override
     public void send(NodeId to, Frame frame) {
         Message message = MessageCodec.decode(frame.joined());
+        lastStamp = Stamp.of(frame.joined());
         if (message instanceof HistoryMessage) {
             probing = true; // scripted peers ignore probes
             return;

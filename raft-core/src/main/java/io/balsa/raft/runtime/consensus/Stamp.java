@@ -26,7 +26,7 @@ import java.util.List;
  * @param enrolledStore the receiver's store according to {@link GroupState#enrolled}; 0 if the receiver is not listed
  * @param readiness whether the sender could lead; left out of the encoding if the sender is ready and no other field
  *     follows
- * @param voterLast with a vote, the end of the sender's log; otherwise zero, and left out
+ * @param voterLast with a vote or the confirmation of an empty seat, the end of the sender's log; otherwise zero, and left out
  * @param heardOf the id of a committed history that the sender heard of while it was empty; otherwise 0, and left out.
  *     With the vote request of an operator's bootstrap, this field holds the history that the operator has given up
  * @param initialMembers in an empty member's reply to a survey, the {@linkplain #hashOf hash} of its initial members;

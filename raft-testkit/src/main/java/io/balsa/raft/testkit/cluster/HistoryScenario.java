@@ -1,7 +1,6 @@
 package io.balsa.raft.testkit.cluster;
 
 import io.balsa.raft.RaftHealth;
-import io.balsa.raft.RaftStatus;
 import io.balsa.raft.SupportedLevels;
 import io.balsa.raft.testkit.Draws;
 import io.balsa.raft.testkit.coverage.Counter;
@@ -99,19 +98,12 @@ final class HistoryScenario {
             cluster.advance(50 * ScriptedRun.MILLISECOND);
             cluster.killAll();
             others.forEach(store -> cluster.start(store, SupportedLevels.DEFAULT));
-            cluster.await("another leader", () -> cluster.all().stream().anyMatch(this::leadsOrNeedsFirstLeader));
+            cluster.await(
+                    "another leader",
+                    () -> cluster.all().stream()
+                            .anyMatch(each -> each.node().status().isLeader()));
             cluster.start(leader.store(), SupportedLevels.DEFAULT);
         }
-    }
-
-    /**
-     * A fault may keep a node's store out of the first entry. If that node then copies only the first entry, it must wait for the first
-     * leader, because it could be a wiped voter.
-     */
-    private boolean leadsOrNeedsFirstLeader(ScriptedRun.Instance instance) {
-        RaftStatus status = instance.node().status();
-        boolean waits = status.lastIndex() > 0 && instance.node().health().has(RaftHealth.Kind.CANNOT_VOTE);
-        return status.isLeader() || (waits && cluster.run.nemesis().scheduledFaults() > 0);
     }
 
     private void requireSeparate() {

@@ -15,6 +15,7 @@ import io.balsa.raft.testkit.Draws;
 import io.balsa.raft.testkit.cluster.ScriptedRun.Instance;
 import io.balsa.raft.testkit.coverage.Counter;
 import io.balsa.raft.testkit.coverage.Coverage;
+import io.balsa.raft.testkit.coverage.Mark;
 import io.balsa.raft.testkit.oracle.Violation;
 import io.balsa.raft.testkit.plan.OperatorProfile;
 import io.balsa.raft.testkit.plan.Plan;
@@ -83,6 +84,9 @@ final class LostDisksScenario {
         }
         recover();
         coverage.count(Counter.LAST_COPIES_KEPT);
+        if (cluster.run.coverage().of(Mark.INPUT_SEAT_CONFIRMED) > 0) {
+            coverage.see(Mark.INPUT_SEAT_CONFIRMED);
+        }
     }
 
     private void form() {
@@ -95,7 +99,11 @@ final class LostDisksScenario {
             bootstrapExplicitly(1 + draws.nextInt(first));
         }
         write(ALL.subList(0, first));
-        for (int id = first + 1; id <= 3; id++) {
+        boolean losesLeader = origin == Origin.LATE_MEMBER && draws.nextBoolean();
+        if (losesLeader) {
+            loseLeaderWhileLateMemberCopies();
+        }
+        for (int id = first + 1; id <= 3 && !losesLeader; id++) {
             cluster.start(cluster.newStore(id, initialVoters()), levels);
             if (origin == Origin.GROWN) {
                 MembershipChange change = MembershipChange.begin().addVoter(Plan.member(id));
@@ -113,6 +121,23 @@ final class LostDisksScenario {
         }
         write(ALL);
         history = cluster.get(survivor).node().historyId();
+    }
+
+    /** Node 3 overtakes the follower, usually without reaching the entry that names its store. The two must then elect a leader. */
+    private void loseLeaderWhileLateMemberCopies() {
+        Instance leader = cluster.awaitLeader(1, 2);
+        int follower = 3 - leader.store().id();
+        long shared = leader.node().status().lastIndex();
+        cluster.kill(follower);
+        for (int count = 0; count < 8; count++) {
+            var unused = leader.node().propose(new byte[] {'?'});
+        }
+        cluster.start(cluster.newStore(3, ALL), SupportedLevels.DEFAULT);
+        cluster.awaitEntry(3, shared + 1);
+        cluster.kill(leader.store().id());
+        cluster.startIfStopped(follower);
+        write(List.of(follower, 3));
+        cluster.startIfStopped(leader.store().id());
     }
 
     private List<Integer> initialVoters() {

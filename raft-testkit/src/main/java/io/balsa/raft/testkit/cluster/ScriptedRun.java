@@ -272,9 +272,16 @@ final class ScriptedRun {
     }
 
     void await(String what, BooleanSupplier condition) {
-        for (long deadline = world().nowNanos() + MAX_WAIT_NANOS;
-                !condition.getAsBoolean();
-                advance(10 * MILLISECOND)) {
+        await(what, condition, 10 * MILLISECOND);
+    }
+
+    /** Waits in short steps until a node's log reaches the index, so that the node seldom gets further. */
+    void awaitEntry(int id, long index) {
+        await("entry " + index + " on node " + id, () -> get(id).node.status().lastIndex() >= index, MILLISECOND / 2);
+    }
+
+    void await(String what, BooleanSupplier condition, long stepNanos) {
+        for (long deadline = world().nowNanos() + MAX_WAIT_NANOS; !condition.getAsBoolean(); advance(stepNanos)) {
             if (world().nowNanos() > deadline) {
                 throw new Violation(
                         "H2",

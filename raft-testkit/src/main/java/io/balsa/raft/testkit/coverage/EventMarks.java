@@ -165,6 +165,11 @@ final class EventMarks implements Input.Handler, Notice.Handler {
     }
 
     @Override
+    public void onSeatConfirmed(Input.SeatConfirmed input) {
+        coverage.see(Mark.INPUT_SEAT_CONFIRMED);
+    }
+
+    @Override
     public void onFirstEntryChosen(Input.FirstEntryChosen input) {
         coverage.see(Mark.INPUT_FIRST_ENTRY_CHOSEN);
     }

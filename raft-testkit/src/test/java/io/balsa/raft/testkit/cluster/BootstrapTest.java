@@ -24,6 +24,7 @@ import io.balsa.raft.storage.file.OfflineStore;
 import io.balsa.raft.testkit.cluster.ScriptedRun.Store;
 import io.balsa.raft.testkit.coverage.Counter;
 import io.balsa.raft.testkit.coverage.Coverage;
+import io.balsa.raft.testkit.coverage.Mark;
 import io.balsa.raft.testkit.plan.Plan;
 import java.util.List;
 import java.util.Optional;
@@ -57,6 +58,7 @@ final class BootstrapTest {
         }
 
         assertThat(coverage.of(Counter.LAST_COPIES_KEPT)).isEqualTo(SEEDS);
+        assertThat(coverage.of(Mark.INPUT_SEAT_CONFIRMED)).isPositive();
     }
 
     @Test
@@ -64,7 +66,7 @@ final class BootstrapTest {
         startEmpty(1, 2, 3);
         int leader = cluster.awaitLeader(1, 2, 3).store().id();
         int[] others = IntStream.of(1, 2, 3).filter(id -> id != leader).toArray();
-        awaitFirstEntry(others[0]);
+        cluster.awaitEntry(others[0], 1);
 
         cluster.kill(leader);
 
@@ -77,7 +79,7 @@ final class BootstrapTest {
         startEmpty(1, 2, 3);
         int leader = cluster.awaitLeader(1, 2, 3).store().id();
         int[] others = IntStream.of(1, 2, 3).filter(id -> id != leader).toArray();
-        awaitFirstEntry(others[0]);
+        cluster.awaitEntry(others[0], 1);
         cluster.kill(leader);
 
         startEmpty(others[1]);
@@ -107,7 +109,7 @@ final class BootstrapTest {
         startEmpty(1, 2);
         cluster.write("before", 1, 2);
         startEmpty(3);
-        awaitFirstEntry(3);
+        cluster.awaitEntry(3, 1);
         cluster.kill(1);
         cluster.kill(2);
 
@@ -116,6 +118,35 @@ final class BootstrapTest {
 
         assertThat(node(3).status().leader()).isEmpty();
         assertThat(says(3, Kind.CANNOT_VOTE, "node 1 and node 2")).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aLateMemberThatIsAheadOfTheOtherVoterLeads(boolean otherIsEmpty) {
+        startEmpty(1, 2);
+        cluster.await(
+                "a leader", () -> cluster.server(1).leads() || cluster.server(2).leads(), MILLISECOND / 10);
+        int leader = cluster.awaitLeader(1, 2).store().id();
+        int other = 3 - leader;
+        if (!otherIsEmpty) {
+            cluster.write("before", 1, 2);
+        }
+        long shared = otherIsEmpty ? 0 : node(leader).status().lastIndex();
+        cluster.kill(other);
+        for (int count = 0; count < 8; count++) {
+            var unused = node(leader).propose(new byte[] {'?'});
+        }
+        startEmpty(3);
+        cluster.awaitEntry(3, shared + 1);
+        cluster.kill(leader);
+        cluster.await("the wait for a confirmation", () -> says(3, Kind.CANNOT_VOTE, "does not name its store"));
+
+        cluster.startIfStopped(other);
+
+        assertThat(node(other).status().lastIndex()).isEqualTo(shared);
+        assertThat(cluster.awaitLeader(other, 3).store().id()).isEqualTo(3);
+        cluster.write("after", other, 3);
+        assertThat(node(3).health().has(Kind.BOOTSTRAP_INCOMPLETE)).isFalse();
     }
 
     @Test
@@ -141,7 +172,7 @@ final class BootstrapTest {
         int copier = cluster.awaitLeader(1, 2, 3).store().id() % 3 + 1;
         int[] others = IntStream.of(1, 2, 3).filter(id -> id != copier).toArray();
         start(cluster.newStore(copier, joins ? IntStream.of(others).boxed().toList() : ALL));
-        awaitFirstEntry(copier);
+        cluster.awaitEntry(copier, 1);
         IntStream.of(others).forEach(cluster::kill);
         cluster.advance(SECOND);
         assertThat(node(copier).status().lastIndex()).isOne();
@@ -165,7 +196,7 @@ final class BootstrapTest {
         int copier = cluster.awaitLeader(1, 2, 3).store().id() % 3 + 1;
         int[] others = IntStream.of(1, 2, 3).filter(id -> id != copier).toArray();
         start(cluster.newStore(copier, joins ? IntStream.of(others).boxed().toList() : ALL));
-        awaitFirstEntry(copier);
+        cluster.awaitEntry(copier, 1);
         IntStream.of(others).forEach(cluster::kill);
         cluster.advance(SECOND);
         assertThat(node(copier).historyId()).isEmpty();
@@ -397,7 +428,7 @@ final class BootstrapTest {
         explicit = true;
         startEmpty(1, 2, 3);
         var unused = node(1).membership().bootstrap();
-        awaitFirstEntry(1);
+        cluster.awaitEntry(1, 1);
         cluster.kill(2);
         cluster.kill(3);
         cluster.advance(5 * SECOND);
@@ -452,7 +483,7 @@ final class BootstrapTest {
     @Test
     void aStoreWithEntriesRefusesAnotherMemberList() {
         startEmpty(1, 2);
-        awaitFirstEntry(2);
+        cluster.awaitEntry(2, 1);
         cluster.advance(30 * MILLISECOND);
         Store other = withMembers(2, List.of(2));
         cluster.killAll();
@@ -494,13 +525,6 @@ final class BootstrapTest {
         return node(id).health().problems().stream()
                 .anyMatch(
                         problem -> problem.kind() == kind && problem.sentence().contains(text));
-    }
-
-    private void awaitFirstEntry(int id) {
-        for (int waited = 0; waited < 20_000 && node(id).status().lastIndex() == 0; waited++) {
-            cluster.advance(MILLISECOND);
-        }
-        assertThat(node(id).status().lastIndex()).isPositive();
     }
 
     private Store withMembers(int id, List<Integer> voters) {

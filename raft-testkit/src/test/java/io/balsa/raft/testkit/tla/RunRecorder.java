@@ -80,7 +80,7 @@ final class RunRecorder implements ServerEvents {
     }
 
     /** The specification numbers a server's stores from 1. An id that it never had gets a number that no store has. */
-    private int storeNumber(NodeId id, long storeId) {
+    int storeNumber(NodeId id, long storeId) {
         int index = stores.getOrDefault(id, List.of()).indexOf(storeId);
         return storeId == 0 ? 0 : index < 0 ? Integer.MAX_VALUE : index + 1;
     }

@@ -28,7 +28,12 @@ class SpecificationTest {
         LEADER_COUNTS_UNSYNCED_COPY("crashes", "IF IsDurable(i, k)", "IF TRUE"),
         WIPED_VOTER_VOTES("wipes", "Supporters(votes, i)", "Ids(Supporters(votes, i)) \\X {1}"),
         VOTE_FOR_A_LOST_STORE_COUNTS("wipes", "AsUpToDate(Last(n.log), v[3])", "TRUE"),
-        DEMOTED_STORE_CAMPAIGNS("wipes", "IsNamed(i, former)", "former[1] = i"),
+        DEMOTED_STORE_CAMPAIGNS(
+                "wipes",
+                "HoldsSeat(i, MembershipAt(n.log, since - 1))",
+                "i \\in Ids(All(MembershipAt(n.log, since - 1)))"),
+        UNNAMED_STORE_CONFIRMS("seats", "n.confirmation[1] \\in All(m)", "TRUE"),
+        CONFIRMATION_FOR_A_LOST_STORE_COUNTS("seats", "IF store = node[i].store", "IF TRUE"),
         WIPED_FIRST_SERVER_LEADS_ALONE("growth", "THEN voter = Self(i)", "THEN CountsAs(Self(i), voter)"),
         PARTIAL_COPY_OVERWRITES_SURVIVOR("upgraded", "THEN voter = Self(i)", "THEN CountsAs(Self(i), voter)"),
         INITIAL_STORES_IGNORED("explicit", "IsElected(i, Membership(node[i]))", "IsElected(i, Initial)"),

@@ -109,6 +109,7 @@ public final class HistoryGate implements MessageFilter, InputObserver {
     private final HistoryRules rules;
     private final BootstrapGuard bootstrap;
     private final BootstrapHealth bootstrapHealth;
+    private final SeatProbes seat;
     private final Transport transport;
     private final SupportedLevels supported;
     private final Clock clock;
@@ -141,6 +142,7 @@ public final class HistoryGate implements MessageFilter, InputObserver {
         this.clock = clock;
         nodeLog = parts.log();
         rules = new HistoryRules(core, log, storeId);
+        seat = new SeatProbes(core, log, storeId);
         transport = parts.transport();
         this.supported = supported;
         timeoutNanos = parts.config().electionTimeout().toNanos();
@@ -314,6 +316,9 @@ public final class HistoryGate implements MessageFilter, InputObserver {
         if (mayConflict(peer)) {
             cycle.dispatch(); // the verdict needs the entries that earlier messages of this cycle have appended
         }
+        if (message instanceof LevelReply reply && core.isUnnamed()) {
+            seat.confirmationIn(reply, peer).ifPresent(cycle::step);
+        }
         return judge(peer, message) && !(message instanceof HistoryMessage);
     }
 
@@ -370,18 +375,20 @@ public final class HistoryGate implements MessageFilter, InputObserver {
 
     /**
      * Replies to a probe. If the probe belongs to a survey, an empty initial member adds the hash of its member list,
-     * because the survey may be that of an operator's bootstrap.
+     * because the survey may be that of an operator's bootstrap. A node with entries adds the end of its log if it can
+     * confirm the sender's seat. A node under repair adds neither, because it has forgotten entries.
      */
     private void answer(LevelProbe probe) {
         Message reply = new LevelReply(core.self(), probe.from(), probe.nonce());
-        if (probe.nonce() != LevelProbe.NO_SURVEY
-                && core.lastIndex() == 0
-                && core.membership().contains(core.self())) {
-            Stamp stamp = stamp(probe.from()).withInitialMembers(core.membership());
-            send(probe.from(), MessageCodec.encode(stamp.encode().array(), reply));
-        } else {
-            sendStamped(reply);
+        Stamp stamp = stamp(probe.from());
+        if (probe.nonce() != LevelProbe.NO_SURVEY && !core.isUnderRepair()) {
+            if (core.lastIndex() == 0 && core.membership().contains(core.self())) {
+                stamp = stamp.withInitialMembers(core.membership());
+            } else if (seat.confirms(probe)) {
+                stamp = stamp.forVote(lastPosition());
+            }
         }
+        send(probe.from(), MessageCodec.encode(stamp.encode().array(), reply));
     }
 
     /**
@@ -423,7 +430,7 @@ public final class HistoryGate implements MessageFilter, InputObserver {
         } else if (message instanceof LevelReply) {
             link.release = Release.BASELINE;
         } else if (log.latest().history().exists()) {
-            probeIfDue(link, message.from());
+            probeIfDue(link, message.from(), LevelProbe.NO_SURVEY);
         }
         Levels active = log.committed().levels();
         if (message instanceof HistoryMessage && !peer.supported().highest().isAtLeast(active)) {
@@ -463,12 +470,15 @@ public final class HistoryGate implements MessageFilter, InputObserver {
     }
 
     /**
-     * Probes the members that a bootstrap waits for. Also probes members of an unknown or older release, which may be
-     * silent because they cannot decode stamps.
+     * Probes the members that a bootstrap or an empty seat waits for. Also probes members of an unknown or older
+     * release, which may be silent because they cannot decode stamps.
      */
     public void probeUnknownMembers(long nowNanos) {
         for (NodeId voter : bootstrap.awaited()) {
-            probeIfDue(link(voter), voter);
+            probeIfDue(link(voter), voter, LevelProbe.NO_SURVEY);
+        }
+        for (NodeId voter : seat.recipients()) {
+            probeIfDue(link(voter), voter, seat.nonce());
         }
         boolean passive = core.role() == RaftRole.FOLLOWER || core.role() == RaftRole.LEARNER;
         if (nowNanos - nextRoundNanos < 0 || passive || !log.latest().history().exists()) {
@@ -477,16 +487,16 @@ public final class HistoryGate implements MessageFilter, InputObserver {
         nextRoundNanos = nowNanos + timeoutNanos / 4;
         for (NodeId member : core.membership().members().keySet()) {
             if (!member.equals(core.self()) && link(member).release != Release.STAMPING) {
-                probeIfDue(link(member), member);
+                probeIfDue(link(member), member, LevelProbe.NO_SURVEY);
             }
         }
     }
 
-    private void probeIfDue(Link link, NodeId peer) {
+    private void probeIfDue(Link link, NodeId peer, long nonce) {
         long nowNanos = clock.nanoTime();
         if (nowNanos - link.nextProbeNanos >= 0) {
             link.nextProbeNanos = nowNanos + timeoutNanos / 4;
-            probe(peer, LevelProbe.NO_SURVEY);
+            probe(peer, nonce);
         }
     }
 

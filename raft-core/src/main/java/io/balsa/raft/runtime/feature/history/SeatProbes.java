@@ -1,0 +1,61 @@
+package io.balsa.raft.runtime.feature.history;
+
+import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.core.Input;
+import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.message.LevelProbe;
+import io.balsa.raft.message.LevelReply;
+import io.balsa.raft.runtime.consensus.Stamp;
+import io.balsa.raft.storage.LogPosition;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The probes with which a voter in an empty seat asks whether another store has ever held that seat (ADR 25). Their nonce comes from
+ * the asking store's id, so a reply that was meant for a lost store does not count. Runs on the consensus thread.
+ */
+final class SeatProbes {
+
+    private final RaftCore core;
+    private final GroupLog log;
+    private final long nonce;
+
+    SeatProbes(RaftCore core, GroupLog log, long storeId) {
+        this.core = core;
+        this.log = log;
+        nonce = LevelProbe.nonceOf(storeId);
+    }
+
+    long nonce() {
+        return nonce;
+    }
+
+    /** The members to probe; none unless this node has no leader, and needs a confirmation to campaign. */
+    List<NodeId> recipients() {
+        if (core.leader().isPresent() || !core.isUnnamed()) {
+            return List.of();
+        }
+        return core.membership().members().keySet().stream()
+                .filter(id -> !id.equals(core.self()) && core.storeOf(id) != 0)
+                .toList();
+    }
+
+    /** Whether the sender is a voter in this node's log, and that log names no other store for the sender. */
+    boolean confirms(LevelProbe probe) {
+        long named = core.storeOf(probe.from());
+        return core.membership().isVoter(probe.from()) && (named == 0 || LevelProbe.nonceOf(named) == probe.nonce());
+    }
+
+    /**
+     * The confirmation that a reply holds, if any. A peer with entries confirms by reporting the end of its log. An empty peer names
+     * no store, so its reply always confirms. A peer in another fork cannot confirm, because a forced membership empties the seats.
+     */
+    Optional<Input> confirmationIn(LevelReply reply, Stamp peer) {
+        boolean confirms = peer.initialMembers() != 0 || !peer.voterLast().equals(LogPosition.ZERO);
+        boolean isOtherFork = !peer.history().forks().isEmpty()
+                && peer.history().id() != log.latest().history().id();
+        return reply.nonce() == nonce && confirms && !isOtherFork
+                ? Optional.of(new Input.SeatConfirmed(reply.from(), peer.storeId(), peer.voterLast()))
+                : Optional.empty();
+    }
+}
