@@ -36,8 +36,8 @@ import tools.jackson.databind.json.JsonMapper;
  * <p>The codecs refuse a command or query that would lose data, and a snapshot whose restore would give another value. Of a large
  * state they check a sample. Elsewhere they only warn.
  *
- * <p>A new group's values have the same bytes on every thread, JDK and library level. A group that an earlier release ran below
- * level 3 keeps that release's bytes in its commands and queries, so that stored keys are found.
+ * <p>Use {@link #protocol} for commands, queries and results, {@link #of(Class)} for a state in memory, and {@link #canonical(Class)}
+ * for the keys and values in a database.
  *
  * @param <T> the type of the values
  */
@@ -50,9 +50,18 @@ public final class JacksonCodec<T> implements Codec<T> {
         REQUEST,
         RESULT,
         VALUE,
+        CANONICAL,
         /** A value on a mapper of the application's own. */
         UNCHECKED
     }
+
+    /** Built on first use, because it delays startup. */
+    private static final class Canonical {
+        static final Mappers MAPPERS = Mappers.canonical(Mappers.builder().build());
+    }
+
+    private static final String REMEDY =
+            "use JacksonCodec.canonical, and migrate the keys already stored (docs/json-codec.md)";
 
     /** Once a snapshot has had its share of whole checks, its small values are checked at the start of each such span of bytes. */
     private static final int SPAN_BYTES = 64 << 10;
@@ -76,6 +85,7 @@ public final class JacksonCodec<T> implements Codec<T> {
     private final AtomicBoolean warned = new AtomicBoolean();
     private final AtomicBoolean warnedOfLoss = new AtomicBoolean();
     private final AtomicBoolean warnedOfOrder = new AtomicBoolean();
+    private final AtomicBoolean warnedOfFormat = new AtomicBoolean();
 
     private JacksonCodec(Mappers mappers, Type type, Use use) {
         this.use = use;
@@ -85,8 +95,10 @@ public final class JacksonCodec<T> implements Codec<T> {
         requestReader = mapper.readerFor(resolved);
         reader = requestReader.withAttribute(OriginalKeys.class, OriginalKeys.UNAMBIGUOUS);
         originalReader = requestReader.withAttribute(OriginalKeys.class, OriginalKeys.ALL);
-        writer = withListeners(mappers.stored().writerFor(resolved));
-        originalWriter = withListeners(mappers.original().writerFor(resolved));
+        writer = withListeners(mappers.stored().writerFor(resolved)).withAttribute(CanonicalOrder.ROOT_TYPE, resolved);
+        KeyWriters.Listener format = this::warnOfFormat;
+        originalWriter =
+                withListeners(mappers.original().writerFor(resolved)).withAttribute(KeyWriters.Listener.class, format);
         snapshotWriter = mappers.snapshots().writerFor(resolved);
         stateCheck = new StateCheck(mappers, resolved, this::warnOnce);
     }
@@ -120,6 +132,9 @@ public final class JacksonCodec<T> implements Codec<T> {
      * A codec for trusted values, such as the state. It allows nulls and has no size limits. Sets and maps keep their order,
      * unless that differs between processes, as the order of {@code Set.of} does. Only inside {@code StateMachine.snapshot} are those
      * left unsorted and empty optional components left out, so that stored keys keep their bytes.
+     *
+     * <p>For keys and values in a database, prefer {@link #canonical(Class)}. This codec keeps the bytes of earlier releases, which
+     * can depend on the group and the thread, and which lack the nanoseconds of a {@code java.sql.Timestamp}.
      */
     public static <T> Codec<T> of(Class<T> type) {
         return new JacksonCodec<>(Mappers.VALUES, type, Use.VALUE);
@@ -149,6 +164,38 @@ public final class JacksonCodec<T> implements Codec<T> {
                 : new JacksonCodec<>(new Mappers(mapper, mapper), type, Use.UNCHECKED);
     }
 
+    /**
+     * A codec for the keys and values in a database. Its bytes depend only on the value, and not on the thread, group, library
+     * level or JDK. It allows nulls and has no size limits.
+     *
+     * <p>Sets and maps are sorted, unless they are declared as {@code LinkedHashSet} or {@code LinkedHashMap}. A decoded map can
+     * therefore have another order than the original, so use {@link #of(Class)} for a state in memory. Empty optional components
+     * are left out, so adding one does not change a key.
+     *
+     * <p>It reads what {@link #of(Class)} wrote, but writes other bytes. To switch, decode each stored key and encode it again in a
+     * command.
+     */
+    public static <T> Codec<T> canonical(Class<T> type) {
+        return new JacksonCodec<>(Canonical.MAPPERS, type, Use.CANONICAL);
+    }
+
+    /** Like {@link #canonical(Class)}, for a generic type. */
+    public static <T> Codec<T> canonical(TypeReference<T> type) {
+        return new JacksonCodec<>(Canonical.MAPPERS, type.getType(), Use.CANONICAL);
+    }
+
+    /**
+     * Like {@link #canonical(TypeReference)}, with your modules and settings, which then decide the bytes too.
+     *
+     * @throws IllegalArgumentException if the mapper is not from {@link #mapperBuilder}
+     */
+    public static <T> Codec<T> canonical(ObjectMapper mapper, TypeReference<T> type) {
+        if (!Mappers.isOurs(mapper)) {
+            throw new IllegalArgumentException("a canonical codec needs a mapper from JacksonCodec.mapperBuilder()");
+        }
+        return new JacksonCodec<>(Mappers.canonical(mapper), type.getType(), Use.CANONICAL);
+    }
+
     /** The settings of {@link #of(Class)}, to which you can add modules. */
     public static JsonMapper.Builder mapperBuilder() {
         return Mappers.builder();
@@ -157,17 +204,29 @@ public final class JacksonCodec<T> implements Codec<T> {
     @Override
     public byte[] encode(T value) {
         int level = ApplyScope.libraryLevel();
-        byte[] bytes = write(use == Use.VALUE ? valueWriter(level) : messageWriter(level), value);
+        byte[] bytes = write(writerAt(level), value);
         if (value != null && level <= ApplyScope.OUTSIDE) { // an exception in a command would stop every node
             if (use == Use.REQUEST) {
                 checkRequest(value, bytes);
-            } else if (use == Use.VALUE && level == ApplyScope.OUTSIDE) {
+            } else if (isForValues() && level == ApplyScope.OUTSIDE) {
                 warnOfChange(value, bytes);
-            } else if (use == Use.VALUE) {
+            } else if (isForValues()) {
                 checkSnapshot(value, bytes);
             }
         }
         return bytes;
+    }
+
+    private boolean isForValues() {
+        return use == Use.VALUE || use == Use.CANONICAL;
+    }
+
+    private ObjectWriter writerAt(int level) {
+        return switch (use) {
+            case CANONICAL -> writer;
+            case VALUE -> valueWriter(level);
+            case REQUEST, RESULT, UNCHECKED -> messageWriter(level);
+        };
     }
 
     /** Follows the group's format, because the value may be a stored key (ADR 96). */
@@ -249,7 +308,7 @@ public final class JacksonCodec<T> implements Codec<T> {
         boolean unwraps = use == Use.VALUE
                 && ApplyScope.valueFormat() == ValueFormat.ORIGINAL
                 && !appliesBelowStableLevel(ApplyScope.libraryLevel());
-        return unwraps ? originalReader : reader;
+        return unwraps || use == Use.CANONICAL ? originalReader : reader;
     }
 
     private T decode(ObjectReader chosen, byte[] bytes) {
@@ -266,8 +325,9 @@ public final class JacksonCodec<T> implements Codec<T> {
      */
     @Override
     public T validate(byte[] bytes) {
-        T command = decode(requestReader, bytes); // nodes of every release must be able to decode the command
-        if ((use == Use.REQUEST || use == Use.VALUE) && command != null) {
+        // Nodes of every release that has this codec must be able to decode the command.
+        T command = decode(use == Use.CANONICAL ? reader() : requestReader, bytes);
+        if ((use == Use.REQUEST || isForValues()) && command != null) {
             requireAlike(command, decode(write(writer, command)), Likeness.STORABLE, "cannot store ", warning -> {});
         }
         return command;
@@ -293,7 +353,22 @@ public final class JacksonCodec<T> implements Codec<T> {
 
     private void warnOfLoss(String loss) {
         if (!warnedOfLoss.getAndSet(true)) {
-            LOG.warn("Encoding a {} loses data: {}", typeName, loss);
+            LOG.warn(
+                    "Encoding a {} loses data: {}{}",
+                    typeName,
+                    loss,
+                    use == Use.VALUE ? ". To store it whole, " + REMEDY : "");
+        }
+    }
+
+    private void warnOfFormat(Class<?> key) {
+        if (use == Use.VALUE && !warnedOfFormat.get() && !warnedOfFormat.getAndSet(true)) {
+            LOG.warn(
+                    "A {} holds a map key of {}, which this group writes in the format of an earlier release, so other threads"
+                            + " and groups write other bytes. If the value is stored, {}",
+                    typeName,
+                    key.getName(),
+                    REMEDY);
         }
     }
 
@@ -302,9 +377,10 @@ public final class JacksonCodec<T> implements Codec<T> {
         if (!warnedOfOrder.get() && ApplyScope.libraryLevel() > ApplyScope.OUTSIDE && !warnedOfOrder.getAndSet(true)) {
             LOG.warn(
                     "A command encoded a {} that holds a {}, whose order depends on how it was filled, so an equal value can have"
-                            + " other bytes. If the value is a key, use a sorted collection, and rewrite the keys already stored",
+                            + " other bytes. If the value is a key, {}",
                     typeName,
-                    container.getName());
+                    container.getName(),
+                    REMEDY);
         }
     }
 
@@ -325,7 +401,7 @@ public final class JacksonCodec<T> implements Codec<T> {
     }
 
     /** Jackson writes an unpaired surrogate in a map key as an escape, but reads it only unescaped. */
-    private static String unescapeSurrogates(String json) {
+    static String unescapeSurrogates(String json) {
         if (json.indexOf('\\') < 0) {
             return json;
         }

@@ -47,7 +47,7 @@ final class JdkKeys extends KeyDeserializer {
             return standard.deserializeKey(UNSIGNED_LONG_YEAR.matcher(key).matches() ? "+" + key : key, context);
         }
         Object read = standard.deserializeKey(key, context);
-        if (appliesBesideEarlierReleases()) {
+        if (!Mappers.isCanonical(context) && appliesBesideEarlierReleases()) {
             return read;
         }
         if (type == Float.class) {

@@ -43,15 +43,16 @@ final class KeyReaders extends JacksonModule implements KeyDeserializers {
                 Optional<Object> original = key.startsWith("{") || context.getAttribute(OriginalKeys.class) == null
                         ? Optional.empty()
                         : RecordText.parse(type, key);
-                if (original.isPresent()) {
-                    return original.get();
-                }
-                try (JsonParser nested = context.createParser(key)) {
-                    nested.nextToken();
-                    return context.readValue(nested, type);
-                }
+                return original.orElseGet(() -> readJson(key, type, context));
             }
         };
+    }
+
+    static Object readJson(String key, JavaType type, DeserializationContext context) {
+        try (JsonParser nested = context.createParser(key)) {
+            nested.nextToken();
+            return context.readValue(nested, type);
+        }
     }
 
     /** The creators that Jackson's {@code JDKKeyDeserializers} looks for. */
@@ -88,20 +89,25 @@ final class KeyReaders extends JacksonModule implements KeyDeserializers {
         @Override
         public KeyDeserializer modifyKeyDeserializer(
                 DeserializationConfig config, JavaType type, KeyDeserializer standard) {
-            if (!RecordText.wrapsString(type.getRawClass()) || !(standard instanceof JDKKeyDeserializer)) {
-                return JdkKeys.correcting(type, standard);
-            }
-            return new KeyDeserializer() {
-                @Override
-                public Object deserializeKey(String key, DeserializationContext context) {
-                    Optional<String> wrapped = context.getAttribute(OriginalKeys.class) == OriginalKeys.ALL
-                            ? RecordText.unwrap(type.getRawClass(), key)
-                            : Optional.empty();
-                    return wrapped.flatMap(text -> RecordText.construct(type.getRawClass(), List.of(text)))
-                            .filter(record -> record.toString().equals(key))
-                            .orElseGet(() -> standard.deserializeKey(key, context));
-                }
-            };
+            return unwrapping(type, JdkKeys.correcting(type, standard));
         }
+    }
+
+    /** Adds {@link OriginalKeys#ALL} to Jackson's reader of a record of one string, and leaves any other reader as it is. */
+    static KeyDeserializer unwrapping(JavaType type, KeyDeserializer standard) {
+        if (!RecordText.wrapsString(type.getRawClass()) || !(standard instanceof JDKKeyDeserializer)) {
+            return standard;
+        }
+        return new KeyDeserializer() {
+            @Override
+            public Object deserializeKey(String key, DeserializationContext context) {
+                Optional<String> wrapped = context.getAttribute(OriginalKeys.class) == OriginalKeys.ALL
+                        ? RecordText.unwrap(type.getRawClass(), key)
+                        : Optional.empty();
+                return wrapped.flatMap(text -> RecordText.construct(type.getRawClass(), List.of(text)))
+                        .filter(record -> record.toString().equals(key))
+                        .orElseGet(() -> standard.deserializeKey(key, context));
+            }
+        };
     }
 }

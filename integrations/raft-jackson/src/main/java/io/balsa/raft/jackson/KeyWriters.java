@@ -27,6 +27,15 @@ final class KeyWriters extends ValueSerializerModifier {
 
     private static final long serialVersionUID = 1L;
 
+    /** Distinguishes a canonical record key from the bare string or {@code toString} text of the other formats. */
+    static final String JSON_MARK = "@json:";
+
+    /** A writer's attribute. */
+    interface Listener {
+        /** A key is written as its {@code toString}, where the stable format has another text. */
+        void keptOriginalText(Class<?> key);
+    }
+
     /** Which keys get their stable text. The others keep their {@code toString}. */
     enum Style {
         /** None, as in the first codec. */
@@ -38,7 +47,9 @@ final class KeyWriters extends ValueSerializerModifier {
         /** All but a record of one string that a reader of the original format would unwrap. */
         UNAMBIGUOUS,
         /** All. */
-        STABLE;
+        STABLE,
+        /** All, and each record or sealed type as marked JSON. No attribute overrides this style. */
+        CANONICAL;
 
         /** The style of a snapshot that this thread writes. */
         static Style ofSnapshot() {
@@ -58,7 +69,8 @@ final class KeyWriters extends ValueSerializerModifier {
         boolean replaced = type.hasRawClass(Double.class)
                 || type.hasRawClass(Float.class)
                 || RecordText.wrapsString(type.getRawClass())
-                || (KeyReaders.isStructured(type) && !KeyReaders.isCreatedFromString(bean.get()));
+                || (KeyReaders.isStructured(type)
+                        && (usual == Style.CANONICAL || !KeyReaders.isCreatedFromString(bean.get())));
         return replaced && standard instanceof JDKKeySerializers.Default ? new KeyWriter(type, usual) : standard;
     }
 
@@ -76,8 +88,18 @@ final class KeyWriters extends ValueSerializerModifier {
 
         @Override
         public void serialize(Object key, JsonGenerator out, SerializationContext context) {
+            if (usual == Style.CANONICAL) {
+                out.writeName(isNumber(key) ? textOf(key, context) : JSON_MARK + jsonOf(key, context));
+                return;
+            }
             Style style = (Style) Objects.requireNonNullElse(context.getAttribute(Style.class), usual);
-            String text = keepsOwnText(key, style) ? key.toString() : textOf(key, context);
+            boolean keepsOwnText = keepsOwnText(key, style);
+            String text = keepsOwnText ? key.toString() : textOf(key, context);
+            if (keepsOwnText
+                    && context.getAttribute(Listener.class) instanceof Listener listener
+                    && (isNumber(key) ? !text.equals(textOf(key, context)) : isGenerated(text, key))) {
+                listener.keptOriginalText(key.getClass());
+            }
             if (wrapsString
                     && (text.equals("null") || text.endsWith("=null]"))
                     && RoundTrip.propertiesOf(context, key.getClass()).stream()
@@ -104,7 +126,7 @@ final class KeyWriters extends ValueSerializerModifier {
                             && RecordText.unwrap(key.getClass(), key.toString())
                                     .flatMap(text -> RecordText.unwrap(key.getClass(), text))
                                     .isPresent();
-                case STABLE -> false;
+                case STABLE, CANONICAL -> false;
             };
         }
 
@@ -120,15 +142,26 @@ final class KeyWriters extends ValueSerializerModifier {
                 return NumberOutput.toString(number.floatValue(), true);
             }
             String own = key.toString();
-            if (!(key instanceof Enum) && !own.startsWith(key.getClass().getSimpleName() + "[")) {
+            if (!isGenerated(own, key)) {
                 return own; // the application's format, for which it may have a parser
             }
-            ValueSerializer<Object> serializer =
-                    context.findValueSerializer(context.constructSpecializedType(type, key.getClass()));
-            Iterator<PropertyWriter> properties = serializer.properties();
+            Iterator<PropertyWriter> properties = serializerOf(key, context).properties();
             if (wrapsString && properties.hasNext() && properties.next() instanceof BeanPropertyWriter component) {
                 return String.valueOf(RoundTrip.valueOf(component, key));
             }
+            return jsonOf(key, context);
+        }
+
+        private static boolean isGenerated(String text, Object key) {
+            return key instanceof Enum || text.startsWith(key.getClass().getSimpleName() + "[");
+        }
+
+        private ValueSerializer<Object> serializerOf(Object key, SerializationContext context) {
+            return context.findValueSerializer(context.constructSpecializedType(type, key.getClass()));
+        }
+
+        private String jsonOf(Object key, SerializationContext context) {
+            ValueSerializer<Object> serializer = serializerOf(key, context);
             StringWriter json = new StringWriter();
             try (JsonGenerator nested = context.createGenerator(json)) {
                 TypeSerializer typeId = context.findTypeSerializer(type);

@@ -2,9 +2,12 @@ package io.balsa.raft.jackson;
 
 import java.time.temporal.ChronoField;
 import java.util.Date;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonToken;
 import tools.jackson.databind.BeanDescription;
 import tools.jackson.databind.BeanProperty;
+import tools.jackson.databind.DatabindContext;
 import tools.jackson.databind.JavaType;
 import tools.jackson.databind.SerializationConfig;
 import tools.jackson.databind.SerializationContext;
@@ -14,11 +17,14 @@ import tools.jackson.databind.ser.ValueSerializerModifier;
 
 /**
  * Notices the loss of a timestamp's nanoseconds while the value is written. A command cannot find a loss by decoding a copy, because
- * the application's constructors may have side effects (ADR 95).
+ * the application's constructors may have side effects (ADR 95). A canonical mapper writes the nanoseconds instead.
  */
 final class Losses extends ValueSerializerModifier {
 
     private static final long serialVersionUID = 1L;
+
+    /** A name, because this module does not require {@code java.sql}. */
+    static final String TIMESTAMP = "java.sql.Timestamp";
 
     /** A writer's attribute that receives a description of each loss. */
     interface Listener {
@@ -31,56 +37,94 @@ final class Losses extends ValueSerializerModifier {
         }
     }
 
+    /** Whether the application chose the text of this date. */
+    static boolean hasPattern(DatabindContext context, @Nullable BeanProperty property) {
+        return property != null
+                && property.findPropertyFormat(context.getConfig(), Date.class).hasPattern();
+    }
+
     @Override
-    @SuppressWarnings("unchecked") // it gets only what Jackson would give it
     public ValueSerializer<?> modifySerializer(
             SerializationConfig config, BeanDescription.Supplier bean, ValueSerializer<?> standard) {
-        boolean isJacksons = standard.getClass().getName().startsWith(ValueSerializer.class.getPackageName());
-        return isJacksons && Date.class.isAssignableFrom(bean.getBeanClass()) && RoundTrip.isOfJdk(bean.getBeanClass())
-                ? new DateWriter((ValueSerializer<Date>) standard)
-                : standard;
+        return writesDates(bean, standard) ? new DateWriter(standard, Position.VALUE) : standard;
     }
 
     @Override
     public ValueSerializer<?> modifyKeySerializer(
             SerializationConfig config, JavaType type, BeanDescription.Supplier bean, ValueSerializer<?> standard) {
-        return modifySerializer(config, bean, standard);
+        return writesDates(bean, standard) ? new DateWriter(standard, Position.KEY) : standard;
+    }
+
+    private static boolean writesDates(BeanDescription.Supplier bean, ValueSerializer<?> standard) {
+        boolean isJacksons = standard.getClass().getName().startsWith(ValueSerializer.class.getPackageName());
+        return isJacksons && Date.class.isAssignableFrom(bean.getBeanClass()) && RoundTrip.isOfJdk(bean.getBeanClass());
+    }
+
+    private enum Position {
+        KEY,
+        VALUE,
+        VALUE_WITH_PATTERN
     }
 
     private static final class DateWriter extends ValueSerializer<Date> {
 
         private final ValueSerializer<Date> standard;
+        private final Position position;
 
-        DateWriter(ValueSerializer<Date> standard) {
-            this.standard = standard;
+        @SuppressWarnings("unchecked") // it gets only what Jackson would give it
+        DateWriter(ValueSerializer<?> standard, Position position) {
+            this.standard = (ValueSerializer<Date>) standard;
+            this.position = position;
         }
 
         @Override
-        @SuppressWarnings("unchecked") // the same serializer, with the property's format
         public ValueSerializer<?> createContextual(SerializationContext context, BeanProperty property) {
-            return new DateWriter((ValueSerializer<Date>) standard.createContextual(context, property));
+            return new DateWriter(
+                    standard.createContextual(context, property),
+                    position == Position.VALUE && hasPattern(context, property)
+                            ? Position.VALUE_WITH_PATTERN
+                            : position);
         }
 
         @Override
         public void serialize(Date date, JsonGenerator out, SerializationContext context) {
-            check(date, context);
-            standard.serialize(date, out, context);
+            if (!writesNanos(date, context)) {
+                check(date, context);
+                standard.serialize(date, out, context);
+            } else if (position == Position.KEY) {
+                out.writeName(date.toInstant().toString());
+            } else {
+                out.writeString(date.toInstant().toString());
+            }
         }
 
         @Override
         public void serializeWithType(
                 Date date, JsonGenerator out, SerializationContext context, TypeSerializer types) {
-            check(date, context);
-            standard.serializeWithType(date, out, context, types);
+            if (writesNanos(date, context)) {
+                var typeId = types.writeTypePrefix(out, context, types.typeId(date, JsonToken.VALUE_STRING));
+                serialize(date, out, context);
+                types.writeTypeSuffix(out, context, typeId);
+            } else {
+                check(date, context);
+                standard.serializeWithType(date, out, context, types);
+            }
         }
 
-        /** Compares the class by name, because this module does not require {@code java.sql}. */
-        @SuppressWarnings("JavaUtilDate") // applications declare it
+        private boolean writesNanos(Date date, SerializationContext context) {
+            return hasNanos(date) && position != Position.VALUE_WITH_PATTERN && Mappers.isCanonical(context);
+        }
+
         private static void check(Date date, SerializationContext context) {
-            if (date.getClass().getName().equals("java.sql.Timestamp")
-                    && date.toInstant().get(ChronoField.NANO_OF_SECOND) % 1_000_000 != 0) {
+            if (hasNanos(date)) {
                 report(context, "a java.sql.Timestamp keeps only its milliseconds; use an Instant");
             }
+        }
+
+        @SuppressWarnings("JavaUtilDate") // applications declare it
+        private static boolean hasNanos(Date date) {
+            return date.getClass().getName().equals(TIMESTAMP)
+                    && date.toInstant().get(ChronoField.NANO_OF_SECOND) % 1_000_000 != 0;
         }
     }
 }

@@ -9,12 +9,14 @@ import tools.jackson.core.StreamWriteFeature;
 import tools.jackson.core.json.JsonFactory;
 import tools.jackson.core.json.JsonWriteFeature;
 import tools.jackson.databind.AnnotationIntrospector;
+import tools.jackson.databind.DatabindContext;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.MapperFeature;
 import tools.jackson.databind.ObjectMapper;
 import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.cfg.DateTimeFeature;
 import tools.jackson.databind.cfg.EnumFeature;
+import tools.jackson.databind.cfg.JsonNodeFeature;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.module.SimpleModule;
 import tools.jackson.databind.ser.ValueSerializerModifier;
@@ -96,6 +98,26 @@ record Mappers(ObjectMapper original, ObjectMapper current, ObjectMapper snapsho
                 current,
                 withIntrospector(current, new EmptyOptionals()),
                 withModifier(current, new StableOrder()));
+    }
+
+    /** One format for every scope. Empty components are left out, so that adding one does not change a stored key. */
+    static Mappers canonical(ObjectMapper base) {
+        ObjectMapper exact = base.rebuild()
+                .enable(StreamWriteFeature.USE_FAST_DOUBLE_WRITER)
+                .enable(JsonNodeFeature.WRITE_PROPERTIES_SORTED)
+                .defaultAttributes(
+                        base.serializationConfig().getAttributes().withSharedAttribute(Style.CANONICAL, true))
+                .addModule(new SimpleModule(CanonicalReaders.class.getName())
+                        .setDeserializerModifier(new CanonicalReaders(base)))
+                .build();
+        ObjectMapper unsorted = withIntrospector(withKeys(exact, Style.CANONICAL), new EmptyOptionals());
+        ObjectMapper sorted = withModifier(unsorted, new CanonicalOrder());
+        return new Mappers(sorted, unsorted, sorted, sorted);
+    }
+
+    /** Whether the context belongs to a mapper of {@link #canonical}. */
+    static boolean isCanonical(DatabindContext context) {
+        return context.getAttribute(Style.CANONICAL) != null;
     }
 
     private static Mappers basedOn(ObjectMapper original) {

@@ -141,19 +141,23 @@ final class StableOrder extends ValueSerializerModifier {
                     return;
                 }
             }
-            // Written once and sorted as text. Writing each element to find its rank would double the work at every
-            // level of nesting.
-            ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-            NotingIds nested = new NotingIds(context.createGenerator(bytes));
-            try (nested) {
-                standard.serialize(container, nested, context);
-            }
-            if (nested.hasObjectIds) {
-                var unused = out.canWriteObjectId(); // reports them to the enclosing container
-            }
-            String json = bytes.toString(UTF_8);
-            out.writeRawValue(nested.hasObjectIds ? json : withSortedMembers(json));
+            writeSortedAsText(standard, container, out, context);
         }
+    }
+
+    /** Writes the container once. Writing each element to find its rank would double the work at every level of nesting. */
+    static void writeSortedAsText(
+            ValueSerializer<Object> standard, Object container, JsonGenerator out, SerializationContext context) {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        NotingIds nested = new NotingIds(context.createGenerator(bytes));
+        try (nested) {
+            standard.serialize(container, nested, context);
+        }
+        if (nested.hasObjectIds) {
+            var unused = out.canWriteObjectId(); // reports them to the enclosing container
+        }
+        String json = bytes.toString(UTF_8);
+        out.writeRawValue(nested.hasObjectIds ? json : withSortedMembers(json));
     }
 
     private static Collection<?> keysOf(Object container) {

@@ -65,6 +65,19 @@ final class JdkKeysPropertyTest {
     }
 
     @Test
+    void canonicalTimestampsRoundTrip() {
+        Random random = new Random(1);
+        List<Timestamp> values = new ArrayList<>();
+        for (int seed = 0; seed < SEEDS; seed++) {
+            int unit = List.of(1, 1000, 1_000_000).get(seed % 3);
+            values.add(Timestamp.from(
+                    Instant.ofEpochSecond(number(random) >> 11, random.nextInt(1_000_000_000 / unit) * (long) unit)));
+        }
+
+        assertCanonical(Timestamp.class, values);
+    }
+
+    @Test
     void localesRoundTrip() {
         Stream<Locale> rare = Stream.of(
                         "zh-Hant",
@@ -163,6 +176,7 @@ final class JdkKeysPropertyTest {
     }
 
     private static void assertRoundTrip(Class<?> type, List<?> values) {
+        assertCanonical(type, values);
         Codec<Map<Object, Object>> codec = mapsOf(type);
         for (Object value : values) {
             Map<Object, Object> map = Map.of(value, value);
@@ -175,12 +189,27 @@ final class JdkKeysPropertyTest {
         }
     }
 
+    private static void assertCanonical(Class<?> type, List<?> values) {
+        Codec<Map<Object, Object>> codec = JacksonCodec.canonical(mapType(type));
+        Map<Object, Object> map = values.stream().distinct().collect(Collectors.toMap(key -> key, value -> value));
+        byte[] stored = codec.encode(map);
+
+        Scopes.everywhere(() -> {
+            assertThat(codec.decode(stored)).isEqualTo(map);
+            assertThat(codec.encode(map)).isEqualTo(stored);
+        });
+    }
+
     private static Codec<Map<Object, Object>> mapsOf(Class<?> type) {
-        return JacksonCodec.of(new TypeReference<Map<Object, Object>>() {
+        return JacksonCodec.of(mapType(type));
+    }
+
+    private static TypeReference<Map<Object, Object>> mapType(Class<?> type) {
+        return new TypeReference<>() {
             @Override
             public Type getType() {
                 return TypeFactory.createDefaultInstance().constructMapType(Map.class, type, type);
             }
-        });
+        };
     }
 }

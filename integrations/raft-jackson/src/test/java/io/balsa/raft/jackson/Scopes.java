@@ -1,5 +1,6 @@
 package io.balsa.raft.jackson;
 
+import io.balsa.raft.Levels;
 import io.balsa.raft.runtime.state.ApplyScope;
 import io.balsa.raft.runtime.state.ValueFormat;
 import io.balsa.raft.typed.Codec;
@@ -16,6 +17,19 @@ final class Scopes {
             return call.get();
         } finally {
             ApplyScope.leave();
+        }
+    }
+
+    /** Runs the check on a plain thread, and with each format in a snapshot, its writer, a query and a command of each level. */
+    static void everywhere(Runnable check) {
+        check.run();
+        for (ValueFormat format : ValueFormat.values()) {
+            for (int level = ApplyScope.SNAPSHOT_WRITER; level <= Levels.LATEST_LIBRARY; level++) {
+                within(level, format, () -> {
+                    check.run();
+                    return true;
+                });
+            }
         }
     }
 

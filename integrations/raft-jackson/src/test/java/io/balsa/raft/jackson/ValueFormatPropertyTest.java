@@ -132,6 +132,48 @@ final class ValueFormatPropertyTest {
     }
 
     @Test
+    void equalValuesHaveTheSameCanonicalBytesEverywhere() {
+        Codec<Sample> codec = JacksonCodec.canonical(Sample.class);
+        forEachSample((seed, value) -> {
+            byte[] stored = codec.encode(new UserTypes(seed, seed + 1L).next(Sample.class));
+
+            Scopes.everywhere(() -> {
+                Sample copy = codec.decode(stored);
+                assertSame(seed, value, copy);
+                assertThat(stored)
+                        .as("seed %d", seed)
+                        .isEqualTo(codec.encode(value))
+                        .isEqualTo(codec.encode(copy));
+            });
+        });
+    }
+
+    @Test
+    void theCanonicalCodecReadsBothEarlierFormatsEverywhere() {
+        Codec<Sample> samples = JacksonCodec.canonical(Sample.class);
+        Codec<Tickets> tickets = JacksonCodec.canonical(Tickets.class);
+        forEachSample((seed, value) -> {
+            Tickets keys = new UserTypes(seed, seed).next(Tickets.class);
+            byte[] originalKeys =
+                    within(2, ORIGINAL, () -> JacksonCodec.of(Tickets.class).encode(keys));
+            byte[] original = within(value instanceof RecordKeys ? 3 : 2, ORIGINAL, () -> VALUES.encode(value));
+            byte[] stable = VALUES.encode(value);
+            boolean isAmbiguous = value instanceof RecordKeys records
+                    && records.byName().keySet().stream()
+                            .anyMatch(name ->
+                                    RecordText.unwrap(Name.class, name.text()).isPresent());
+
+            Scopes.everywhere(() -> {
+                assertThat(tickets.decode(originalKeys)).as("seed %d", seed).isEqualTo(keys);
+                assertSame(seed, value, samples.decode(original));
+                if (!isAmbiguous) {
+                    assertSame(seed, value, samples.decode(stable));
+                }
+            });
+        });
+    }
+
+    @Test
     void aTextWithTwoReadingsIsNeitherWrittenNorGuessed() {
         Codec<Pairs> codec = JacksonCodec.of(Pairs.class);
         Pairs value = new Pairs(Map.of(new Pair("a, right=b", "c"), 1L));

@@ -1,0 +1,131 @@
+package io.balsa.raft.jackson;
+
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.databind.BeanDescription;
+import tools.jackson.databind.BeanProperty;
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.SerializationConfig;
+import tools.jackson.databind.SerializationContext;
+import tools.jackson.databind.ValueSerializer;
+import tools.jackson.databind.ser.ValueSerializerModifier;
+import tools.jackson.databind.ser.jdk.EnumSetSerializer;
+import tools.jackson.databind.type.CollectionType;
+import tools.jackson.databind.type.MapType;
+
+/**
+ * Sorts the sets and maps of a canonical value by their JSON, unless they are declared as {@link LinkedHashSet} or
+ * {@link LinkedHashMap}. The instance's class cannot decide that, because Jackson decodes every {@code Map} as a linked one.
+ */
+final class CanonicalOrder extends ValueSerializerModifier {
+
+    private static final long serialVersionUID = 1L;
+
+    /** The key of a writer's attribute: the {@link JavaType} of the whole value, which no property declares. */
+    static final Object ROOT_TYPE = new Object();
+
+    @Override
+    public ValueSerializer<?> modifyMapSerializer(
+            SerializationConfig config, MapType type, BeanDescription.Supplier bean, ValueSerializer<?> standard) {
+        return sorting(type, standard);
+    }
+
+    @Override
+    public ValueSerializer<?> modifyCollectionSerializer(
+            SerializationConfig config,
+            CollectionType type,
+            BeanDescription.Supplier bean,
+            ValueSerializer<?> standard) {
+        return type.isTypeOrSubTypeOf(List.class) ? standard : sorting(type, standard);
+    }
+
+    private static ValueSerializer<?> sorting(JavaType type, ValueSerializer<?> standard) {
+        return ContainerWriter.takesStandIn(standard) || standard instanceof EnumSetSerializer
+                ? new Sorting(type, standard, null)
+                : standard;
+    }
+
+    private static final class Sorting extends ContainerWriter {
+
+        private final @Nullable BeanProperty property;
+
+        Sorting(JavaType type, ValueSerializer<?> standard, @Nullable BeanProperty property) {
+            super(type, standard);
+            this.property = property;
+        }
+
+        @Override
+        ContainerWriter around(ValueSerializer<?> other) {
+            return new Sorting(type, other, property);
+        }
+
+        @Override
+        public ValueSerializer<?> createContextual(SerializationContext context, @Nullable BeanProperty property) {
+            return new Sorting(type, standard.createContextual(context, property), property);
+        }
+
+        @Override
+        public void serialize(Object container, JsonGenerator out, SerializationContext context) {
+            JavaType declared = declarationOfView(container, context);
+            if (declared != null) {
+                context.findContentValueSerializer(declared, property).serialize(container, out, context);
+                return;
+            }
+            boolean hasSeveral = (container instanceof Map<?, ?> map && map.size() > 1)
+                    || (container instanceof Set<?> set && set.size() > 1);
+            if (hasSeveral && !isDeclaredLinked(container, context)) {
+                StableOrder.writeSortedAsText(standard, container, out, context);
+            } else {
+                standard.serialize(container, out, context);
+            }
+        }
+
+        private @Nullable JavaType outermost(SerializationContext context) {
+            return property != null ? property.getType() : (JavaType) context.getAttribute(ROOT_TYPE);
+        }
+
+        /** Jackson loses the element type of an inner class, such as a map's key set, and would leave out the names of sealed types. */
+        private @Nullable JavaType declarationOfView(Object container, SerializationContext context) {
+            if (type.getContentType().isJavaLangObject() && type.getBindings().isEmpty()) {
+                for (JavaType declared = outermost(context); declared != null; declared = declared.getContentType()) {
+                    if (declared.isCollectionLikeType()
+                            && !declared.getContentType().isJavaLangObject()
+                            && fits(declared, container)) {
+                        return declared;
+                    }
+                }
+            }
+            return null;
+        }
+
+        private static boolean fits(@Nullable JavaType declared, @Nullable Object value) {
+            if (declared == null || value == null) {
+                return true;
+            }
+            Object content = value instanceof Map<?, ?> map ? map.values() : value;
+            return declared.getRawClass().isInstance(value)
+                    && (!(content instanceof Collection<?> elements)
+                            || elements.stream().allMatch(element -> fits(declared.getContentType(), element)));
+        }
+
+        /** Among nested containers, the declaration of this one is that with its type arguments. */
+        private boolean isDeclaredLinked(Object container, SerializationContext context) {
+            for (JavaType declared = outermost(context); declared != null; declared = declared.getContentType()) {
+                if (declared.getRawClass().isInstance(container)
+                        && type.getContentType().equals(declared.getContentType())
+                        && Objects.equals(type.getKeyType(), declared.getKeyType())) {
+                    return declared.isTypeOrSubTypeOf(LinkedHashMap.class)
+                            || declared.isTypeOrSubTypeOf(LinkedHashSet.class);
+                }
+            }
+            return false;
+        }
+    }
+}
