@@ -67,6 +67,34 @@ class CodecIT {
         }
     }
 
+    @ParameterizedTest
+    @MethodSource("io.balsa.raft.compatibility.Build#releases")
+    @DisplayName("migrates its keys to the canonical codec, after which every thread finds them")
+    void migratesStoredKeys(Build release, @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory)
+            throws IOException {
+        List<URI> peers = LocalCluster.freeAddresses(1);
+        try (Program server = start(release, 1, peers, directory)) {
+            server.run("put", "opera");
+            server.run("holds", release.hasThirdRelease() ? ":14}" : "number=14]");
+        }
+
+        try (Program server = start(CURRENT, 1, peers, directory)) {
+            server.run("put", "ballet");
+            server.run("put", PriceServer.MIGRATE);
+            server.run("holds", "@json:");
+            server.run("findOnOwnThread", "opera");
+            server.run("activate", Integer.toString(CURRENT.libraryLevel()));
+            server.run("put", "opera");
+        }
+
+        try (Program server = start(CURRENT, 1, peers, directory)) {
+            server.run("put", PriceServer.MIGRATE);
+            server.run("find", "opera");
+            server.run("findOnOwnThread", "ballet");
+            server.run("rows", "2");
+        }
+    }
+
     @Test
     @DisplayName("stores the same keys as the second release in a new cluster whose third member has not started")
     void agreesInAMixedBootstrap(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory) throws IOException {

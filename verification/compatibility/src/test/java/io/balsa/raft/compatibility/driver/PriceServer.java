@@ -21,6 +21,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -34,6 +35,9 @@ public final class PriceServer implements SqliteCommands {
     record Seat(int row, int number) {}
 
     record Key(String show, double price, Map<Seat, Integer> seats) {}
+
+    /** The command that rewrites the keys as the manual describes. It needs a build with the canonical codec. */
+    public static final String MIGRATE = "migrate";
 
     private static final Codec<Key> KEYS = JacksonCodec.of(Key.class);
 
@@ -82,6 +86,8 @@ public final class PriceServer implements SqliteCommands {
             case "activate" -> SqlServer.retry(() -> node.features().activate(new Levels(Integer.parseInt(first), 1)));
             case "rows" -> expect(first, "SELECT count(*) FROM prices");
             case "find" -> expect("1", "SELECT count(*) FROM prices WHERE key = ?", first);
+            case "findOnOwnThread" ->
+                expect("1", "SELECT count(*) FROM prices WHERE key = '" + keyOf(canonical(), first) + "'");
             case "holds" -> expect("1", "SELECT count(*) > 0 FROM prices WHERE instr(key, '" + first + "')");
             default -> throw new IllegalArgumentException(step);
         }
@@ -98,7 +104,7 @@ public final class PriceServer implements SqliteCommands {
     private static String value(Connection db, String sql, String... shows) throws SQLException {
         try (PreparedStatement statement = db.prepareStatement(sql)) {
             for (int i = 0; i < shows.length; i++) {
-                statement.setString(i + 1, keyOf(shows[i]));
+                statement.setString(i + 1, keyOf(codecOf(db), shows[i]));
             }
             ResultSet rows = statement.executeQuery();
             return rows.next() ? rows.getString(1) : "no row";
@@ -109,20 +115,53 @@ public final class PriceServer implements SqliteCommands {
     public void initialize(Connection db) throws SQLException {
         try (Statement statement = db.createStatement()) {
             statement.executeUpdate("CREATE TABLE prices (key TEXT PRIMARY KEY)");
+            statement.executeUpdate("CREATE TABLE migrated (done INTEGER)");
         }
     }
 
     @Override
     public byte[] apply(Connection db, Command command) throws SQLException {
+        String show = new String(command.data(), UTF_8);
+        if (show.equals(MIGRATE)) {
+            migrate(db);
+            return new byte[0];
+        }
         try (PreparedStatement statement = db.prepareStatement("INSERT OR IGNORE INTO prices VALUES (?)")) {
-            statement.setString(1, keyOf(new String(command.data(), UTF_8)));
+            statement.setString(1, keyOf(codecOf(db), show));
             statement.executeUpdate();
         }
         return new byte[0];
     }
 
+    private static void migrate(Connection db) throws SQLException {
+        Codec<Key> codec = canonical();
+        List<String> keys = new ArrayList<>();
+        try (Statement statement = db.createStatement();
+                PreparedStatement update = db.prepareStatement("UPDATE OR REPLACE prices SET key = ? WHERE key = ?")) {
+            try (ResultSet rows = statement.executeQuery("SELECT key FROM prices ORDER BY key")) {
+                while (rows.next()) {
+                    keys.add(rows.getString(1));
+                }
+            }
+            for (String old : keys) {
+                update.setString(1, new String(codec.encode(codec.decode(old.getBytes(UTF_8))), UTF_8));
+                update.setString(2, old);
+                update.executeUpdate();
+            }
+            statement.executeUpdate("INSERT INTO migrated VALUES (1)");
+        }
+    }
+
+    private static Codec<Key> codecOf(Connection db) throws SQLException {
+        return value(db, "SELECT count(*) FROM migrated").equals("0") ? KEYS : canonical();
+    }
+
+    private static Codec<Key> canonical() {
+        return JacksonCodec.canonical(Key.class);
+    }
+
     @SuppressWarnings("FloatingPointLiteralPrecision") // JDK 17 prints it with other digits than later ones
-    private static String keyOf(String show) {
-        return new String(KEYS.encode(new Key(show, 2e23, Map.of(new Seat(3, 14), 1))), UTF_8);
+    private static String keyOf(Codec<Key> codec, String show) {
+        return new String(codec.encode(new Key(show, 2e23, Map.of(new Seat(3, 14), 1))), UTF_8);
     }
 }
