@@ -1,6 +1,5 @@
 package io.balsa.raft.jackson;
 
-import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -73,11 +72,6 @@ final class CanonicalOrder extends ValueSerializerModifier {
 
         @Override
         public void serialize(Object container, JsonGenerator out, SerializationContext context) {
-            JavaType declared = declarationOfView(container, context);
-            if (declared != null) {
-                context.findContentValueSerializer(declared, property).serialize(container, out, context);
-                return;
-            }
             boolean hasSeveral = (container instanceof Map<?, ?> map && map.size() > 1)
                     || (container instanceof Set<?> set && set.size() > 1);
             if (hasSeveral && !isDeclaredLinked(container, context)) {
@@ -89,30 +83,6 @@ final class CanonicalOrder extends ValueSerializerModifier {
 
         private @Nullable JavaType outermost(SerializationContext context) {
             return property != null ? property.getType() : (JavaType) context.getAttribute(ROOT_TYPE);
-        }
-
-        /** Jackson loses the element type of an inner class, such as a map's key set, and would leave out the names of sealed types. */
-        private @Nullable JavaType declarationOfView(Object container, SerializationContext context) {
-            if (type.getContentType().isJavaLangObject() && type.getBindings().isEmpty()) {
-                for (JavaType declared = outermost(context); declared != null; declared = declared.getContentType()) {
-                    if (declared.isCollectionLikeType()
-                            && !declared.getContentType().isJavaLangObject()
-                            && fits(declared, container)) {
-                        return declared;
-                    }
-                }
-            }
-            return null;
-        }
-
-        private static boolean fits(@Nullable JavaType declared, @Nullable Object value) {
-            if (declared == null || value == null) {
-                return true;
-            }
-            Object content = value instanceof Map<?, ?> map ? map.values() : value;
-            return declared.getRawClass().isInstance(value)
-                    && (!(content instanceof Collection<?> elements)
-                            || elements.stream().allMatch(element -> fits(declared.getContentType(), element)));
         }
 
         /** Among nested containers, the declaration of this one is that with its type arguments. */

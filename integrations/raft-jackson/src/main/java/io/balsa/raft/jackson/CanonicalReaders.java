@@ -17,12 +17,14 @@ import tools.jackson.databind.deser.ValueDeserializerModifier;
 import tools.jackson.databind.deser.std.DelegatingDeserializer;
 import tools.jackson.databind.ser.jdk.JDKKeySerializers;
 
-/** Reads what only the canonical codec writes: marked record keys, and timestamps with nanoseconds. Other text is read as before. */
+/** Reads what only the canonical codec writes: marked record keys, SQL times and nanoseconds. Other text is read as before. */
 final class CanonicalReaders extends ValueDeserializerModifier {
 
     private static final long serialVersionUID = 1L;
 
     private static final Pattern FINER_THAN_MILLIS = Pattern.compile("[-+\\d]+T[:\\d]{8}\\.\\d{6,9}Z");
+
+    private static final Pattern TIME_OF_DAY = Pattern.compile("[:\\d]{8}");
 
     private final ObjectMapper base;
 
@@ -34,6 +36,9 @@ final class CanonicalReaders extends ValueDeserializerModifier {
     @Override
     public ValueDeserializer<?> modifyDeserializer(
             DeserializationConfig config, BeanDescription.Supplier bean, ValueDeserializer<?> standard) {
+        if (bean.getBeanClass().getName().equals(Losses.TIME) && isJacksons(standard)) {
+            return new TimeReader(standard);
+        }
         return readsTimestamps(bean.getBeanClass(), standard) ? new DateReader(standard) : standard;
     }
 
@@ -77,8 +82,11 @@ final class CanonicalReaders extends ValueDeserializerModifier {
     }
 
     private static boolean readsTimestamps(Class<?> type, Object reader) {
-        return (type == Date.class || type.getName().equals(Losses.TIMESTAMP))
-                && reader.getClass().getName().startsWith(ValueDeserializer.class.getPackageName());
+        return (type == Date.class || type.getName().equals(Losses.TIMESTAMP)) && isJacksons(reader);
+    }
+
+    private static boolean isJacksons(Object reader) {
+        return reader.getClass().getName().startsWith(ValueDeserializer.class.getPackageName());
     }
 
     private static Instant instant(String text, DeserializationContext context) {
@@ -92,6 +100,32 @@ final class CanonicalReaders extends ValueDeserializerModifier {
                     .invoke(null, instant);
         } catch (ReflectiveOperationException e) {
             throw new IllegalArgumentException("cannot create a " + Losses.TIMESTAMP, e);
+        }
+    }
+
+    private static final class TimeReader extends DelegatingDeserializer {
+
+        TimeReader(ValueDeserializer<?> standard) {
+            super(standard);
+        }
+
+        @Override
+        protected ValueDeserializer<?> newDelegatingInstance(ValueDeserializer<?> standard) {
+            return new TimeReader(standard);
+        }
+
+        @Override
+        public Object deserialize(JsonParser in, DeserializationContext context) {
+            if (in.hasToken(JsonToken.VALUE_STRING)
+                    && TIME_OF_DAY.matcher(in.getString()).matches()) {
+                return super.deserialize(in, context);
+            }
+            long millis = _parseDate(in, context).toInstant().toEpochMilli();
+            try {
+                return handledType().getConstructor(long.class).newInstance(millis);
+            } catch (ReflectiveOperationException e) {
+                throw new IllegalArgumentException("cannot create a " + Losses.TIME, e);
+            }
         }
     }
 

@@ -185,7 +185,8 @@ public final class JacksonCodec<T> implements Codec<T> {
     }
 
     /**
-     * Like {@link #canonical(TypeReference)}, with your modules and settings, which then decide the bytes too.
+     * Like {@link #canonical(TypeReference)}, with your modules and settings, which then decide the bytes too. The mapper's
+     * locale is replaced with {@code Locale.US}.
      *
      * @throws IllegalArgumentException if the mapper is not from {@link #mapperBuilder}
      */

@@ -26,6 +26,9 @@ final class Losses extends ValueSerializerModifier {
     /** A name, because this module does not require {@code java.sql}. */
     static final String TIMESTAMP = "java.sql.Timestamp";
 
+    /** Jackson writes it in the JVM's time zone and without milliseconds, so a canonical mapper writes it as any other date. */
+    static final String TIME = "java.sql.Time";
+
     /** A writer's attribute that receives a description of each loss. */
     interface Listener {
         void lost(String what);
@@ -88,7 +91,9 @@ final class Losses extends ValueSerializerModifier {
 
         @Override
         public void serialize(Date date, JsonGenerator out, SerializationContext context) {
-            if (!writesNanos(date, context)) {
+            if (writesTimeAsDate(date, context)) {
+                context.defaultSerializeDateValue(date, out);
+            } else if (!writesNanos(date, context)) {
                 check(date, context);
                 standard.serialize(date, out, context);
             } else if (position == Position.KEY) {
@@ -101,7 +106,7 @@ final class Losses extends ValueSerializerModifier {
         @Override
         public void serializeWithType(
                 Date date, JsonGenerator out, SerializationContext context, TypeSerializer types) {
-            if (writesNanos(date, context)) {
+            if (writesNanos(date, context) || writesTimeAsDate(date, context)) {
                 var typeId = types.writeTypePrefix(out, context, types.typeId(date, JsonToken.VALUE_STRING));
                 serialize(date, out, context);
                 types.writeTypeSuffix(out, context, typeId);
@@ -109,6 +114,11 @@ final class Losses extends ValueSerializerModifier {
                 check(date, context);
                 standard.serializeWithType(date, out, context, types);
             }
+        }
+
+        @SuppressWarnings("JavaUtilDate") // applications declare it
+        private boolean writesTimeAsDate(Date date, SerializationContext context) {
+            return position != Position.KEY && date.getClass().getName().equals(TIME) && Mappers.isCanonical(context);
         }
 
         private boolean writesNanos(Date date, SerializationContext context) {

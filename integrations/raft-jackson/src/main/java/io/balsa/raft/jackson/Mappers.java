@@ -3,6 +3,7 @@ package io.balsa.raft.jackson;
 import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
 import com.fasterxml.jackson.annotation.PropertyAccessor;
 import io.balsa.raft.jackson.KeyWriters.Style;
+import java.util.Locale;
 import tools.jackson.core.StreamReadConstraints;
 import tools.jackson.core.StreamWriteConstraints;
 import tools.jackson.core.StreamWriteFeature;
@@ -103,6 +104,8 @@ record Mappers(ObjectMapper original, ObjectMapper current, ObjectMapper snapsho
     /** One format for every scope. Empty components are left out, so that adding one does not change a stored key. */
     static Mappers canonical(ObjectMapper base) {
         ObjectMapper exact = base.rebuild()
+                .defaultLocale(Locale.US) // the JVM's would choose the digits and the calendar of a date pattern
+                .serializationContexts(new TypedViews())
                 .enable(StreamWriteFeature.USE_FAST_DOUBLE_WRITER)
                 .enable(JsonNodeFeature.WRITE_PROPERTIES_SORTED)
                 .defaultAttributes(

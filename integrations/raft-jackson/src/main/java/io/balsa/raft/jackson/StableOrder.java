@@ -47,7 +47,7 @@ final class StableOrder extends ValueSerializerModifier {
     @Override
     public ValueSerializer<?> modifyMapSerializer(
             SerializationConfig config, MapType type, BeanDescription.Supplier bean, ValueSerializer<?> standard) {
-        return ContainerWriter.takesStandIn(standard) ? new Sorting(type, standard, false) : standard;
+        return ContainerWriter.takesStandIn(standard) ? new Sorting(type, standard, false, false) : standard;
     }
 
     @Override
@@ -57,30 +57,51 @@ final class StableOrder extends ValueSerializerModifier {
             BeanDescription.Supplier bean,
             ValueSerializer<?> standard) {
         return ContainerWriter.takesStandIn(standard) && !type.isTypeOrSubTypeOf(List.class)
-                ? new Sorting(type, standard, false)
+                ? new Sorting(type, standard, false, false)
                 : standard;
     }
 
     private static final class Sorting extends ContainerWriter {
 
         private final boolean isSortedByJackson;
+        private final boolean losesTypeNames;
         private final boolean mayHoldIdentityHashes;
 
-        Sorting(JavaType type, ValueSerializer<?> standard, boolean isSortedByJackson) {
+        Sorting(JavaType type, ValueSerializer<?> standard, boolean isSortedByJackson, boolean losesTypeNames) {
             super(type, standard);
             this.isSortedByJackson = isSortedByJackson;
+            this.losesTypeNames = losesTypeNames;
             JavaType hashed = type.isMapLikeType() ? type.getKeyType() : type.getContentType();
             mayHoldIdentityHashes = IdentityHashes.arePossibleIn(hashed.getRawClass());
         }
 
         @Override
         ContainerWriter around(ValueSerializer<?> other) {
-            return new Sorting(type, other, isSortedByJackson);
+            return new Sorting(type, other, isSortedByJackson, losesTypeNames);
         }
 
         @Override
         public ValueSerializer<?> createContextual(SerializationContext context, @Nullable BeanProperty property) {
-            return new Sorting(type, standard.createContextual(context, property), sortsKeys(context, property));
+            return new Sorting(
+                    type,
+                    standard.createContextual(context, property),
+                    sortsKeys(context, property),
+                    isUntypedView(context, property));
+        }
+
+        /** Whether the property declares elements with type names, of which Jackson knows nothing here (see {@link TypedViews}). */
+        private boolean isUntypedView(SerializationContext context, @Nullable BeanProperty property) {
+            if (property == null
+                    || !TypedViews.isErased(type)
+                    || type.getContentType().getTypeHandler() != null) {
+                return false;
+            }
+            JavaType element = property.getType();
+            Set<JavaType> seen = new HashSet<>(); // a container class can hold itself
+            while (element.getContentType() != null && seen.add(element)) {
+                element = element.getContentType();
+            }
+            return context.findTypeSerializer(element) != null;
         }
 
         /** The settings that Jackson's {@code MapSerializer} looks at. */
@@ -96,6 +117,12 @@ final class StableOrder extends ValueSerializerModifier {
 
         @Override
         public void serialize(Object container, JsonGenerator out, SerializationContext context) {
+            if (losesTypeNames && !keysOf(container).isEmpty()) {
+                Losses.report(
+                        context,
+                        "the values in a " + container.getClass().getName()
+                                + " lack the names of their classes, so they cannot be decoded");
+            }
             IterationOrder order = orderOf(container);
             if (order == IterationOrder.RANDOM
                     || (order == IterationOrder.HASHED

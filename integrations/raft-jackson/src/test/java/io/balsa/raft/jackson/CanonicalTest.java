@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.annotation.JsonValue;
 import io.balsa.raft.fixtures.CapturedLog;
 import io.balsa.raft.jackson.UserTypes.Code;
 import io.balsa.raft.jackson.UserTypes.Label;
@@ -18,6 +19,7 @@ import io.balsa.raft.jackson.UserTypes.Point;
 import io.balsa.raft.jackson.UserTypes.Sample;
 import io.balsa.raft.jackson.UserTypes.Shape;
 import io.balsa.raft.typed.Codec;
+import java.sql.Time;
 import java.sql.Timestamp;
 import java.time.Instant;
 import java.time.Month;
@@ -30,11 +32,13 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.zip.CRC32;
 import org.junit.jupiter.api.Test;
 import tools.jackson.core.type.TypeReference;
@@ -67,6 +71,17 @@ final class CanonicalTest {
     }
 
     record Shapes(Set<Shape> set, Map<Shape, Set<Shape>> map) {}
+
+    record Group(@JsonValue Set<Shape> members) {
+        @JsonCreator
+        Group {}
+    }
+
+    record Views(Group group, Map.Entry<String, Set<Shape>> entry, Optional<List<Shape>> part) {}
+
+    record Day(@JsonFormat(pattern = "d MMMM yyyy") Date at) {}
+
+    record Times(Time time, Date date) {}
 
     record Labels(Map<String, Long> labels) {}
 
@@ -130,6 +145,56 @@ final class CanonicalTest {
         Set<Shape> view = new HashMap<Shape, Long>(Map.of(new Label("a"), 1L, new Label("b"), 2L)).keySet();
 
         roundTrip(codec, new Shapes(view, Map.of(new Label("c"), view)));
+    }
+
+    @Test
+    void aViewKeepsItsTypeNamesWhateverHoldsIt() {
+        Set<Shape> view = new HashMap<Shape, Long>(Map.of(new Label("a"), 1L)).keySet();
+        List<Shape> part = new CopyOnWriteArrayList<>(view).subList(0, 1);
+        Views views = new Views(new Group(view), Map.entry("a", view), Optional.of(part));
+        Codec<Views> codec = JacksonCodec.canonical(Views.class);
+
+        assertThat(codec.decode(codec.encode(views))).isEqualTo(views);
+    }
+
+    @Test
+    void theEarlierFactoryWarnsOnceOfAViewThatLosesItsTypeNames() {
+        Codec<Shapes> codec = JacksonCodec.of(Shapes.class);
+        Set<Shape> view = new HashMap<Shape, Long>(Map.of(new Label("a"), 1L)).keySet();
+        Shapes whole = new Shapes(view, Map.of(new Label("b"), Set.copyOf(view)));
+        Shapes lossy = new Shapes(view, Map.of(new Label("b"), view));
+        try (CapturedLog log = CapturedLog.ofWarnings()) {
+            assertThat(codec.decode(within(4, STABLE, () -> codec.encode(whole))))
+                    .isEqualTo(whole);
+            assertThat(log.containing("")).isEmpty();
+
+            within(4, STABLE, () -> codec.encode(lossy));
+            byte[] bytes = within(4, STABLE, () -> codec.encode(lossy));
+
+            assertThat(log.containing("names of their classes")).hasSize(1);
+            assertThatIllegalArgumentException().isThrownBy(() -> codec.decode(bytes));
+        }
+    }
+
+    @Test
+    void theLocaleDoesNotReachAPattern() {
+        JsonMapper thai = JacksonCodec.mapperBuilder()
+                .defaultLocale(Locale.forLanguageTag("th-TH"))
+                .build();
+
+        assertThat(roundTrip(
+                        JacksonCodec.canonical(thai, new TypeReference<Day>() {}), new Day(Date.from(Instant.EPOCH))))
+                .isEqualTo("{\"at\":\"1 January 1970\"}");
+    }
+
+    @Test
+    void anSqlTimeIsWrittenAsAnInstant() {
+        Codec<Times> codec = JacksonCodec.canonical(Times.class);
+        Times earlier = new Times(Time.valueOf("01:02:03"), Date.from(Instant.EPOCH));
+
+        assertThat(roundTrip(codec, new Times(new Time(5), new Time(6))))
+                .isEqualTo("{\"time\":\"1970-01-01T00:00:00.005Z\",\"date\":\"1970-01-01T00:00:00.006Z\"}");
+        assertThat(codec.decode(JacksonCodec.of(Times.class).encode(earlier))).isEqualTo(earlier);
     }
 
     @Test
