@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +28,11 @@ final class Connection {
 
     static final int MAX_PENDING = 65_536;
 
+    /** The lists in flight. Any list may be 4 MiB, and its size is known only from its answer. */
+    static final int MAX_LISTS = 8;
+
+    private static final int MAX_INLINE_BYTES = 16 << 10;
+
     /** How long one request of a watch waits for a change. A partition is noticed when the next one fails. */
     private static final Duration WATCH_WAIT = Duration.ofSeconds(3);
 
@@ -36,6 +42,8 @@ final class Connection {
     private final long timeoutNanos;
     private final Window writes;
     private final Window reads;
+    private final Window lists;
+    private final ClientHealth health = new ClientHealth();
 
     private final Set<Runnable> pending = new LinkedHashSet<>(); // each ends one request or watch
     private final Set<Lease> leases = new LinkedHashSet<>();
@@ -46,8 +54,13 @@ final class Connection {
         this.environment = environment;
         this.callbacks = callbacks;
         this.timeoutNanos = timeoutNanos;
-        writes = new Window(environment);
-        reads = new Window(environment);
+        writes = new Window(environment, Window.MAX_REQUESTS);
+        reads = new Window(environment, Window.MAX_REQUESTS);
+        lists = new Window(environment, MAX_LISTS);
+    }
+
+    ClientHealth health() {
+        return health;
     }
 
     Environment environment() {
@@ -75,10 +88,30 @@ final class Connection {
     }
 
     CompletableFuture<byte[]> read(Query query) {
-        return reads.submit(
+        return read(query, answer -> answer);
+    }
+
+    /** A read keeps its place in the window until it is decoded, so that undecoded answers cannot pile up. */
+    <T> CompletableFuture<T> read(Query query, Function<byte[], T> decoder) {
+        Window window = query instanceof Query.Scan ? lists : reads;
+        return window.submit(
                 query.encode().length,
                 timeoutNanos,
-                nanos -> Exchange.start(environment, Exchange.Kind.READ, nanos, () -> readOnce(query)));
+                nanos ->
+                        decode(Exchange.start(environment, Exchange.Kind.READ, nanos, () -> readOnce(query)), decoder));
+    }
+
+    /** Decodes a large answer on another thread, because the channel's thread also applies or delivers the renewals. */
+    private <T> CompletableFuture<T> decode(CompletableFuture<byte[]> request, Function<byte[], T> decoder) {
+        CompletableFuture<byte[]> moved = new CompletableFuture<>();
+        CompletableFuture<T> decoded = Futures.map(moved, decoder);
+        Futures.cancelAfter(moved, request);
+        Futures.whenDone(request, (answer, failure) -> {
+            Executor executor =
+                    failure == null && answer.length > MAX_INLINE_BYTES ? environment.callbacks() : Runnable::run;
+            executor.execute(() -> complete(moved, answer, failure, late -> {}));
+        });
+        return decoded;
     }
 
     private CompletableFuture<byte[]> readOnce(Query query) {
@@ -194,6 +227,10 @@ final class Connection {
         return null;
     }
 
+    synchronized boolean isClosed() {
+        return closed;
+    }
+
     synchronized void dismiss(Runnable onClose) {
         pending.remove(onClose);
     }
@@ -218,6 +255,7 @@ final class Connection {
         }
         writes.close();
         reads.close();
+        lists.close();
         requests.forEach(Runnable::run);
         return open.stream().map(Lease::beginRevocation).toList();
     }

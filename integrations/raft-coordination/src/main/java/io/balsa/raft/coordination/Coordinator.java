@@ -1,5 +1,6 @@
 package io.balsa.raft.coordination;
 
+import io.balsa.raft.RaftHealth;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.typed.ServiceChannel;
 import java.time.Duration;
@@ -8,6 +9,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Flow;
 import java.util.concurrent.TimeUnit;
@@ -17,14 +20,17 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The client of a {@link CoordinationStateMachine}: leases, keys, watches, locks and elections. Thread-safe; only {@link #close}
- * blocks. This registers an instance of a service, and prints all instances whenever they change:
+ * and {@link #tryLock} block. This registers an instance of a service, and prints all instances whenever they change:
  *
  * <pre>{@code
  * Coordinator coordinator = Coordinator.of(client.group(0));
- * Lease lease = coordinator.lease(Duration.ofSeconds(10)).join();
- * coordinator.put("services/api/" + id, address, lease).join();
- * coordinator.watch("services/api/", System.out::println).join();
+ * coordinator.register("services/api/" + id, address, Duration.ofSeconds(10));
+ * coordinator.follow("services/api/", System.out::println);
  * }</pre>
+ *
+ * <p><b>Recovery.</b> The methods that return a {@link Registration} outlast any outage. They throw a {@link CoordinationException} if
+ * the coordinator is closed or has too many pending requests. A {@link Lease}, a {@link Hold} and a {@link #watch(String) watch} end
+ * in a long outage, and the application decides what follows.
  *
  * <p><b>Consistency.</b> All reads and writes are linearizable.
  *
@@ -35,8 +41,9 @@ import org.jspecify.annotations.Nullable;
  * {@link io.balsa.raft.Outcome#UNKNOWN UNKNOWN}, and may still be applied. With a local node that can happen at any leader change; a
  * remote group finds out the outcome through its session. A cancelled write may also be applied.
  *
- * <p><b>Bursts.</b> At most 512 writes and lock requests, or about 1 MiB of them, are in flight at a time, and as many reads. The
- * others wait in the coordinator, so that they do not hold up the renewals of its leases. That wait counts towards the timeout.
+ * <p><b>Bursts.</b> At most 512 writes and lock requests, or about 1 MiB of them, are in flight at a time, and as many reads,
+ * but only 8 lists. The others wait in the coordinator, so that they do not hold up the renewals of its leases. That wait counts
+ * towards the timeout.
  *
  * <p><b>Threads.</b> Futures complete and watches signal on the {@linkplain Builder#callbackExecutor callback executor}. By default
  * a callback may block, and delays neither renewals nor the callbacks of other futures and watches.
@@ -81,6 +88,83 @@ public final class Coordinator implements AutoCloseable {
         return new Builder();
     }
 
+    // --- work that recovers by itself ---
+
+    /**
+     * Keeps a key written for as long as this process runs. The key has a lease of its own, and is written again with a new lease after
+     * an outage. It is also written again if it is deleted. If another write replaces its value, that value stays until it is deleted
+     * or this registration takes a new lease.
+     *
+     * @param timeToLive how long the key outlives this process; see {@link #lease}
+     */
+    public Registration register(String key, String value, Duration timeToLive) {
+        Text.KEY.check(key);
+        Text.VALUE.check(value);
+        long millis = timeToLiveMillis(timeToLive);
+        return Registration.start(
+                connection,
+                "registration of key \"" + key + '"',
+                attempt -> attempt.withLease(grant(millis), lease -> RegisteredKey.keep(attempt, lease, key, value)));
+    }
+
+    /**
+     * Like {@link #watch(String, Consumer)}, but resumes after every failure. After an outage, the listener is called only if the list
+     * has changed. If the listener throws, it gets the current list again after a pause.
+     */
+    public Registration follow(String prefix, Consumer<? super List<KeyValue>> listener) {
+        return follow(new Query.Scan(prefix), Listing::decode, listener);
+    }
+
+    private <T> Registration follow(Query query, Function<byte[], T> decoder, Consumer<? super T> listener) {
+        Objects.requireNonNull(listener, "listener");
+        return Registration.start(
+                connection,
+                Watch.subjectOf(query),
+                new ResumingWatch(connection, query, answer -> listener.accept(decoder.apply(answer))));
+    }
+
+    /** Watches the result of {@link #holder}, as {@link #follow} does for a list. */
+    public Registration followHolder(String name, Consumer<? super Optional<Holder>> listener) {
+        return follow(new Query.HolderOf(name), Coordinator::holderOf, listener);
+    }
+
+    /**
+     * Stands for election: waits for a {@linkplain #lock lock} with a lease of its own, and requests the lock again whenever the hold
+     * has ended. Close the hold to let the next candidate lead, and close the registration to withdraw.
+     *
+     * @param value what {@link #holder} shows to others; may be empty
+     * @param timeToLive how long the hold outlives this process; see {@link #lease}
+     * @param onElected gets each hold, which lasts beyond the call. It may block while {@link Hold#isValid} is true, and the candidate
+     *     stands again only after it has returned. If it throws, the hold ends
+     */
+    public Registration campaign(String name, String value, Duration timeToLive, Consumer<? super Hold> onElected) {
+        Text.LOCK_NAME.check(name);
+        Text.VALUE.check(value);
+        long millis = timeToLiveMillis(timeToLive);
+        Candidacy candidacy =
+                new Candidacy(() -> grant(millis), name, value, Objects.requireNonNull(onElected, "onElected"));
+        return Registration.start(connection, "candidacy for lock \"" + name + '"', candidacy);
+    }
+
+    /**
+     * The health of this coordinator's background work. It sends nothing. The coordinator is live until it is closed, and ready while
+     * every {@link Registration} is active. The problems also include a failed {@link #watch(String) watch} and a lost {@link #lease},
+     * until the application has replaced it.
+     */
+    public RaftHealth health() {
+        return connection.isClosed()
+                ? new RaftHealth(
+                        false,
+                        false,
+                        List.of(new RaftHealth.Problem(RaftHealth.Kind.STOPPED, "the coordinator is closed")))
+                : connection.health().report();
+    }
+
+    /** How many leases this coordinator has lost, those of its registrations included. A lease that it revoked does not count. */
+    public long lostLeases() {
+        return connection.health().lostLeases();
+    }
+
     // --- leases ---
 
     /**
@@ -91,9 +175,17 @@ public final class Coordinator implements AutoCloseable {
      * @return the lease; or {@link CoordinationException.Reason#TIME_INACTIVE} from a cluster that has no log time yet
      */
     public CompletableFuture<Lease> lease(Duration timeToLive) {
-        long millis = millisOf(
-                "the time to live", timeToLive, Limits.MIN_TIME_TO_LIVE_MILLIS, Limits.MAX_TIME_TO_LIVE_MILLIS);
-        return connection.call(() -> grant(millis), Lease::close);
+        long millis = timeToLiveMillis(timeToLive);
+        return connection.call(() -> tracked(grant(millis)), Lease::close);
+    }
+
+    private CompletableFuture<Lease> tracked(CompletableFuture<Lease> grant) {
+        var unused = grant.thenAccept(connection.health()::track);
+        return grant;
+    }
+
+    private static long timeToLiveMillis(Duration timeToLive) {
+        return millisOf("the time to live", timeToLive, Limits.MIN_TIME_TO_LIVE_MILLIS, Limits.MAX_TIME_TO_LIVE_MILLIS);
     }
 
     private CompletableFuture<Lease> grant(long timeToLiveMillis) {
@@ -212,7 +304,8 @@ public final class Coordinator implements AutoCloseable {
      *
      * <p>The request waits for as long as the lease lasts. To leave the queue, call {@link CompletableFuture#cancel cancel} or
      * {@link CompletableFuture#orTimeout orTimeout} on the returned future itself; if that succeeds, the lock is not left held. A
-     * timed {@code get}, or cancelling a dependent future, does not leave the queue.
+     * timed or interrupted {@code get}, or cancelling a dependent future, does not leave the queue. A thread that waits should
+     * therefore call {@link #tryLock}.
      *
      * @param lease a lease of this coordinator, with which the request and the hold end
      * @param value what {@link #holder} shows to others; may be empty
@@ -222,7 +315,41 @@ public final class Coordinator implements AutoCloseable {
         Text.LOCK_NAME.check(name);
         Text.VALUE.check(value);
         Lease owner = own(lease);
-        return connection.call(() -> LockRequest.start(owner, name, value), Hold::close);
+        return connection.call(() -> LockRequest.start(owner, name, value, () -> {}), Hold::close);
+    }
+
+    /**
+     * Like {@link #lock}, but blocks for a limited time. Unless this method returns a hold, the request is withdrawn and the lock is
+     * not left held. It does not use the callback executor, so a callback that may block can call it.
+     *
+     * @param wait how long to wait for other holders; zero or less takes only a lock without a holder. However short the wait is, the
+     *     cluster has two seconds for its first reply
+     * @return the hold; empty if the wait has passed, also for lack of a reply
+     * @throws InterruptedException if the thread is interrupted before or during the wait
+     * @throws CoordinationException if the lease has ended or a limit is exceeded
+     * @throws io.balsa.raft.RaftException if the node or client has stopped
+     */
+    public Optional<Hold> tryLock(String name, Lease lease, String value, Duration wait) throws InterruptedException {
+        if (Thread.interrupted()) {
+            throw new InterruptedException();
+        }
+        CompletableFuture<Optional<Hold>> request = beginTryLock(name, lease, value, wait);
+        try {
+            return request.get();
+        } catch (InterruptedException e) {
+            request.cancel(false);
+            var unused = request.thenAccept(late -> late.ifPresent(Hold::close));
+            throw e;
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof RuntimeException cause ? cause : new CompletionException(e.getCause());
+        }
+    }
+
+    /** The part of {@link #tryLock} that does not wait. */
+    CompletableFuture<Optional<Hold>> beginTryLock(String name, Lease lease, String value, Duration wait) {
+        Text.LOCK_NAME.check(name);
+        Text.VALUE.check(value);
+        return LockRequest.startTimed(own(lease), name, value, Math.max(0, TimeUnit.NANOSECONDS.convert(wait)));
     }
 
     /** Reads the holder of a lock. The result is empty if the lock is free. */
@@ -241,9 +368,9 @@ public final class Coordinator implements AutoCloseable {
     }
 
     /**
-     * Fails pending requests, completes all watches, and revokes all leases, which ends their holds. It waits up to five seconds for
-     * the revocations, even on an interrupted thread, which stays interrupted. A lease that remains expires by itself. The node or
-     * client stays open, so close it afterwards.
+     * Fails pending requests, ends all watches and registrations, and revokes all leases, which ends their holds. It waits up to five
+     * seconds for the revocations, even on an interrupted thread, which stays interrupted. A lease that remains expires by itself. The
+     * node or client stays open, so close it afterwards.
      */
     @Override
     public void close() {
@@ -261,7 +388,7 @@ public final class Coordinator implements AutoCloseable {
     }
 
     private <T> CompletableFuture<T> read(Query query, Function<byte[], T> decoder) {
-        return connection.call(() -> Futures.map(connection.read(query), decoder), value -> {});
+        return connection.call(() -> connection.read(query, decoder), value -> {});
     }
 
     private <T> CompletableFuture<T> write(Operation operation, Function<Reply, T> decoder) {

@@ -1,6 +1,7 @@
 package io.balsa.raft.coordination;
 
 import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 
 /** The client's clock, timers, threads and random numbers, which the simulation replaces. */
 interface Environment {
@@ -27,5 +28,8 @@ interface Environment {
     long randomId();
 
     /** Logs a warning. */
-    void warn(String message);
+    void warn(String message, @Nullable Throwable cause);
+
+    /** Logs a recovery. */
+    default void info(String message) {}
 }

@@ -49,6 +49,10 @@ public final class Hold implements AutoCloseable {
         return lease.connection().publish(request.ended());
     }
 
+    CompletableFuture<Void> ended() {
+        return request.ended();
+    }
+
     /**
      * Makes the hold invalid at once, then passes the lock to the next waiter. It is retried for as long as the lease lasts, even if
      * the future is cancelled. Further calls have no effect.

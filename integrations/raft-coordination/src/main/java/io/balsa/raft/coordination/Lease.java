@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * about half its time to live. The servers count only time during which the group has a leader.
  *
  * <p>A loss is final, and is logged with its cause. To go on, take a new lease, and write its keys and request its locks again.
+ * A {@link Registration} does that by itself.
  */
 public final class Lease implements AutoCloseable {
 
@@ -121,6 +122,13 @@ public final class Lease implements AutoCloseable {
         var unused = beginRevocation();
     }
 
+    /** Leaves a lost lease alone, because the time until it expires is its holder's time to stop. */
+    void closeIfValid() {
+        if (isValid()) {
+            close();
+        }
+    }
+
     CompletableFuture<Void> beginRevocation() {
         validity.end();
         if (isRevoking.compareAndSet(false, true)) {
@@ -204,6 +212,14 @@ public final class Lease implements AutoCloseable {
         return connection;
     }
 
+    CompletableFuture<Void> ended() {
+        return ended;
+    }
+
+    boolean isRevoking() {
+        return isRevoking.get();
+    }
+
     Serial serial() {
         return serial;
     }
@@ -222,15 +238,16 @@ public final class Lease implements AutoCloseable {
         if (!isRevoking.get()) {
             connection.forget(this);
         }
-        if (ended.complete(null) && !isRevoking.get()) {
-            environment.warn("Lease " + id + " is lost, with its keys and locks: " + causeOfLoss(wasValid)
-                    + ". Take a new lease");
+        if (!ended.isDone() && !isRevoking.get()) {
+            connection.health().onLeaseLost();
+            environment.warn("Lease " + id + " is lost, with its keys and locks: " + causeOfLoss(wasValid), null);
         }
+        ended.complete(null);
     }
 
     private String causeOfLoss(boolean wasValid) {
         if (wasValid) {
-            return "the cluster does not know it";
+            return "the cluster does not know it, or an operator has revoked it";
         }
         return renewalFailure == null
                 ? "no renewal was acknowledged in time, because the cluster was slow or unreachable, or this process paused"

@@ -1,6 +1,8 @@
 package io.balsa.raft.coordination;
 
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
@@ -12,10 +14,13 @@ import java.util.function.Consumer;
  */
 final class LockRequest {
 
+    private static final long FIRST_REPLY_NANOS = TimeUnit.SECONDS.toNanos(2);
+
     private final Lease lease;
     private final Connection connection;
     private final String name;
     private final String value;
+    private final Runnable onQueued;
     private final CompletableFuture<Hold> acquired = new CompletableFuture<>();
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private final CompletableFuture<Void> left = new CompletableFuture<>();
@@ -24,18 +29,46 @@ final class LockRequest {
     private long exchangeCount;
     private CompletableFuture<?> exchange = CompletableFuture.completedFuture(null);
 
-    private LockRequest(Lease lease, String name, String value) {
+    private LockRequest(Lease lease, String name, String value, Runnable onQueued) {
+        this.onQueued = onQueued;
         this.lease = lease;
         this.name = name;
         this.value = value;
         connection = lease.connection();
     }
 
-    /** Joins the queue. Cancelling the future leaves it. */
-    static CompletableFuture<Hold> start(Lease lease, String name, String value) {
-        LockRequest request = new LockRequest(lease, name, value);
+    /**
+     * Joins the queue. Cancelling the future leaves it.
+     *
+     * @param onQueued runs whenever the servers report that another request holds the lock
+     */
+    static CompletableFuture<Hold> start(Lease lease, String name, String value, Runnable onQueued) {
+        LockRequest request = new LockRequest(lease, name, value, onQueued);
         lease.serial().execute(request::begin);
         return request.acquired;
+    }
+
+    /** Joins the queue, and leaves it with an empty result after the wait. Even the shortest wait gives the servers time to reply. */
+    static CompletableFuture<Optional<Hold>> startTimed(Lease lease, String name, String value, long waitNanos) {
+        Environment environment = lease.connection().environment();
+        CompletableFuture<Optional<Hold>> result = new CompletableFuture<>();
+        CompletableFuture<Void> queued = new CompletableFuture<>();
+        Runnable giveUp = () -> result.complete(Optional.empty());
+        Environment.Timer wait =
+                environment.schedule(waitNanos, () -> Futures.whenDone(queued, (none, never) -> giveUp.run()));
+        Environment.Timer silence = environment.schedule(Math.max(waitNanos, FIRST_REPLY_NANOS), giveUp);
+        CompletableFuture<Hold> acquired = start(lease, name, value, () -> queued.complete(null));
+        Futures.whenDone(acquired, (hold, failure) -> {
+            wait.cancel();
+            silence.cancel();
+            if (failure != null) {
+                result.completeExceptionally(failure);
+            } else if (!result.complete(Optional.of(hold))) {
+                hold.close();
+            }
+        });
+        Futures.cancelAfter(result, acquired);
+        return result;
     }
 
     private void begin() {
@@ -69,6 +102,7 @@ final class LockRequest {
                 Query status = new Query.RequestStatus(lease.id(), number);
                 CompletableFuture<byte[]> change = connection.awaitChange(status, reply.encode(), Exchange.FOREVER);
                 await(Futures.map(change, Reply::decode), this::onStatus);
+                onQueued.run();
             }
             case NOT_QUEUED -> acquire(); // a later request of this lease was applied first
             default -> acquired.completeExceptionally(reply.status().failure());

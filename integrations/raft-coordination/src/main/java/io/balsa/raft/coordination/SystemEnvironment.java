@@ -1,5 +1,6 @@
 package io.balsa.raft.coordination;
 
+import io.balsa.raft.RaftException;
 import java.security.SecureRandom;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
@@ -8,6 +9,7 @@ import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /** The real environment, shared by all coordinators of a process. Its threads are daemons, and end when they are idle. */
@@ -65,8 +67,18 @@ final class SystemEnvironment implements Environment {
         return Math.max(1, random.nextLong() >>> 1);
     }
 
+    /** Omits the stack trace of the library's own failures, which shows nothing of the application. */
     @Override
-    public void warn(String message) {
-        LoggerFactory.getLogger(Coordinator.class).warn(message);
+    public void warn(String message, @Nullable Throwable cause) {
+        if (cause instanceof RaftException || cause instanceof CoordinationException) {
+            LoggerFactory.getLogger(Coordinator.class).warn("{}: {}", message, cause.getMessage());
+        } else {
+            LoggerFactory.getLogger(Coordinator.class).warn(message, cause);
+        }
+    }
+
+    @Override
+    public void info(String message) {
+        LoggerFactory.getLogger(Coordinator.class).info(message);
     }
 }

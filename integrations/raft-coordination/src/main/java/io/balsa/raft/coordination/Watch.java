@@ -41,6 +41,13 @@ final class Watch<T> implements Flow.Subscription {
         return subscriber -> new Watch<>(connection, query, decoder, subscriber).begin();
     }
 
+    /** Names a watch in messages. */
+    static String subjectOf(Query query) {
+        return query instanceof Query.Scan scan
+                ? "watch of prefix \"" + scan.prefix() + '"'
+                : "watch of lock \"" + ((Query.HolderOf) query).name() + '"';
+    }
+
     private void begin() {
         CoordinationException refusal = connection.admit(onClose);
         if (refusal != null) {
@@ -68,7 +75,18 @@ final class Watch<T> implements Flow.Subscription {
     }
 
     private void fail(Throwable failure) {
-        serial.execute(() -> finish(() -> subscriber.onError(failure)));
+        serial.execute(() -> {
+            if (!isFinished && !connection.isClosed()) {
+                connection.health().onWatchFailed(subjectOf(query), failure);
+                connection
+                        .environment()
+                        .warn(
+                                "The " + subjectOf(query)
+                                        + " has ended, and does not resume as Coordinator.follow would",
+                                failure);
+            }
+            finish(() -> subscriber.onError(failure));
+        });
     }
 
     private void finish(@Nullable Runnable signal) {
@@ -112,6 +130,9 @@ final class Watch<T> implements Flow.Subscription {
         if (isFinished || Arrays.equals(answer, known)) {
             proceed();
             return;
+        }
+        if (known == null) {
+            connection.health().onWatchStarted(subjectOf(query));
         }
         known = answer;
         demand--;

@@ -16,6 +16,7 @@ final class Window {
     static final int MAX_BYTES = 1 << 20;
 
     private final Environment environment;
+    private final int maxRequests;
     private final Serial serial = new Serial();
     private volatile boolean closed;
 
@@ -24,7 +25,8 @@ final class Window {
     private int startedCount;
     private int startedBytes;
 
-    Window(Environment environment) {
+    Window(Environment environment, int maxRequests) {
+        this.maxRequests = maxRequests;
         this.environment = environment;
     }
 
@@ -54,7 +56,7 @@ final class Window {
     }
 
     private void startWaiting() {
-        while (!closed && !waiting.isEmpty() && startedCount < MAX_REQUESTS && startedBytes < MAX_BYTES) {
+        while (!closed && !waiting.isEmpty() && startedCount < maxRequests && startedBytes < MAX_BYTES) {
             Request<?> first = waiting.iterator().next();
             waiting.remove(first);
             startedCount++;

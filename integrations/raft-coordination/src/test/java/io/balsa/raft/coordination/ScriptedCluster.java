@@ -137,7 +137,7 @@ final class ScriptedCluster implements ServiceChannel, Environment {
     }
 
     @Override
-    public void warn(String message) {
-        warnings.add(message);
+    public void warn(String message, Throwable cause) {
+        warnings.add(cause == null ? message : message + ": " + cause);
     }
 }

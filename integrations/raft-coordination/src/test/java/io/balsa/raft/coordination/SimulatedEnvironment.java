@@ -36,5 +36,5 @@ record SimulatedEnvironment(ClientProcess process, RandomGenerator random) imple
     }
 
     @Override
-    public void warn(String message) {}
+    public void warn(String message, Throwable cause) {}
 }
