@@ -114,6 +114,14 @@ final class Connection {
         return decoded;
     }
 
+    /** Reads a small answer, without a timeout. */
+    CompletableFuture<byte[]> readPatiently(Query query) {
+        return reads.submit(
+                query.encode().length,
+                Exchange.FOREVER,
+                nanos -> Exchange.start(environment, Exchange.Kind.READ, nanos, () -> readOnce(query)));
+    }
+
     private CompletableFuture<byte[]> readOnce(Query query) {
         return channel.read(ReadPolicy.LINEARIZABLE, query.encode());
     }

@@ -92,8 +92,8 @@ public final class Coordinator implements AutoCloseable {
 
     /**
      * Keeps a key written for as long as this process runs. The key has a lease of its own, and is written again with a new lease after
-     * an outage. It is also written again if it is deleted. If another write replaces its value, that value stays until it is deleted
-     * or this registration takes a new lease.
+     * an outage. A deleted key returns within about five seconds. If another write replaces its value, that value stays until it is
+     * deleted or this registration takes a new lease.
      *
      * @param timeToLive how long the key outlives this process; see {@link #lease}
      */

@@ -1,14 +1,19 @@
 package io.balsa.raft.coordination;
 
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 /**
- * Keeps a key written while one lease lasts. It watches the key, and writes it again whenever the key is absent. The key can disappear
- * despite a valid lease: a late write of an earlier attempt or process may move the key to a lease that then expires.
+ * Keeps a key written while one lease lasts. The key can disappear despite a valid lease, because a late write of an earlier attempt or
+ * process may move the key to a lease that then expires. The key is therefore read regularly, and written again if it is absent. A
+ * watch would notice sooner, but endpoints serve only a limited number of watching clients.
  *
  * <p>Only the first write replaces another value, so two processes that register one key do not overwrite each other for ever.
  */
 final class RegisteredKey {
+
+    private static final long CHECK_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final Registration.Attempt attempt;
     private final Lease lease;
@@ -32,11 +37,18 @@ final class RegisteredKey {
         Operation put = new Operation.Put(key, value, lease.id(), expectedRevision);
         attempt.await(connection.propose(put, Exchange.Kind.IDEMPOTENT, Exchange.FOREVER), reply -> {
             if (reply.matched()) {
-                onAnswer(Listing.encode(List.of(new KeyValue(key, value, reply.number()))));
-            } else {
-                attempt.await(connection.read(new Query.Get(key)), this::onAnswer);
+                attempt.activeWhile(lease::isValid);
             }
+            checkLater();
         });
+    }
+
+    /** The read has no timeout, because the lease may outlast an outage. */
+    private void checkLater() {
+        CompletableFuture<Void> due = new CompletableFuture<>();
+        Environment.Timer timer = connection.environment().schedule(CHECK_NANOS, () -> due.complete(null));
+        Futures.whenDone(due, (none, cancelled) -> timer.cancel());
+        attempt.await(due, none -> attempt.await(connection.readPatiently(new Query.Get(key)), this::onAnswer));
     }
 
     private void onAnswer(byte[] answer) {
@@ -51,6 +63,6 @@ final class RegisteredKey {
         } else {
             attempt.inactive("another write has replaced its value; give each process a key of its own");
         }
-        attempt.await(connection.awaitChange(new Query.Get(key), answer, Exchange.FOREVER), this::onAnswer);
+        checkLater();
     }
 }

@@ -1,5 +1,6 @@
 package io.balsa.raft.coordination;
 
+import io.balsa.raft.RaftHealth;
 import io.balsa.raft.coordination.Observer.Seen;
 import io.balsa.raft.testkit.ClientRun;
 import java.time.Duration;
@@ -84,7 +85,7 @@ final class CoordinationRun {
     }
 
     private void awaitCleanup(long deadlineNanos, CompletableFuture<Void> done) {
-        Futures.whenDone(leftovers(), (found, failure) -> {
+        Futures.whenDone(leftovers().thenCompose(this::addUnrecovered), (found, failure) -> {
             if (failure == null && found.isEmpty()) {
                 observer.count(Seen.CLEANED_UP);
                 run.schedule(Duration.ZERO, () -> {
@@ -92,10 +93,32 @@ final class CoordinationRun {
                     done.complete(null);
                 });
             } else if (run.trueNanos() > deadlineNanos) {
-                run.fail("C6: " + CLEANUP.toSeconds() + " s after the faults: " + (failure == null ? found : failure));
+                run.fail("C6, C7: " + CLEANUP.toSeconds() + " s after the faults: "
+                        + (failure == null ? found : failure));
             } else {
                 run.schedule(POLL, () -> awaitCleanup(deadlineNanos, done));
             }
+        });
+    }
+
+    private CompletableFuture<List<String>> addUnrecovered(List<String> found) {
+        List<String> expected =
+                living.stream().map(SimulatedApplication::instanceKey).sorted().toList();
+        return living.get(0).coordinator().list("instances/").thenApply(instances -> {
+            if (!instances.stream().map(KeyValue::key).toList().equals(expected)) {
+                found.add("the registry lists " + instances + " instead of " + expected);
+            }
+            if (living.stream().noneMatch(SimulatedApplication::leads)) {
+                found.add("no candidate leads");
+            }
+            for (SimulatedApplication application : living) {
+                RaftHealth health = application.coordinator().health();
+                if (!health.ready() || !application.followedInstances().equals(instances)) {
+                    found.add(application.instanceKey() + " has " + health + " and sees "
+                            + application.followedInstances());
+                }
+            }
+            return found;
         });
     }
 

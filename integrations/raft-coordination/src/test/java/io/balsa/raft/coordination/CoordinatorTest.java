@@ -90,6 +90,19 @@ class CoordinatorTest {
     }
 
     @Test
+    void aBurstOfListsWaitsInTheCoordinatorAndHoldsUpNoOtherRead() {
+        cluster.answersQueries = false;
+        for (int i = 0; i < 1000; i++) {
+            var unused = coordinator.list("");
+        }
+        assertThat(cluster.reads).isEqualTo(Connection.MAX_LISTS);
+
+        cluster.answersQueries = true;
+
+        assertThat(now(coordinator.get("key"))).isEmpty();
+    }
+
+    @Test
     void aRevocationIsNotLoggedAsALoss() {
         lease.close();
         cluster.pass(10_000);

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BooleanSupplier;
 
 /**
  * Checks the clients of one simulated run from outside, on true time. It reads the clock of a paused or killed process too, since
@@ -24,6 +25,7 @@ import java.util.concurrent.atomic.LongAdder;
  *   <li>C4: the key of a valid lease exists.
  *   <li>C5: reads and writes are linearizable, no write is applied twice, and watches never go back.
  *   <li>C6, in {@link CoordinationRun}: dead clients' keys and locks end, abandoned requests leave, and watches catch up.
+ *   <li>C7, there too: after the faults, every living client is registered and healthy, and one of them leads.
  * </ul>
  */
 final class Observer {
@@ -34,6 +36,10 @@ final class Observer {
         HANDOVER_AFTER_LOSS,
         LEASE_LOST,
         LOCK_CANCELLED,
+        WAIT_PASSED,
+        ELECTED_AGAIN,
+        REGISTERED_AGAIN,
+        LIST_BURST,
         CLIENT_KILLED,
         CLIENT_CLOSED,
         WRITE,
@@ -58,7 +64,12 @@ final class Observer {
     }
 
     /** A hold, and the process that has it. */
-    record Held(String owner, Hold hold, Lease lease, CompletableFuture<Void> lost, ClientProcess process) {}
+    record Held(
+            String owner,
+            Hold hold,
+            BooleanSupplier hasLostLease,
+            CompletableFuture<Void> lost,
+            ClientProcess process) {}
 
     private static final long SEARCH_STEPS = 1_000_000;
 
@@ -99,7 +110,7 @@ final class Observer {
         require(
                 next.hold.token() > last.hold.token(),
                 "C2: token " + next.hold.token() + " of " + name + " follows " + last.hold.token());
-        if (!last.lease.isValid()) {
+        if (last.hasLostLease.getAsBoolean()) {
             count(Seen.HANDOVER_AFTER_LOSS);
         }
         // A task runs only once its process is awake. The callback that is already on its way needs up to half a

@@ -40,6 +40,17 @@ class RegistrationTest {
     }
 
     @Test
+    void aKeyWithALongLeaseKeepsItsRevisionThroughAnOutage() {
+        coordinator.register("key", "value", Duration.ofMinutes(5));
+        Optional<KeyValue> before = other.get("key").join();
+
+        beginOutage(60_000);
+        endOutage();
+
+        assertThat(other.get("key").join()).isPresent().isEqualTo(before);
+    }
+
+    @Test
     void aKeyWaitsQuietlyForItsNodeToStart() {
         cluster.onCommand = operation -> failedFuture(new NodeStoppedException("the node was not started"));
         coordinator.register("key", "value", TIME_TO_LIVE);
@@ -61,6 +72,7 @@ class RegistrationTest {
         assertThat(first.isActive()).isFalse();
 
         second.close();
+        cluster.pass(5000);
 
         assertThat(valueOf("key")).contains("first");
         assertThat(first.isActive()).isTrue();

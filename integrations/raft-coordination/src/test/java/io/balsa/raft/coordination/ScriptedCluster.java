@@ -39,6 +39,7 @@ final class ScriptedCluster implements ServiceChannel, Environment {
     boolean answersQueries = true;
     boolean refusesWatches;
     int wakeUps;
+    int reads;
 
     Coordinator connect() {
         return Coordinator.builder().build(this, this);
@@ -97,6 +98,7 @@ final class ScriptedCluster implements ServiceChannel, Environment {
 
     @Override
     public CompletableFuture<byte[]> read(ReadPolicy policy, byte[] query) {
+        reads++;
         return answersQueries ? CompletableFuture.completedFuture(machine.query(query)) : new CompletableFuture<>();
     }
 

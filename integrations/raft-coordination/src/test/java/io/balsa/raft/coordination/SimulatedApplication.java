@@ -40,6 +40,8 @@ final class SimulatedApplication {
     private final Map<String, Long> watchedRevisions = new HashMap<>();
     private final List<Hold> holds = new ArrayList<>();
     private List<KeyValue> watchedMembers = List.of();
+    private List<KeyValue> followedInstances = List.of();
+    private Optional<Hold> leadership = Optional.empty();
     private boolean isWorking = true;
     private boolean isClosed;
     private boolean isSteady;
@@ -62,6 +64,8 @@ final class SimulatedApplication {
         after(100, this::register);
         after(100, this::useKey);
         after(100, this::listMembers);
+        after(100, this::startRegistrations);
+        after(20_000, this::listInABurst);
         watch(() -> coordinator.watch("members/", this::onMembers));
         watch(() -> coordinator.watch("config/", list -> list.forEach(this::onWatchedKey)));
         watch(() -> coordinator.watchHolder("a", holder -> holder.ifPresent(held -> onWatched("a", held.token()))));
@@ -104,6 +108,46 @@ final class SimulatedApplication {
         return watchedMembers;
     }
 
+    // --- registrations ---
+
+    String instanceKey() {
+        return "instances/" + name;
+    }
+
+    List<KeyValue> followedInstances() {
+        return followedInstances;
+    }
+
+    boolean leads() {
+        return leadership.filter(Hold::isValid).isPresent();
+    }
+
+    private void startRegistrations() {
+        coordinator.register(instanceKey(), name, timeToLive);
+        coordinator.follow("instances/", this::onInstances);
+        coordinator.followHolder("election", holder -> holder.ifPresent(held -> onWatched("election", held.token())));
+        coordinator.campaign("election", name, timeToLive, this::onElected);
+    }
+
+    private void onInstances(List<KeyValue> instances) {
+        followedInstances = instances;
+        for (KeyValue instance : instances) {
+            if (instance.revision() > watchedRevisions.getOrDefault(instance.key(), Long.MAX_VALUE)) {
+                observer.count(Seen.REGISTERED_AGAIN);
+            }
+            onWatched(instance.key(), instance.revision());
+        }
+    }
+
+    private void onElected(Hold hold) {
+        leadership.ifPresent(earlier -> observer.count(Seen.ELECTED_AGAIN));
+        leadership = Optional.of(hold);
+        observer.onHold("election", new Observer.Held(unique(), hold, () -> false, hold.lost(), process));
+        if (isWorking) {
+            after(3000, hold::close);
+        }
+    }
+
     // --- leases and locks ---
 
     private void register() {
@@ -134,7 +178,8 @@ final class SimulatedApplication {
         }
         String lock = LOCKS.get(random.nextInt(LOCKS.size()));
         String owner = unique();
-        CompletableFuture<Hold> request = coordinator.lock(lock, lease, owner);
+        CompletableFuture<Hold> request =
+                random.nextInt(4) == 0 ? tryLock(lock, lease, owner) : coordinator.lock(lock, lease, owner);
         if (random.nextInt(4) == 0) {
             after(random.nextBoolean() ? 2 : 500, () -> {
                 if (request.cancel(false)) {
@@ -145,7 +190,7 @@ final class SimulatedApplication {
         on(
                 request,
                 hold -> {
-                    observer.onHold(lock, new Observer.Held(owner, hold, lease, hold.lost(), process));
+                    observer.onHold(lock, new Observer.Held(owner, hold, () -> !lease.isValid(), hold.lost(), process));
                     holds.add(hold);
                     boolean holdsLong = !isSteady && random.nextInt(8) == 0;
                     if (holdsLong && random.nextBoolean()) {
@@ -160,6 +205,24 @@ final class SimulatedApplication {
                     });
                 },
                 failure -> after(200, () -> compete(lease)));
+    }
+
+    private CompletableFuture<Hold> tryLock(String lock, Lease lease, String owner) {
+        Duration wait = Duration.ofMillis(random.nextBoolean() ? 0 : random.nextInt(500));
+        return Futures.map(
+                coordinator.beginTryLock(lock, lease, owner, wait),
+                hold -> hold.orElseThrow(() -> {
+                    observer.count(Seen.WAIT_PASSED);
+                    return new CancellationException();
+                }));
+    }
+
+    private void listInABurst() {
+        observer.count(Seen.LIST_BURST);
+        List<Observer.Registration> written = observer.written();
+        for (int i = 0; i < 5 * Connection.MAX_LISTS; i++) {
+            on(coordinator.list(""), keys -> observer.onMembers(written, keys), failure -> {});
+        }
     }
 
     private void listMembers() {
