@@ -78,8 +78,12 @@ final class ContendedCluster {
 
     private void addClient(int id) throws IOException {
         String localhost = "127.0.0." + (10 + id);
-        ContenderProcess client =
-                process("client-" + id, localhost, "client", String.join(",", urls("localhost", endpointPorts)));
+        ContenderProcess client = process(
+                "client-" + id,
+                localhost,
+                "client",
+                Integer.toString(id),
+                String.join(",", urls("localhost", endpointPorts)));
         clients.add(client);
         for (int server = 0; server < SIZE; server++) {
             Relay relay = new Relay(

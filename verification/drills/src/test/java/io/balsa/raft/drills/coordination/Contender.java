@@ -19,6 +19,7 @@ import io.balsa.raft.transport.http.HttpTransport;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -28,7 +29,7 @@ import java.util.concurrent.locks.LockSupport;
 
 /**
  * A process that registers a key, competes for one lock, and writes to the {@link FencedResource} while it holds the lock. It is
- * either a remote client or a server that uses its own node.
+ * either a remote client or a server that uses its own node. By its id, it uses registrations, {@code tryLock} or {@code lock}.
  *
  * <p>It prints each write as {@code write TOKEN GRANTED_NANOS VALID_NANOS}, and then reads {@link #KEEP} or {@link #RELEASE}. A
  * server also prints {@code leads TERM}.
@@ -54,14 +55,19 @@ final class Contender {
         this.coordinator = coordinator;
     }
 
-    /** Takes {@code client SEEDS} or {@code server ID DIRECTORY ENDPOINT_PORT PEER_ADDRESSES ADDRESSES_TO_DIAL}. */
-    public static void main(String[] args) throws IOException {
+    /** Takes {@code client ID SEEDS} or {@code server ID DIRECTORY ENDPOINT_PORT PEER_ADDRESSES ADDRESSES_TO_DIAL}. */
+    public static void main(String[] args) throws IOException, InterruptedException {
         Thread.setDefaultUncaughtExceptionHandler((thread, failure) -> {
             failure.printStackTrace();
             Runtime.getRuntime().halt(1);
         });
         var unused = ProcessHandle.current().parent().orElseThrow().onExit().thenRun(() -> System.exit(1));
-        new Contender(args[0].equals("client") ? connect(args[1]) : serve(args)).contend();
+        Contender contender = new Contender(args[0].equals("client") ? connect(args[2]) : serve(args));
+        if (args[1].equals("1")) {
+            contender.campaign();
+        } else {
+            contender.contend(/* timed= */ args[1].equals("2"));
+        }
     }
 
     private static Coordinator connect(String seeds) {
@@ -107,26 +113,46 @@ final class Contender {
         return Coordinator.of(node);
     }
 
-    /** The prefix of a process's keys. It registers a new key with each lease. */
+    /** The prefix of a process's keys. A process that takes its leases itself writes a new key with each. */
     static String keysOf(long pid) {
         return KEYS + pid + "/";
     }
 
-    private void contend() throws IOException {
+    private void campaign() throws InterruptedException {
+        String key = keysOf(ProcessHandle.current().pid());
+        coordinator.register(key, "", LEASE);
+        coordinator.campaign("resource", key, LEASE, this::use);
+        Thread.currentThread().join();
+    }
+
+    private void use(Hold hold) {
+        try (hold) {
+            writeWhileValid(hold);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private void contend(boolean timed) throws InterruptedException {
         for (int leases = 1; ; leases++) {
             String key = keysOf(ProcessHandle.current().pid()) + leases;
             try (Lease lease = coordinator.lease(LEASE).join()) {
                 coordinator.put(key, "", lease).join();
                 while (lease.isValid()) {
-                    try (Hold hold = coordinator.lock("resource", lease, key).join()) {
-                        writeWhileValid(hold);
+                    if (timed) {
+                        coordinator
+                                .tryLock("resource", lease, key, LEASE.dividedBy(3))
+                                .ifPresent(this::use);
+                    } else {
+                        use(coordinator.lock("resource", lease, key).join());
                     }
                 }
-            } catch (CompletionException e) {
-                if (!isCausedByFaults(e.getCause())) {
+            } catch (CompletionException | CoordinationException e) {
+                Throwable failure = e instanceof CompletionException ? e.getCause() : e;
+                if (!isCausedByFaults(failure)) {
                     throw e;
                 }
-                System.err.println(key + ": " + e.getCause());
+                System.err.println(key + ": " + failure);
             }
         }
     }

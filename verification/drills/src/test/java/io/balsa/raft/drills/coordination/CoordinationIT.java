@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.coordination.Coordinator;
 import io.balsa.raft.coordination.KeyValue;
+import io.balsa.raft.coordination.Lease;
 import io.balsa.raft.examples.kvstore.Relay;
 import io.balsa.raft.examples.kvstore.demo.LocalCluster;
 import io.balsa.raft.remote.RaftClient;
@@ -20,6 +21,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
@@ -42,6 +44,8 @@ class CoordinationIT {
     private static final Duration DURATION = Durations.parse(System.getProperty("coordination.duration", "0"));
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final int HANDOVERS_BETWEEN_FAULTS = 20;
+    private static final int BULK_KEYS = 50;
+    private static final int BULK_VALUE_BYTES = 20_000;
 
     // The minimum coverage for each full six minutes of a run, or for a whole shorter run.
     private static final int MIN_RUNS_OF_A_SCENARIO = 1;
@@ -66,7 +70,9 @@ class CoordinationIT {
         /** A client that holds the lock, for a random part of its lease, so that a renewal races with the expiry. */
         CLIENT_BRIEFLY,
         /** All servers, while a client that holds the lock is killed. */
-        ALL_SERVERS
+        ALL_SERVERS,
+        /** All servers, for two times to live, so that every process loses its lease. */
+        OUTAGE
     }
 
     private record Scenario(Fault fault, Target target) {
@@ -88,6 +94,7 @@ class CoordinationIT {
     private Coordinator observer;
     private CompletableFuture<Void> watch;
     private volatile List<String> keys = List.of();
+    private volatile long oldestRevision;
     private int deaths;
     private int fencedPauses;
 
@@ -100,8 +107,10 @@ class CoordinationIT {
                 .build();
         observer = Coordinator.builder().timeout(PATIENCE).build(client.group(0));
         cluster.start();
-        watch = observer.watch(
-                Contender.KEYS, list -> keys = list.stream().map(KeyValue::key).toList());
+        watch = observer.watch(Contender.KEYS, list -> {
+            keys = list.stream().map(KeyValue::key).toList();
+            oldestRevision = list.stream().mapToLong(KeyValue::revision).min().orElse(0);
+        });
     }
 
     @AfterEach
@@ -124,6 +133,7 @@ class CoordinationIT {
                 }
                 run(round.remove(0));
             }
+            listInABurst();
             assertEnoughHappened();
         } catch (RuntimeException | AssertionError e) {
             throw new AssertionError(
@@ -162,10 +172,42 @@ class CoordinationIT {
                 interrupt(fault, cluster.servers());
                 heal(Fault.KILL, someClient);
             }
+            case OUTAGE -> stopAllServers(fault);
         }
         cluster.all().forEach(process -> process.keeping(false));
         settle();
         runs.merge(scenario.toString(), 1, Integer::sum);
+    }
+
+    /** The outage lasts until a lease of twice the contenders' time to live is lost. */
+    private void stopAllServers(Fault fault) throws IOException, InterruptedException {
+        long before = observer.put("outage", "").join();
+        Lease longer = observer.lease(Contender.LEASE.multipliedBy(2)).join();
+        for (ContenderProcess server : cluster.servers()) {
+            inject(fault, server);
+        }
+        await("the longer lease is lost", () -> !longer.isValid());
+        for (ContenderProcess server : cluster.servers()) {
+            heal(fault, server);
+        }
+        await("every key from before the outage is replaced", () -> oldestRevision > before);
+    }
+
+    /** Every key keeps its revision, so the burst has cost no process its lease. */
+    private void listInABurst() {
+        for (int i = 0; i < BULK_KEYS; i++) {
+            observer.put("bulk/" + i, "x".repeat(BULK_VALUE_BYTES)).join();
+        }
+        List<KeyValue> before = observer.list(Contender.KEYS).join();
+
+        List<CompletableFuture<Integer>> sizes = Stream.generate(
+                        () -> observer.list("bulk/").thenApply(List::size))
+                .limit(500)
+                .toList();
+
+        assertThat(sizes).map(CompletableFuture::join).containsOnly(BULK_KEYS);
+        awaitHandovers();
+        assertThat(observer.list(Contender.KEYS).join()).isEqualTo(before);
     }
 
     /** Returns once the process holds the lock and keeps it. */
