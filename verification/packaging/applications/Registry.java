@@ -2,7 +2,6 @@ import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.coordination.CoordinationStateMachine;
 import io.balsa.raft.coordination.Coordinator;
-import io.balsa.raft.coordination.Lease;
 import io.balsa.raft.storage.file.FileStorage;
 import io.balsa.raft.transport.http.HttpTransport;
 import java.nio.file.Path;
@@ -21,10 +20,9 @@ final class Registry {
         }
         try (RaftNode node = builder.build(); Coordinator coordinator = Coordinator.of(node)) {
             node.start();
-            Lease lease = coordinator.lease(Duration.ofSeconds(10)).join();
-            coordinator.put("services/api/" + id, args[id], lease).join();
-            coordinator.watch("services/api/", System.out::println);
-            lease.lost().join();
+            coordinator.register("services/api/" + id, args[id], Duration.ofSeconds(10));
+            coordinator.follow("services/api/", System.out::println);
+            node.terminated().join();
         }
     }
 }

@@ -57,12 +57,12 @@ final class Handover {
     private static void showHandover(Coordinator coordinator) throws InterruptedException, TimeoutException {
         BlockingQueue<List<KeyValue>> lists = new LinkedBlockingQueue<>();
         BlockingQueue<Holder> leaders = new LinkedBlockingQueue<>();
-        var unusedRegistry = coordinator.watch(Instance.REGISTRY, list -> {
+        coordinator.follow(Instance.REGISTRY, list -> {
             System.out.println(
                     "Registered: " + list.stream().map(Handover::nameOf).toList());
             lists.add(list);
         });
-        var unusedElection = coordinator.watchHolder(
+        coordinator.followHolder(
                 Instance.ELECTION,
                 holder -> holder.ifPresent(leader -> {
                     System.out.println("Leader: " + leader.value() + ", with token " + leader.token());

@@ -1,8 +1,6 @@
 package io.balsa.raft.examples.coordination;
 
 import io.balsa.raft.coordination.Coordinator;
-import io.balsa.raft.coordination.Hold;
-import io.balsa.raft.coordination.Lease;
 import io.balsa.raft.remote.RaftClient;
 import java.time.Duration;
 
@@ -17,15 +15,14 @@ final class Instance {
         String name = args[1];
         try (RaftClient client = RaftClient.of(CLUSTER, args[0]);
                 Coordinator coordinator = Coordinator.of(client.group(0))) {
-            // The lease renews itself. If this process dies, the lease expires, which deletes the key and releases the
-            // lock.
-            Lease lease = coordinator.lease(Duration.ofSeconds(5)).join();
-            String pid = Long.toString(ProcessHandle.current().pid());
-            coordinator.put(REGISTRY + name, pid, lease).join();
-
-            Hold hold = coordinator.lock(ELECTION, lease, name).join();
-            // A real leader would work here while hold.isValid(), and send hold.token() with each write.
-            hold.lost().join();
+            // If this process dies, its key and its hold end after this time. After an outage, both recover.
+            Duration timeToLive = Duration.ofSeconds(5);
+            ProcessHandle self = ProcessHandle.current();
+            coordinator.register(REGISTRY + name, Long.toString(self.pid()), timeToLive);
+            coordinator.campaign(ELECTION, name, timeToLive, hold -> {
+                // A real leader would work here while hold.isValid(), and send hold.token() with each write.
+            });
+            self.parent().orElseThrow().onExit().join();
         }
     }
 }

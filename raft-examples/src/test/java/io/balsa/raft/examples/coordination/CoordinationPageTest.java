@@ -9,6 +9,7 @@ import io.balsa.raft.coordination.Hold;
 import io.balsa.raft.coordination.Holder;
 import io.balsa.raft.coordination.KeyValue;
 import io.balsa.raft.coordination.Lease;
+import io.balsa.raft.coordination.Registration;
 import io.balsa.raft.examples.Page;
 import io.balsa.raft.remote.RaftClient;
 import io.balsa.raft.remote.RaftEndpoint;
@@ -20,8 +21,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.spi.ToolProvider;
 import org.junit.jupiter.api.AfterEach;
@@ -113,14 +112,13 @@ class CoordinationPageTest {
         void registersAService() {
             AtomicReference<List<KeyValue>> instances = new AtomicReference<>(List.of());
 
-            Lease lease = coordinator.lease(Duration.ofSeconds(10)).join();
-            coordinator.put("services/api/7", "10.0.0.7:9000", lease).join();
-            CompletableFuture<Void> watch = coordinator.watch("services/api/", instances::set);
+            Registration key = coordinator.register("services/api/7", "10.0.0.7:9000", Duration.ofSeconds(10));
+            Registration watch = coordinator.follow("services/api/", instances::set);
 
             await().until(() -> instances.get().size() == 1);
-            lease.close();
+            key.close();
             await().until(() -> instances.get().isEmpty());
-            assertThat(watch).isNotDone();
+            assertThat(watch.isActive()).isTrue();
         }
 
         @Test
@@ -143,15 +141,14 @@ class CoordinationPageTest {
         }
 
         @Test
-        void acquiresALock() {
-            Lease lease = coordinator.lease(Duration.ofSeconds(10)).join();
+        void acquiresALock() throws InterruptedException {
             Fence fence = new Fence();
             List<String> invoices = new ArrayList<>();
 
-            try (Hold hold = coordinator
-                    .lock("billing", lease, "10.0.0.7:9000")
-                    .orTimeout(30, TimeUnit.SECONDS)
-                    .join()) {
+            try (Lease lease = coordinator.lease(Duration.ofSeconds(10)).join();
+                    Hold hold = coordinator
+                            .tryLock("billing", lease, "10.0.0.7:9000", Duration.ofSeconds(30))
+                            .orElseThrow()) {
                 if (hold.isValid()) {
                     fence.write(hold.token(), () -> invoices.add("March"));
                 }
@@ -164,14 +161,15 @@ class CoordinationPageTest {
 
         @Test
         void followsAnElection() {
-            Lease lease = coordinator.lease(Duration.ofSeconds(10)).join();
+            AtomicReference<Hold> ownHold = new AtomicReference<>();
             AtomicReference<Optional<Holder>> leader = new AtomicReference<>(Optional.empty());
 
-            CompletableFuture<Void> watch = coordinator.watchHolder("billing", leader::set);
-            Hold hold = coordinator.lock("billing", lease, "10.0.0.7:9000").join();
+            coordinator.campaign("billing", "10.0.0.7:9000", Duration.ofSeconds(10), ownHold::set);
+            coordinator.followHolder("billing", leader::set);
 
-            await().until(() -> leader.get().equals(Optional.of(new Holder("10.0.0.7:9000", hold.token()))));
-            assertThat(watch).isNotDone();
+            await().until(() -> ownHold.get() != null && leader.get().isPresent());
+            assertThat(leader.get())
+                    .contains(new Holder("10.0.0.7:9000", ownHold.get().token()));
         }
     }
 }
