@@ -31,10 +31,15 @@ module io.balsa.raft {
     exports io.balsa.raft.runtime.request to
             io.balsa.raft.remote;
     exports io.balsa.raft.runtime.state to
+            io.balsa.raft.coordination,
             io.balsa.raft.jackson,
             io.balsa.raft.sqlite,
             io.balsa.raft.testkit;
+    exports io.balsa.raft.runtime.telemetry to
+            io.balsa.raft.coordination,
+            io.balsa.raft.micrometer;
     exports io.balsa.raft.level to
+            io.balsa.raft.coordination,
             io.balsa.raft.jackson,
             io.balsa.raft.sqlite;
     exports io.balsa.raft.session to

@@ -73,7 +73,9 @@ public record RaftHealth(boolean live, boolean ready, List<Problem> problems) {
          */
         BOOTSTRAP_INCOMPLETE,
         /** A background task has failed repeatedly, such as taking snapshots, renewing certificates or writing the event log. */
-        TASK_FAILING
+        TASK_FAILING,
+        /** The coordination state of all nodes in this JVM takes more than a quarter of the heap. The node stays ready. */
+        HEAP_LOW
     }
 
     /**

@@ -28,7 +28,9 @@ public enum LibraryFeature {
     /** The JSON codec reads every stored map key exactly. Below this level a command must misread some, as earlier releases do. */
     EXACT_KEYS(4),
     /** The SQLite adapter checks compiled programs instead of SQL text. */
-    SQL_PROGRAM_CHECKS(4);
+    SQL_PROGRAM_CHECKS(4),
+    /** An operator can revoke a lease of the coordination state machine (ADR 118). */
+    LEASE_REVOCATION(4);
 
     private final int level;
 

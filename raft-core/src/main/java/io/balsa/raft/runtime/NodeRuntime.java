@@ -51,12 +51,15 @@ import io.balsa.raft.runtime.request.CommandCheck;
 import io.balsa.raft.runtime.request.Proposal;
 import io.balsa.raft.runtime.telemetry.EventProbe;
 import io.balsa.raft.runtime.telemetry.FlightRecorderProbe;
+import io.balsa.raft.runtime.telemetry.Measured;
 import io.balsa.raft.runtime.telemetry.Meter;
+import io.balsa.raft.runtime.telemetry.StateMeter;
 import io.balsa.raft.runtime.telemetry.StoppedView;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.SnapshotInfo;
 import io.balsa.raft.storage.StoredState;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -70,11 +73,10 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Implements {@link RaftNode}: validates requests, passes them to the agents and owns the lifecycle. */
-public final class NodeRuntime implements RaftNode, Watchable {
+public final class NodeRuntime implements RaftNode, Watchable, Measured {
 
     private enum State {
         NEW,
@@ -96,6 +98,7 @@ public final class NodeRuntime implements RaftNode, Watchable {
     private final ClientDirectory clients;
     private final Placement placement;
     private final AtomicReference<@Nullable Failure> failure = new AtomicReference<>();
+    private final StateMeter stateMeter;
     private final Termination terminated = new Termination();
     private final Startup startup = new Startup("node");
     private final Object lifecycle = new Object(); // held by start and close only, never by an agent
@@ -108,6 +111,7 @@ public final class NodeRuntime implements RaftNode, Watchable {
     public NodeRuntime(NodeParts parts, Seams seams, SupportedLevels levels) {
         this.levels = levels;
         this.parts = parts;
+        stateMeter = parts.stateMachine() instanceof Measured measured ? measured.stateMeter() : new StateMeter();
         this.events = parts.events();
         this.phaseSinceNanos = seams.clock().nanoTime();
         this.meter = new Meter(seams.clock());
@@ -176,6 +180,7 @@ public final class NodeRuntime implements RaftNode, Watchable {
                 running = node;
                 node.run(seams.scheduler(), this::onFailure, this::onEnd);
                 // Set only after run, because until then there may be no agent to answer requests.
+                stateMeter.open();
                 state = State.RUNNING;
                 events.emit(new NodeEvent.Started(events.origin(), phaseDuration(), Optional.empty()));
                 if (failure.get() != null) {
@@ -183,6 +188,7 @@ public final class NodeRuntime implements RaftNode, Watchable {
                 }
             } catch (Throwable e) { // a part written in another JVM language may throw a checked exception
                 state = State.ENDED;
+                stateMeter.close();
                 leadership.stop();
                 eventProbe.onStopped();
                 events.emit(new NodeEvent.Started(events.origin(), phaseDuration(), Optional.of(e.toString())));
@@ -273,6 +279,7 @@ public final class NodeRuntime implements RaftNode, Watchable {
                 }
             }
             state = State.ENDED;
+            stateMeter.close();
             if (before != State.ENDED) {
                 eventProbe.onStopped();
                 parts.close(before == State.NEW || node == null ? List.of() : node.stopInOrder(), null);
@@ -646,6 +653,11 @@ public final class NodeRuntime implements RaftNode, Watchable {
     }
 
     @Override
+    public StateMeter stateMeter() {
+        return stateMeter;
+    }
+
+    @Override
     public RaftHealth health() {
         RunningNode node = running;
         if (node == null || state != State.RUNNING || failure.get() != null) {
@@ -653,13 +665,15 @@ public final class NodeRuntime implements RaftNode, Watchable {
             return HealthCheck.stopped(
                     stopped.getMessage() + (stopped.getCause() == null ? "" : ": " + stopped.getCause()));
         }
+        List<RaftHealth.Problem> known = new ArrayList<>(node.replica.problems());
+        known.addAll(clients.problems());
+        stateMeter.heapProblem(Runtime.getRuntime().maxMemory()).ifPresent(known::add);
         return node.healthCheck(status())
                 .judge(
                         meter.queues(status(), node.pendingBytes(), node.waitingReads()),
                         members(),
                         divergences(),
-                        Stream.concat(node.replica.problems().stream(), clients.problems().stream())
-                                .toList(),
+                        known,
                         placement.stall());
     }
 

@@ -50,6 +50,7 @@ final class LevelTableTest {
             case PINNED_VALUE_FORMAT -> "keep its value format";
             case EXACT_KEYS -> "map keys exactly";
             case SQL_PROGRAM_CHECKS -> "check compiled programs";
+            case LEASE_REVOCATION -> "revoke a lease";
         };
     }
 }

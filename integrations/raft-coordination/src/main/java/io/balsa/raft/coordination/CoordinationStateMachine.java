@@ -9,6 +9,10 @@ import io.balsa.raft.TimedStateMachine;
 import io.balsa.raft.coordination.Tables.KeyRow;
 import io.balsa.raft.coordination.Tables.LeaseRow;
 import io.balsa.raft.coordination.Tables.RequestRow;
+import io.balsa.raft.level.LibraryFeature;
+import io.balsa.raft.runtime.state.ApplyScope;
+import io.balsa.raft.runtime.telemetry.Measured;
+import io.balsa.raft.runtime.telemetry.StateMeter;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -23,12 +27,17 @@ import org.jspecify.annotations.Nullable;
  * <p>It keeps its state on the heap, and has no threads and no settings. Taking a snapshot does not delay commands, whatever the
  * size of the state. Leases that expire together are removed in small steps, between which other commands run.
  */
-public final class CoordinationStateMachine implements TimedStateMachine, QueryHandler, CommandValidator {
+@SuppressWarnings("exports") // only the node uses Measured
+public final class CoordinationStateMachine implements TimedStateMachine, QueryHandler, CommandValidator, Measured {
 
+    private final StateMeter meter = new StateMeter();
     private Tables tables = new Tables(0);
+    private long expiredLeases; // by this instance, so not part of the state
 
     /** Creates an empty state machine. */
-    public CoordinationStateMachine() {}
+    public CoordinationStateMachine() {
+        publishUsage();
+    }
 
     @Override
     public void validate(ByteBuffer command) {
@@ -47,6 +56,12 @@ public final class CoordinationStateMachine implements TimedStateMachine, QueryH
     }
 
     Reply execute(Operation operation, long index, long time) {
+        Reply reply = dispatch(operation, index, time);
+        publishUsage();
+        return reply;
+    }
+
+    private Reply dispatch(Operation operation, long index, long time) {
         if (operation instanceof Operation.Renew renew) {
             return renew(renew, time);
         } else if (operation instanceof Operation.Acquire acquire) {
@@ -59,6 +74,8 @@ public final class CoordinationStateMachine implements TimedStateMachine, QueryH
             return delete(delete);
         } else if (operation instanceof Operation.Grant grant) {
             return grant(grant, time);
+        } else if (operation instanceof Operation.EndRenewals end) {
+            return endRenewals(end, time);
         }
         return revoke((Operation.Revoke) operation);
     }
@@ -78,7 +95,7 @@ public final class CoordinationStateMachine implements TimedStateMachine, QueryH
     }
 
     private Reply renew(Operation.Renew renew, long time) {
-        LeaseRow lease = tables.lease(renew.lease());
+        LeaseRow lease = usableLease(renew.lease());
         if (lease == null) {
             return Reply.of(Status.LEASE_ENDED);
         }
@@ -95,6 +112,28 @@ public final class CoordinationStateMachine implements TimedStateMachine, QueryH
         return Reply.of(Status.OK);
     }
 
+    private Reply endRenewals(Operation.EndRenewals end, long time) {
+        if (!LibraryFeature.LEASE_REVOCATION.isActiveAt(ApplyScope.libraryLevel())) {
+            return Reply.of(Status.MALFORMED); // the result on a replica that does not know the command
+        }
+        LeaseRow lease = tables.lease(end.lease());
+        if (lease == null) {
+            return Reply.of(Status.LEASE_ENDED);
+        }
+        tables.markRevoked(lease.id());
+        for (RequestRow request : tables.requestsOf(lease.id())) {
+            if (!request.equals(tables.holder(request.name()))) {
+                tables.removeRequest(request); // it has never held the lock, and would only block it
+            }
+        }
+        return new Reply(Status.OK, Math.max(0, lease.deadline() - time));
+    }
+
+    /** The lease, unless it has ended or is revoked. The owner of a revoked lease can only release what it has. */
+    private @Nullable LeaseRow usableLease(long id) {
+        return tables.isRevoked(id) ? null : tables.lease(id);
+    }
+
     @Override
     public long nextDeadline() {
         LeaseRow first = tables.firstToExpire();
@@ -103,12 +142,15 @@ public final class CoordinationStateMachine implements TimedStateMachine, QueryH
 
     @Override
     public void advance(long now) {
+        int leasesBefore = tables.leaseCount();
         int removed = 0;
         LeaseRow first = tables.firstToExpire();
         while (first != null && first.deadline() <= now && removed < Limits.REMOVALS_PER_ADVANCE) {
             removed += tables.removeLease(first);
             first = tables.firstToExpire();
         }
+        expiredLeases += leasesBefore - tables.leaseCount();
+        publishUsage();
     }
 
     // --- keys ---
@@ -117,7 +159,7 @@ public final class CoordinationStateMachine implements TimedStateMachine, QueryH
         boolean isLeased = put.lease() != Operation.NO_LEASE;
         KeyRow old = tables.key(put.key());
         int bytes = Text.KEY.sizeOf(put.key()) + Text.VALUE.sizeOf(put.value());
-        if (isLeased && tables.lease(put.lease()) == null) {
+        if (isLeased && usableLease(put.lease()) == null) {
             return Reply.of(Status.LEASE_ENDED);
         } else if (!matches(old, put.expectedRevision())) {
             return Reply.of(Status.MISMATCH);
@@ -131,7 +173,7 @@ public final class CoordinationStateMachine implements TimedStateMachine, QueryH
             return Reply.of(Status.TOO_MANY_KEYS_OF_LEASE);
         }
         long revision = tables.nextRevision(index);
-        tables.putKey(new KeyRow(new KeyValue(put.key(), put.value(), revision), put.lease(), bytes));
+        tables.putKey(new KeyRow(put.key(), put.value(), revision, put.lease(), bytes));
         return new Reply(Status.OK, revision);
     }
 
@@ -145,14 +187,13 @@ public final class CoordinationStateMachine implements TimedStateMachine, QueryH
     }
 
     private static boolean matches(@Nullable KeyRow row, long expectedRevision) {
-        return expectedRevision == Operation.ANY_REVISION
-                || expectedRevision == (row == null ? 0 : row.entry().revision());
+        return expectedRevision == Operation.ANY_REVISION || expectedRevision == (row == null ? 0 : row.revision());
     }
 
     // --- locks ---
 
     private Reply acquire(Operation.Acquire acquire, long index) {
-        LeaseRow lease = tables.lease(acquire.lease());
+        LeaseRow lease = usableLease(acquire.lease());
         if (lease == null || acquire.number() <= lease.highestNumber()) {
             // A repeated request gets its current status. A request that its release or a later request overtook
             // is not queued.
@@ -193,7 +234,7 @@ public final class CoordinationStateMachine implements TimedStateMachine, QueryH
     }
 
     private Reply statusOf(long lease, long number) {
-        if (tables.lease(lease) == null) {
+        if (usableLease(lease) == null) {
             return Reply.of(Status.LEASE_ENDED);
         }
         RequestRow request = tables.request(lease, number);
@@ -218,6 +259,8 @@ public final class CoordinationStateMachine implements TimedStateMachine, QueryH
         } else if (query instanceof Query.Scan scan) {
             List<KeyValue> found = tables.scan(scan.prefix());
             return found == null ? Listing.tooLarge() : Listing.encode(found);
+        } else if (query instanceof Query.Inspection inspection) {
+            return Page.answer(inspection, tables);
         }
         RequestRow holder = tables.holder(((Query.HolderOf) query).name());
         return Listing.encode(
@@ -233,11 +276,29 @@ public final class CoordinationStateMachine implements TimedStateMachine, QueryH
     @Override
     public void restore(InputStream in) throws IOException {
         tables = SnapshotFormat.read(in);
+        publishUsage();
     }
 
     @Override
     public Optional<StateContents> captureContents() {
         Tables.Image image = tables.image();
         return Optional.of(parts -> SnapshotFormat.write(image, parts.apply("coordination")));
+    }
+
+    // --- metrics ---
+
+    /**
+     * Internal to the library.
+     *
+     * @hidden
+     */
+    @Override
+    public StateMeter stateMeter() {
+        return meter;
+    }
+
+    private void publishUsage() {
+        Usage usage = Usage.of(tables, expiredLeases);
+        meter.publish(usage, usage.heapBytes());
     }
 }

@@ -26,6 +26,10 @@ final class Encoder {
         return this;
     }
 
+    int size() {
+        return buffer.position();
+    }
+
     byte[] bytes() {
         return Arrays.copyOf(buffer.array(), buffer.position());
     }

@@ -23,6 +23,7 @@ sealed interface Operation {
             case 5 -> new Delete(Text.KEY.read(in), in.getLong());
             case 6 -> new Acquire(in.getLong(), in.getLong(), Text.LOCK_NAME.read(in), Text.VALUE.read(in));
             case 7 -> new Release(in.getLong(), in.getLong());
+            case 8 -> new EndRenewals(in.getLong());
             default -> throw new IllegalArgumentException("unknown type of coordination command: " + type);
         });
     }
@@ -69,6 +70,21 @@ sealed interface Operation {
         @Override
         public byte[] encode() {
             return Envelope.of(3).number(lease).bytes();
+        }
+    }
+
+    /**
+     * An operator's revocation, from library level 4. Unlike the sender of {@link Revoke}, the owner still trusts the lease, so its
+     * keys and holds stay until its deadline. The reply has the milliseconds of log time until then.
+     */
+    record EndRenewals(long lease) implements Operation {
+        public EndRenewals {
+            requireAtLeast(1, lease, "a lease id");
+        }
+
+        @Override
+        public byte[] encode() {
+            return Envelope.of(8).number(lease).bytes();
         }
     }
 

@@ -9,21 +9,23 @@ import org.jspecify.annotations.Nullable;
 /** An immutable sorted map. It is an AVL tree whose updates copy one path, so a snapshot only has to keep the root. */
 final class PersistentMap<K extends Comparable<K>, V> {
 
+    private static final int HEIGHTS = 64;
+
     private static final class Node<K, V> {
         private final K key;
         private final V value;
         private final @Nullable Node<K, V> left;
         private final @Nullable Node<K, V> right;
-        private final int height;
-        private final int size;
+        private final int sizeAndHeight; // one field, with which a node takes 32 bytes instead of 40
 
         Node(K key, V value, @Nullable Node<K, V> left, @Nullable Node<K, V> right) {
             this.key = key;
             this.value = value;
             this.left = left;
             this.right = right;
-            height = 1 + Math.max(heightOf(left), heightOf(right));
-            size = 1 + sizeOf(left) + sizeOf(right);
+            int height = 1 + Math.max(heightOf(left), heightOf(right));
+            int size = 1 + sizeOf(left) + sizeOf(right);
+            sizeAndHeight = Math.multiplyExact(size, HEIGHTS) + height;
         }
 
         Node<K, V> between(@Nullable Node<K, V> newLeft, @Nullable Node<K, V> newRight) {
@@ -110,15 +112,15 @@ final class PersistentMap<K extends Comparable<K>, V> {
 
     /** Joins two subtrees whose heights differ by at most two, with the entry of {@code middle} between them. */
     private Node<K, V> balanced(Node<K, V> middle, @Nullable Node<K, V> left, @Nullable Node<K, V> right) {
-        if (left != null && left.height > heightOf(right) + 1) {
+        if (left != null && heightOf(left) > heightOf(right) + 1) {
             Node<K, V> inner = left.right;
-            return inner != null && inner.height > heightOf(left.left)
+            return inner != null && heightOf(inner) > heightOf(left.left)
                     ? inner.between(left.between(left.left, inner.left), middle.between(inner.right, right))
                     : left.between(left.left, middle.between(inner, right));
         }
-        if (right != null && right.height > heightOf(left) + 1) {
+        if (right != null && heightOf(right) > heightOf(left) + 1) {
             Node<K, V> inner = right.left;
-            return inner != null && inner.height > heightOf(right.right)
+            return inner != null && heightOf(inner) > heightOf(right.right)
                     ? inner.between(middle.between(left, inner.left), right.between(inner.right, right.right))
                     : right.between(middle.between(left, inner), right.right);
         }
@@ -126,11 +128,11 @@ final class PersistentMap<K extends Comparable<K>, V> {
     }
 
     private static int heightOf(@Nullable Node<?, ?> node) {
-        return node == null ? 0 : node.height;
+        return node == null ? 0 : node.sizeAndHeight % HEIGHTS;
     }
 
     private static int sizeOf(@Nullable Node<?, ?> node) {
-        return node == null ? 0 : node.size;
+        return node == null ? 0 : node.sizeAndHeight / HEIGHTS;
     }
 
     private static final class Values<K extends Comparable<K>, V> implements Iterator<V> {

@@ -2,7 +2,10 @@ package io.balsa.raft.coordination;
 
 import java.nio.ByteBuffer;
 
-/** A query of the state machine. {@link RequestStatus} is answered with a {@link Reply}, the others with a {@link Listing}. */
+/**
+ * A query of the state machine. {@link RequestStatus} is answered with a {@link Reply}, an {@link Inspection} with a {@link Page}, and
+ * the others with a {@link Listing}.
+ */
 sealed interface Query {
 
     byte[] encode();
@@ -14,6 +17,9 @@ sealed interface Query {
             case 66 -> new Scan(Text.PREFIX.read(in));
             case 67 -> new HolderOf(Text.LOCK_NAME.read(in));
             case 68 -> new RequestStatus(in.getLong(), in.getLong());
+            case 69 -> new KeysAfter(Text.PREFIX.read(in), Text.PREFIX.read(in));
+            case 70 -> new LeasesBetween(in.getLong(), in.getLong());
+            case 71 -> new RequestsAfter(Text.PREFIX.read(in), Text.PREFIX.read(in), in.getLong());
             default -> throw new IllegalArgumentException("unknown type of coordination query: " + type);
         });
     }
@@ -56,6 +62,33 @@ sealed interface Query {
         @Override
         public byte[] encode() {
             return Envelope.of(68).number(lease).number(number).bytes();
+        }
+    }
+
+    /** An operator's query for one page of a table. */
+    sealed interface Inspection extends Query {}
+
+    /** The keys with a prefix that follow {@code key}. */
+    record KeysAfter(String prefix, String key) implements Inspection {
+        @Override
+        public byte[] encode() {
+            return Envelope.of(69).text(prefix).text(key).bytes();
+        }
+    }
+
+    /** The leases in a range of ids, which includes both ends. */
+    record LeasesBetween(long first, long last) implements Inspection {
+        @Override
+        public byte[] encode() {
+            return Envelope.of(70).number(first).number(last).bytes();
+        }
+    }
+
+    /** The requests for the locks with a prefix that follow this name and token. */
+    record RequestsAfter(String prefix, String name, long token) implements Inspection {
+        @Override
+        public byte[] encode() {
+            return Envelope.of(71).text(prefix).text(name).number(token).bytes();
         }
     }
 }

@@ -5,7 +5,7 @@ import java.nio.ByteBuffer;
 /**
  * The result of a command, or the status of a lock request.
  *
- * @param number the new revision of a key, the token of a lock request, or 0
+ * @param number the new revision of a key, the token of a lock request, the time left to a revoked lease, or 0
  */
 record Reply(Status status, long number) {
 

@@ -21,19 +21,24 @@ import java.io.OutputStream;
  * int count, then by id:    long id, long time to live, long deadline, long highest request number
  * int count, then by key:   key, value, long revision, long lease
  * int count, then by token: long token, long lease, long number, lock name, value
+ * int count, then by id:    long id of a revoked lease (only in version 2)
  * </pre>
+ *
+ * <p>Version 2 is written only while a lease is revoked. That needs library level 4, so earlier releases never meet it.
  */
 final class SnapshotFormat {
 
     private static final int MAGIC = 0x42434f4f; // "BCOO"
     private static final int VERSION = 1;
+    private static final int VERSION_WITH_REVOCATIONS = 2;
 
     private SnapshotFormat() {}
 
     static void write(Tables.Image image, OutputStream stream) throws IOException {
         DataOutputStream out = new DataOutputStream(new BufferedOutputStream(stream));
         out.writeInt(MAGIC);
-        out.writeInt(VERSION);
+        boolean hasRevocations = image.revokedLeases().size() > 0;
+        out.writeInt(hasRevocations ? VERSION_WITH_REVOCATIONS : VERSION);
         out.writeLong(image.lastRevision());
         out.writeInt(image.leases().size());
         for (LeaseRow lease : image.leases().from(0L)) {
@@ -44,9 +49,9 @@ final class SnapshotFormat {
         }
         out.writeInt(image.keys().size());
         for (KeyRow key : image.keys().from("")) {
-            writeText(out, key.entry().key());
-            writeText(out, key.entry().value());
-            out.writeLong(key.entry().revision());
+            writeText(out, key.key());
+            writeText(out, key.value());
+            out.writeLong(key.revision());
             out.writeLong(key.lease());
         }
         out.writeInt(image.requests().size());
@@ -56,6 +61,12 @@ final class SnapshotFormat {
             out.writeLong(request.number());
             writeText(out, request.name());
             writeText(out, request.value());
+        }
+        if (hasRevocations) {
+            out.writeInt(image.revokedLeases().size());
+            for (long lease : image.revokedLeases().from(0L)) {
+                out.writeLong(lease);
+            }
         }
         out.flush();
     }
@@ -72,9 +83,9 @@ final class SnapshotFormat {
             throw new IOException("the snapshot was not written by a CoordinationStateMachine");
         }
         int version = in.readInt();
-        if (version != VERSION) {
+        if (version != VERSION && version != VERSION_WITH_REVOCATIONS) {
             throw new IOException("the coordination snapshot has version " + version + ", but this release reads only "
-                    + VERSION + "; upgrade this server");
+                    + VERSION + " and " + VERSION_WITH_REVOCATIONS + "; upgrade this server");
         }
         try {
             long lastRevision = in.readLong();
@@ -82,6 +93,9 @@ final class SnapshotFormat {
             readLeases(in, tables);
             readKeys(in, tables, lastRevision);
             readRequests(in, tables, lastRevision);
+            if (version == VERSION_WITH_REVOCATIONS) {
+                readRevocations(in, tables);
+            }
             require(in.read() < 0, "bytes follow its end");
             return tables;
         } catch (IllegalArgumentException e) {
@@ -122,6 +136,15 @@ final class SnapshotFormat {
             require(tables.request(row.lease(), row.number()) == null, "a lock request is listed twice");
             tables.addRequest(row);
             lastToken = row.token();
+        }
+    }
+
+    private static void readRevocations(DataInputStream in, Tables tables) throws IOException {
+        for (int left = readCount(in, tables.leaseCount()); left > 0; left--) {
+            long lease = in.readLong();
+            require(tables.lease(lease) != null, "a revoked lease is unknown");
+            require(!tables.isRevoked(lease), "a revoked lease is listed twice");
+            tables.markRevoked(lease);
         }
     }
 

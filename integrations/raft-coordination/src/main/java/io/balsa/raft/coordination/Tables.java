@@ -22,9 +22,18 @@ final class Tables {
     record LeaseRow(long id, long timeToLiveMillis, long deadline, long highestNumber) {}
 
     /** A key, where {@code bytes} is the encoded size of the key and the value. */
-    record KeyRow(KeyValue entry, long lease, int bytes) {
+    record KeyRow(String key, String value, long revision, long lease, int bytes) {
         KeyRow(KeyValue entry, long lease) {
-            this(entry, lease, Text.KEY.sizeOf(entry.key()) + Text.VALUE.sizeOf(entry.value()));
+            this(
+                    entry.key(),
+                    entry.value(),
+                    entry.revision(),
+                    lease,
+                    Text.KEY.sizeOf(entry.key()) + Text.VALUE.sizeOf(entry.value()));
+        }
+
+        KeyValue entry() {
+            return new KeyValue(key, value, revision);
         }
     }
 
@@ -40,7 +49,8 @@ final class Tables {
             long lastRevision,
             PersistentMap<Long, LeaseRow> leases,
             PersistentMap<String, KeyRow> keys,
-            PersistentMap<Long, RequestRow> requests) {}
+            PersistentMap<Long, RequestRow> requests,
+            PersistentMap<Long, Long> revokedLeases) {}
 
     private static final class Owned {
         private final NavigableSet<String> keys = new TreeSet<>();
@@ -51,19 +61,21 @@ final class Tables {
     private PersistentMap<Long, LeaseRow> leases = new PersistentMap<>();
     private PersistentMap<String, KeyRow> keys = new PersistentMap<>();
     private PersistentMap<Long, RequestRow> requests = new PersistentMap<>();
+    private PersistentMap<Long, Long> revokedLeases = new PersistentMap<>(); // each id maps to itself
 
     private final NavigableSet<LeaseRow> byDeadline =
             new TreeSet<>(Comparator.comparingLong(LeaseRow::deadline).thenComparingLong(LeaseRow::id));
     private final Map<Long, Owned> byLease = new HashMap<>();
-    private final Map<String, NavigableMap<Long, RequestRow>> queues = new HashMap<>();
+    private final NavigableMap<String, NavigableMap<Long, RequestRow>> queues = new TreeMap<>();
     private long storedBytes;
+    private long keyAndRequestHeapBytes;
 
     Tables(long lastRevision) {
         this.lastRevision = lastRevision;
     }
 
     Image image() {
-        return new Image(lastRevision, leases, keys, requests);
+        return new Image(lastRevision, leases, keys, requests, revokedLeases);
     }
 
     /** The revision or token for the command at this index: the index, unless the state came from a cluster with a longer log. */
@@ -74,6 +86,10 @@ final class Tables {
 
     long storedBytes() {
         return storedBytes;
+    }
+
+    long heapBytes() {
+        return keyAndRequestHeapBytes + leaseCount() * HeapCost.LEASE + lockCount() * HeapCost.LOCK;
     }
 
     // --- leases ---
@@ -103,6 +119,14 @@ final class Tables {
         leases = leases.with(lease.id(), lease);
     }
 
+    boolean isRevoked(long lease) {
+        return revokedLeases.get(lease) != null;
+    }
+
+    void markRevoked(long lease) {
+        revokedLeases = revokedLeases.with(lease, lease);
+    }
+
     /** Removes a lease with its keys and lock requests, and returns the number of rows removed. */
     int removeLease(LeaseRow lease) {
         Owned owned = ownedBy(lease.id());
@@ -112,6 +136,7 @@ final class Tables {
         byLease.remove(lease.id());
         byDeadline.remove(lease);
         leases = leases.without(lease.id());
+        revokedLeases = revokedLeases.without(lease.id());
         return rows;
     }
 
@@ -140,7 +165,7 @@ final class Tables {
         List<KeyValue> found = new ArrayList<>();
         long bytes = 0;
         for (KeyRow row : keys.from(prefix)) {
-            if (!row.entry().key().startsWith(prefix)) {
+            if (!row.key().startsWith(prefix)) {
                 break;
             }
             bytes += row.bytes();
@@ -153,10 +178,11 @@ final class Tables {
     }
 
     void putKey(KeyRow row) {
-        String key = row.entry().key();
+        String key = row.key();
         unindexKey(key);
         keys = keys.with(key, row);
         storedBytes += row.bytes();
+        keyAndRequestHeapBytes += HeapCost.of(row);
         if (row.lease() != Operation.NO_LEASE) {
             ownedBy(row.lease()).keys.add(key);
         }
@@ -171,6 +197,7 @@ final class Tables {
         KeyRow old = keys.get(key);
         if (old != null) {
             storedBytes -= old.bytes();
+            keyAndRequestHeapBytes -= HeapCost.of(old);
             if (old.lease() != Operation.NO_LEASE) {
                 ownedBy(old.lease()).keys.remove(key);
             }
@@ -185,6 +212,19 @@ final class Tables {
 
     int requestCountOf(long lease) {
         return ownedBy(lease).requestsByNumber.size();
+    }
+
+    List<RequestRow> requestsOf(long lease) {
+        return List.copyOf(ownedBy(lease).requestsByNumber.values());
+    }
+
+    int lockCount() {
+        return queues.size();
+    }
+
+    /** The queues by name, from this one on. Each maps tokens to requests, and none is empty. */
+    Iterable<NavigableMap<Long, RequestRow>> queuesFrom(String name) {
+        return queues.tailMap(name).values();
     }
 
     int queueLength(String name) {
@@ -208,6 +248,7 @@ final class Tables {
         queues.computeIfAbsent(row.name(), name -> new TreeMap<>()).put(row.token(), row);
         ownedBy(row.lease()).requestsByNumber.put(row.number(), row);
         storedBytes += row.bytes();
+        keyAndRequestHeapBytes += HeapCost.of(row);
     }
 
     void removeRequest(RequestRow row) {
@@ -219,5 +260,6 @@ final class Tables {
         }
         ownedBy(row.lease()).requestsByNumber.remove(row.number());
         storedBytes -= row.bytes();
+        keyAndRequestHeapBytes -= HeapCost.of(row);
     }
 }

@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The golden files hold version 1, which logs, snapshots and clients in the field contain. Add files; never rewrite these. */
+/** The golden files hold the formats that logs, snapshots and clients in the field contain. Add files; never rewrite these. */
 class FormatTest {
 
     private static final HexFormat HEX = HexFormat.of();
@@ -74,6 +74,31 @@ class FormatTest {
     }
 
     @Test
+    void aRevocationAndItsSnapshotMatchTheGoldenFiles() throws IOException {
+        applyAll();
+        Operation revocation = new Operation.EndRenewals(7);
+
+        Reply reply = RevocationTest.atLevel(4, () -> machine.execute(revocation, 16, 600));
+
+        assertThat(golden("revocation-1.hex"))
+                .containsExactly(HEX.formatHex(revocation.encode()) + " " + HEX.formatHex(reply.encode()));
+        assertThat(HEX.formatHex(bytesOf(machine.snapshot().orElseThrow())))
+                .isEqualTo(String.join("", golden("snapshot-2.hex")));
+    }
+
+    @Test
+    void theGoldenSnapshotWithARevocationGivesTheGoldenPages() throws IOException {
+        machine.restore(new ByteArrayInputStream(HEX.parseHex(String.join("", golden("snapshot-2.hex")))));
+
+        assertThat(List.<Query>of(
+                        new Query.KeysAfter("s", "a"),
+                        new Query.LeasesBetween(1, 0x0102030405060708L),
+                        new Query.RequestsAfter("b", "billing", 3)))
+                .map(query -> HEX.formatHex(query.encode()) + " " + HEX.formatHex(machine.query(query.encode())))
+                .isEqualTo(golden("pages-1.hex"));
+    }
+
+    @Test
     void theStatusCodesAndLimitsAreThoseOfVersionOne() throws Exception {
         assertThat(constants()).isEqualTo(golden("constants-1.txt"));
     }
@@ -119,11 +144,11 @@ class FormatTest {
     @Test
     void refusesTheSnapshotOfALaterVersion() throws IOException {
         byte[] snapshot = goldenSnapshot();
-        snapshot[7] = 2;
+        snapshot[7] = 3;
 
         assertThatIOException()
                 .isThrownBy(() -> machine.restore(new ByteArrayInputStream(snapshot)))
-                .withMessageContaining("version 2");
+                .withMessageContaining("version 3");
     }
 
     private void assertRefused(byte[] command, String reason) {

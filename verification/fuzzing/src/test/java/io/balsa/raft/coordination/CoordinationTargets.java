@@ -28,6 +28,7 @@ public final class CoordinationTargets {
                         .seededWith(
                                 new Operation.Renew(1).encode(),
                                 new Operation.Revoke(1).encode(),
+                                new Operation.EndRenewals(1).encode(),
                                 new Operation.Delete("a", 3).encode(),
                                 new Operation.Release(1, 1).encode()),
                 Target.ofBuffer("coordination-query", Query::decode)
@@ -38,6 +39,9 @@ public final class CoordinationTargets {
                                 new Query.Get("a").encode(),
                                 new Query.Scan("").encode(),
                                 new Query.HolderOf("lock").encode(),
+                                new Query.KeysAfter("", "a").encode(),
+                                new Query.LeasesBetween(1, 2).encode(),
+                                new Query.RequestsAfter("l", "lock", 5).encode(),
                                 new Query.RequestStatus(1, 1).encode()),
                 Target.ofBytes("coordination-reply", Reply::decode)
                         .throwing(IllegalStateException.class)
