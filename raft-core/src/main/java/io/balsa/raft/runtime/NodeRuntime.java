@@ -170,17 +170,12 @@ public final class NodeRuntime implements RaftNode, Watchable, Measured {
                 node = opened.node();
                 StoredState stored = opened.stored();
                 parts.transport().start(stored.identity(), placement.receiverFor(node));
-                parts.log()
-                        .info(
-                                "term={} last={} starting with {}",
-                                stored.hardState().currentTerm(),
-                                stored.last(),
-                                placement.isShared() ? "the settings of its host" : parts.config());
+                logStart(stored);
                 AddressReport.warnAtStart(parts, node.status());
                 running = node;
                 node.run(seams.scheduler(), this::onFailure, this::onEnd);
-                // Set only after run, because until then there may be no agent to answer requests.
                 stateMeter.open();
+                // Set only after run, because until then there may be no agent to answer requests.
                 state = State.RUNNING;
                 events.emit(new NodeEvent.Started(events.origin(), phaseDuration(), Optional.empty()));
                 if (failure.get() != null) {
@@ -198,6 +193,15 @@ public final class NodeRuntime implements RaftNode, Watchable, Measured {
                 throw e;
             }
         }
+    }
+
+    private void logStart(StoredState stored) {
+        parts.log()
+                .info(
+                        "term={} last={} starting with {}",
+                        stored.hardState().currentTerm(),
+                        stored.last(),
+                        placement.isShared() ? "the settings of its host" : parts.config());
     }
 
     private void requireSupported(Levels lowest) {
