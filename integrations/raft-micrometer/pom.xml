@@ -30,6 +30,11 @@
     </dependency>
     <dependency>
       <groupId>io.balsa</groupId>
+      <artifactId>raft-coordination</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.balsa</groupId>
       <artifactId>fixtures</artifactId>
       <scope>test</scope>
     </dependency>

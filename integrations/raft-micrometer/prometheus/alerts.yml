@@ -33,6 +33,11 @@ groups:
         for: 5m
         annotations:
           summary: Snapshots, certificate renewal or an event log keep failing; the node's health has the reason.
+      - alert: RaftHeapLow
+        expr: raft_problem{kind="heap_low"} == 1
+        for: 1m
+        annotations:
+          summary: The coordination state takes more than a quarter of the heap; delete keys or raise the heap.
       - alert: RaftStoreCorrupt
         expr: raft_problem{kind="store_corrupt"} == 1
         for: 5m

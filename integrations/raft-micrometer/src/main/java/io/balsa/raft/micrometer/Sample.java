@@ -1,12 +1,15 @@
 package io.balsa.raft.micrometer;
 
+import io.balsa.raft.GroupException;
 import io.balsa.raft.HostStatus;
+import io.balsa.raft.NodeStoppedException;
 import io.balsa.raft.RaftHealth;
 import io.balsa.raft.RaftHost;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.cluster.RaftRole;
 import io.balsa.raft.metrics.MetricVisitor;
+import io.balsa.raft.runtime.telemetry.Measured;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -27,6 +30,7 @@ final class Sample implements MetricVisitor {
 
     Sample(RaftNode node) {
         node.metrics().accept(this);
+        visitStateMachine(node, this);
         RaftStatus status = node.status();
         for (RaftRole role : RaftRole.values()) {
             Map<String, String> labels = Map.of("role", role.name().toLowerCase(Locale.ROOT));
@@ -58,6 +62,20 @@ final class Sample implements MetricVisitor {
         counter("raft_host_applied_entries_total", "Entries applied by all groups", Map.of(), (double)
                 status.appliedEntries());
         problems("raft_host_problem", "1 if the host or any group has this problem", host.health());
+        MetricVisitor totals = new HostTotals();
+        for (int group : host.groups()) {
+            try {
+                visitStateMachine(host.group(group), totals);
+            } catch (GroupException | NodeStoppedException e) {
+                // The group is not open, so it has no state.
+            }
+        }
+    }
+
+    private static void visitStateMachine(RaftNode node, MetricVisitor visitor) {
+        if (node instanceof Measured measured) {
+            measured.stateMeter().accept(visitor);
+        }
     }
 
     private void problems(String name, String help, RaftHealth health) {
@@ -92,5 +110,22 @@ final class Sample implements MetricVisitor {
 
     private void state(String name, String help, long value) {
         gauge(name, help, Map.of(), (double) value);
+    }
+
+    /** Adds up the groups' metrics. A sum has a name of its own, because a registry may also hold the tagged series of single groups. */
+    private final class HostTotals implements MetricVisitor {
+        @Override
+        public void counter(String name, String help, Map<String, String> labels, double value) {
+            values.merge(new Series(Kind.COUNTER, ofHost(name), help, labels), value, Double::sum);
+        }
+
+        @Override
+        public void gauge(String name, String help, Map<String, String> labels, double value) {
+            values.merge(new Series(Kind.GAUGE, ofHost(name), help, labels), value, Double::sum);
+        }
+
+        private static String ofHost(String name) {
+            return "raft_host_" + name.substring("raft_".length());
+        }
     }
 }

@@ -6,6 +6,9 @@ import static org.awaitility.Awaitility.await;
 import io.balsa.raft.RaftHost;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.cluster.Member;
+import io.balsa.raft.coordination.CoordinationStateMachine;
+import io.balsa.raft.coordination.Coordinator;
+import io.balsa.raft.coordination.Lease;
 import io.balsa.raft.fixtures.ChildProcess;
 import io.balsa.raft.fixtures.Launcher;
 import io.balsa.raft.fixtures.nodes.Nodes;
@@ -16,6 +19,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -127,6 +131,7 @@ class RaftMeterBinderTest {
         }
 
         startCluster();
+        startCoordination();
 
         assertThat(named).contains("raft_peer_lag_entries", "raft_waiting_command_bytes");
         assertThat(names(registry.scrape())).containsAll(named);
@@ -137,6 +142,7 @@ class RaftMeterBinderTest {
     @DisplayName("passes promtool's lint, except for the released latency gauges")
     void metricsPassLint() throws Exception {
         startCluster();
+        startCoordination();
 
         String findings = promtool(3, registry.scrape(), "check", "metrics");
 
@@ -184,6 +190,42 @@ class RaftMeterBinderTest {
             assertThat(registry.getMeters()).hasSize(series);
         }
         assertThat(registry.getMeters()).isEmpty();
+    }
+
+    @Test
+    @DisplayName("publishes the state of a coordination group, and the sums of its host")
+    void publishesCoordination() {
+        RaftHost host = startCoordination();
+        try (Coordinator first = Coordinator.of(host.group(1));
+                Coordinator second = Coordinator.of(host.group(2))) {
+            Lease lease = first.lease(Duration.ofMinutes(1)).join();
+            first.put("a", "", lease).join();
+            second.put("b", "").join();
+            for (int i = 0; i < 3; i++) {
+                var unused = first.lock("lock", lease, "");
+            }
+            first.lease(Duration.ofMinutes(1)).join().revoke().join();
+            byte[] grantWithoutOwner = HexFormat.of().parseHex("0101000000000000000700000000000001f4");
+            host.group(1).propose(grantWithoutOwner).join();
+
+            awaitLines(
+                    "raft_coordination_keys{node=\"8\"} 1.0",
+                    "raft_coordination_leases{node=\"8\"} 1.0",
+                    "raft_coordination_locks{node=\"8\"} 1.0",
+                    "raft_coordination_waiters{node=\"8\"} 2.0",
+                    "raft_coordination_expired_leases_total{node=\"8\"} 1.0",
+                    "raft_host_coordination_keys 2.0");
+        }
+    }
+
+    private RaftHost startCoordination() {
+        RaftHost host = nodes.start(nodes.hostBuilder(8).stateMachines(group -> new CoordinationStateMachine()));
+        for (int group = 1; group <= 2; group++) {
+            host.create(group, List.of(Member.of(8, "eight"))).join();
+        }
+        new RaftHostMeterBinder(host).bindTo(registry);
+        new RaftMeterBinder(host.group(1), Tags.of("node", "8")).bindTo(registry);
+        return host;
     }
 
     private String promtool(int exitCode, String input, String... arguments) throws Exception {
