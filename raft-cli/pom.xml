@@ -26,6 +26,10 @@
     </dependency>
     <dependency>
       <groupId>io.balsa</groupId>
+      <artifactId>raft-coordination</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.balsa</groupId>
       <artifactId>raft-storage-file</artifactId>
     </dependency>
     <dependency>
@@ -53,24 +57,6 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-shade-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>executable-jar</id>
-            <configuration>
-              <filters combine.children="append">
-                <filter>
-                  <!-- Only RaftEndpoint and RaftClient need Jetty. -->
-                  <artifact>io.balsa:raft-remote</artifact>
-                  <excludes>
-                    <exclude>io/balsa/raft/remote/shaded/**</exclude>
-                    <exclude>META-INF/services/io.balsa.raft.remote.shaded.*</exclude>
-                    <exclude>META-INF/licenses/jetty/**</exclude>
-                  </excludes>
-                </filter>
-              </filters>
-            </configuration>
-          </execution>
-        </executions>
       </plugin>
     </plugins>
   </build>

@@ -1,6 +1,9 @@
 package io.balsa.raft.cli;
 
 import io.balsa.raft.cli.common.Survey;
+import io.balsa.raft.cli.coordination.KeyCommands;
+import io.balsa.raft.cli.coordination.LeaseCommands;
+import io.balsa.raft.cli.coordination.LockCommands;
 import io.balsa.raft.cli.host.GroupCommands;
 import io.balsa.raft.cli.host.HostCommands;
 import io.balsa.raft.cli.verify.VerifyCommand;
@@ -18,7 +21,14 @@ import picocli.CommandLine.ScopeType;
         sortOptions = false,
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:done", "1:failed or refused", "2:usage error", "3:the outcome of a change is unknown"},
-        subcommands = {GroupCommands.class, HostCommands.class, VerifyCommand.class})
+        subcommands = {
+            GroupCommands.class,
+            HostCommands.class,
+            VerifyCommand.class,
+            KeyCommands.class,
+            LeaseCommands.class,
+            LockCommands.class
+        })
 public final class BalsaMain extends MainCommand implements Survey.Discovering {
 
     private BalsaMain() {}

@@ -7,6 +7,8 @@
     </encoder>
   </appender>
   <logger name="io.balsa" level="${balsa.log.level:-WARN}"/>
+  <!-- A command reports the end of its own watch. -->
+  <logger name="io.balsa.raft.coordination" level="${balsa.log.level:-ERROR}"/>
   <root level="WARN">
     <appender-ref ref="STDERR"/>
   </root>

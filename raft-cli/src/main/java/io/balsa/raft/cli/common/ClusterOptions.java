@@ -1,5 +1,6 @@
 package io.balsa.raft.cli.common;
 
+import io.balsa.raft.remote.RaftClient;
 import io.balsa.raft.remote.admin.AdminClient;
 import io.balsa.raft.remote.admin.HttpCallException;
 import io.balsa.raft.remote.admin.ServerUrls;
@@ -142,6 +143,19 @@ public final class ClusterOptions {
                         .group(group())
                         .timeout(limit)
                         .build());
+    }
+
+    /** A new client for commands and queries, which the caller closes. */
+    public RaftClient serviceClient(String clusterName) {
+        return credentials
+                .serviceBuilderFor(servers())
+                .cluster(clusterName)
+                .timeout(timeout())
+                .build();
+    }
+
+    public Duration timeout() {
+        return timeout(DEFAULT_TIMEOUT);
     }
 
     public Duration timeout(Duration otherwise) {

@@ -44,7 +44,8 @@ public final class CommandLines {
         CommandLine command =
                 line.asCommandLineList().get(line.asCommandLineList().size() - 1);
         boolean asksACluster = hasClusterOptions(command.getCommandSpec());
-        Optional<StillWorking> working = asksACluster && StillWorking.hasTerminal()
+        boolean isEndless = command.getCommandSpec().userObject() instanceof StillWorking.Endless;
+        Optional<StillWorking> working = asksACluster && !isEndless && StillWorking.hasTerminal()
                 ? Optional.of(StillWorking.on(line.commandSpec().name(), command.getErr()))
                 : Optional.empty();
         try {

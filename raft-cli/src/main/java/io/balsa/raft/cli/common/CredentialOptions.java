@@ -1,6 +1,7 @@
 package io.balsa.raft.cli.common;
 
 import io.balsa.raft.remote.ClientTls;
+import io.balsa.raft.remote.RaftClient;
 import io.balsa.raft.remote.admin.AdminClient;
 import io.balsa.raft.transport.http.Tls;
 import io.balsa.raft.transport.http.credential.CredentialFile;
@@ -9,6 +10,7 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -45,20 +47,32 @@ final class CredentialOptions {
     /** A client builder for these servers. Throws IllegalArgumentException if the options or their files are unusable. */
     AdminClient.Builder builderFor(List<URI> servers) {
         AdminClient.Builder client = AdminClient.builder().servers(servers);
+        load(servers, client::token, client::tls);
+        return plaintext ? client.plaintext() : client;
+    }
+
+    /** Like {@link #builderFor}, for commands and queries. */
+    RaftClient.Builder serviceBuilderFor(List<URI> servers) {
+        RaftClient.Builder client =
+                RaftClient.builder().seeds(servers.stream().map(URI::toString).toList());
+        load(servers, client::token, client::tls);
+        return plaintext ? client.plaintext() : client;
+    }
+
+    private void load(List<URI> servers, Consumer<String> useToken, Consumer<SSLContext> useTls) {
         if (authorities != null
                 && !servers.stream().allMatch(server -> server.getScheme().equals("https"))) {
             throw new IllegalArgumentException("the TLS options need https:// addresses in --cluster");
         }
         try {
-            token().ifPresent(client::token);
-            tls().ifPresent(client::tls);
+            token().ifPresent(useToken);
+            tls().ifPresent(useTls);
         } catch (IOException e) {
             throw new IllegalArgumentException(
                     "cannot read the credentials: " + e.getMessage() + " ("
                             + e.getClass().getSimpleName() + ")",
                     e);
         }
-        return plaintext ? client.plaintext() : client;
     }
 
     private Optional<String> token() throws IOException {

@@ -9,6 +9,9 @@ import java.util.concurrent.TimeUnit;
 /** Prints a progress line at doubling intervals until closed. */
 public final class StillWorking implements AutoCloseable {
 
+    /** A command that runs until the user stops it, and so needs no progress line. */
+    public interface Endless {}
+
     private final String program;
     private final PrintWriter err;
     private final ScheduledExecutorService timer;

@@ -1,0 +1,3 @@
+/** The commands for the keys, leases and locks of a coordination group. */
+@org.jspecify.annotations.NullMarked
+package io.balsa.raft.cli.coordination;
