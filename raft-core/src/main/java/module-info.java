@@ -29,6 +29,7 @@ module io.balsa.raft {
     exports io.balsa.raft.runtime.host to
             io.balsa.raft.testkit;
     exports io.balsa.raft.runtime.request to
+            io.balsa.raft.coordination,
             io.balsa.raft.remote;
     exports io.balsa.raft.runtime.state to
             io.balsa.raft.coordination,

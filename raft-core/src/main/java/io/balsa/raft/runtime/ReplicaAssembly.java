@@ -542,6 +542,7 @@ final class ReplicaAssembly {
         Watches.Factory watches = ParkedReads.at(new WatchPace(seams.clock(), budgets.watches()));
         ApplyAgent agent = new ApplyAgent(
                 applied, committed, this::loadForApply, completer, budgets.pending(), seams.probe(), home, watches);
+        agent.sliceReads(seams.clock());
         if (placement.isShared()) {
             agent.takeTurns(seams.clock());
         }

@@ -50,7 +50,7 @@ final class Connection {
     private boolean closed;
 
     Connection(ServiceChannel channel, Environment environment, Executor callbacks, long timeoutNanos) {
-        this.channel = channel;
+        this.channel = new LibraryChannel(channel);
         this.environment = environment;
         this.callbacks = callbacks;
         this.timeoutNanos = timeoutNanos;

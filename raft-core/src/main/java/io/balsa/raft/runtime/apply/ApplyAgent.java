@@ -70,6 +70,7 @@ public final class ApplyAgent extends AbstractAgent {
     // Used by this agent only, unless it hangs: see abandon.
     private final Deque<PendingBatch> batches = new ConcurrentLinkedDeque<>();
     private ApplyTurn turn = ApplyTurn.endless();
+    private ReadSlice readSlice = new ReadSlice(() -> 0);
     private boolean steady; // the last full cycle left nothing in progress
     private volatile boolean fullCycleRequested;
     private volatile long publishedIndex; // trails the position during a transaction
@@ -124,6 +125,11 @@ public final class ApplyAgent extends AbstractAgent {
         turn = new ApplyTurn(clock);
     }
 
+    /** Makes a backlog of reads alternate with applying. Call it before the agent starts. */
+    public void sliceReads(Clock clock) {
+        readSlice = new ReadSlice(clock);
+    }
+
     public CommittedEntries committed() {
         return committed;
     }
@@ -170,6 +176,12 @@ public final class ApplyAgent extends AbstractAgent {
     /** Serves a read right after its minimum index is applied, unless this node is past it or a snapshot skips it. */
     public void readExactly(PendingRead<?> read) {
         reads.putExact(read);
+        afterRequest();
+    }
+
+    /** Serves a read that only completes a forwarded command, once its minimum index is applied and ahead of any queries. */
+    public void completeAt(PendingRead<?> read) {
+        reads.putResult(read);
         afterRequest();
     }
 
@@ -318,10 +330,19 @@ public final class ApplyAgent extends AbstractAgent {
         if (settled) {
             watches.resumeDeferred();
         }
-        work += reads.serve(position.index(), replicated.group().valueFormat(), this::onProgress);
+        work += reads.onApplied(position.index(), replicated.group().valueFormat(), this::onProgress);
+        work += serveQueries(commitIndex);
         steady = settled && reads.isEmpty() && !loads.isAwaited();
         endCycle(commitIndex);
         return work;
+    }
+
+    /** A cycle applies only one run, so after a long slice the reads sit out several cycles. */
+    private int serveQueries(long commitIndex) {
+        if (!reads.hasReady() || (readSlice.yieldsTo(position.index(), commitIndex) && canApply())) {
+            return 0;
+        }
+        return reads.serve(position.index(), replicated.group().valueFormat(), readSlice, this::onProgress);
     }
 
     private void endCycle(long commitIndex) {
@@ -559,6 +580,7 @@ public final class ApplyAgent extends AbstractAgent {
         }
         return !completions.isEmpty()
                 || reads.hasWork()
+                || (reads.hasReady() && isCurrent())
                 || watches.hasWork()
                 || loads.hasArrived()
                 || restorer.hasWork(committed.commitIndex())

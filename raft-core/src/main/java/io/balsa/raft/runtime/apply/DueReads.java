@@ -7,47 +7,70 @@ import io.balsa.raft.runtime.request.PendingRead;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Reads that wait for the same index. The apply agent serves them; if it hangs, another thread fails the rest. */
 record DueReads(
         long index,
-        List<PendingRead<?>> reads,
+        AtomicReferenceArray<@Nullable PendingRead<?>> reads,
         Optional<Leadership.Lease> lease,
-        boolean exact,
+        Kind kind,
         AtomicInteger servedCount)
         implements Comparable<DueReads> {
 
-    /** @param exact whether the reads want the state at this index, and no later one */
-    DueReads(long index, List<PendingRead<?>> reads, Optional<Leadership.Lease> lease, boolean exact) {
-        this(index, reads, lease, exact, new AtomicInteger());
+    enum Kind {
+        /** Takes turns with other queries and with applying. */
+        QUERY,
+        /** Wants the state at this index and no later one, so applying waits for it. */
+        EXACT,
+        /** Only completes a command that another node has answered. */
+        RESULT
+    }
+
+    DueReads(long index, List<PendingRead<?>> batch, Optional<Leadership.Lease> lease, Kind kind) {
+        this(index, new AtomicReferenceArray<@Nullable PendingRead<?>>(batch.size()), lease, kind, new AtomicInteger());
+        for (int i = 0; i < batch.size(); i++) {
+            reads.setPlain(i, batch.get(i)); // the inbox publishes them
+        }
     }
 
     /** The one to serve now, or null. */
     @Nullable
     PendingRead<?> next() {
         int count = servedCount.get();
-        return count < reads.size() ? reads.get(count) : null;
+        return count < reads.length() ? reads.get(count) : null;
     }
 
+    /** Forgets the read, because its future holds the answer: a batch's answers together may not fit the heap. */
     void served() {
+        reads.setRelease(servedCount.getPlain(), null);
         servedCount.setRelease(servedCount.getPlain() + 1); // single writer
     }
 
     /** Releases these reads if their callers have cancelled all of them, and returns whether it did. */
     boolean releaseIfCancelled() {
-        for (PendingRead<?> read : reads) {
-            if (!read.future().isDone()) {
+        for (int i = 0; i < reads.length(); i++) {
+            PendingRead<?> read = reads.get(i);
+            if (read != null && !read.future().isDone()) {
                 return false;
             }
         }
-        reads.forEach(read -> read.onDone().run());
+        forEachUnserved(read -> read.onDone().run());
         return true;
     }
 
     void fail(RaftException failure, Completer completer) {
-        for (PendingRead<?> read : reads.subList(servedCount.get(), reads.size())) {
-            read.fail(failure, completer);
+        forEachUnserved(read -> read.fail(failure, completer));
+    }
+
+    private void forEachUnserved(Consumer<PendingRead<?>> action) {
+        for (int i = servedCount.get(); i < reads.length(); i++) {
+            PendingRead<?> read = reads.get(i);
+            if (read != null) {
+                action.accept(read);
+            }
         }
     }
 

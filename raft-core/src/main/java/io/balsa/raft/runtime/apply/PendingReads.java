@@ -5,6 +5,7 @@ import io.balsa.raft.NodeStoppedException;
 import io.balsa.raft.StateDivergedException;
 import io.balsa.raft.runtime.agent.Inbox;
 import io.balsa.raft.runtime.agent.Probe;
+import io.balsa.raft.runtime.apply.DueReads.Kind;
 import io.balsa.raft.runtime.request.CallbackRequests;
 import io.balsa.raft.runtime.request.Completer;
 import io.balsa.raft.runtime.request.Leadership;
@@ -13,8 +14,10 @@ import io.balsa.raft.runtime.state.ApplyScope;
 import io.balsa.raft.runtime.state.ValueFormat;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.PriorityBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongFunction;
@@ -25,6 +28,7 @@ final class PendingReads {
 
     private final Inbox<DueReads> arrived = new Inbox<>();
     private final Queue<DueReads> waiting = new PriorityBlockingQueue<>(1);
+    private final Queue<DueReads> ready = new ConcurrentLinkedQueue<>(); // queries whose index is applied
     private final List<DueReads> exact =
             new ArrayList<>(); // those that need exactly their index; bounded by the read slots
     private final AtomicInteger cancelled = new AtomicInteger(); // since the last purge
@@ -51,16 +55,20 @@ final class PendingReads {
             if (read.minIndex() <= index) {
                 together.add(read);
             } else {
-                arrived.put(new DueReads(read.minIndex(), List.of(read), lease, false));
+                arrived.put(new DueReads(read.minIndex(), List.of(read), lease, Kind.QUERY));
             }
         }
         if (!together.isEmpty()) {
-            arrived.put(new DueReads(index, together, lease, false));
+            arrived.put(new DueReads(index, together, lease, Kind.QUERY));
         }
     }
 
     void putExact(PendingRead<?> read) {
-        arrived.put(new DueReads(read.minIndex(), List.of(read), Optional.empty(), true));
+        arrived.put(new DueReads(read.minIndex(), List.of(read), Optional.empty(), Kind.EXACT));
+    }
+
+    void putResult(PendingRead<?> read) {
+        arrived.put(new DueReads(read.minIndex(), List.of(read), Optional.empty(), Kind.RESULT));
     }
 
     void onCancelled() {
@@ -72,7 +80,7 @@ final class PendingReads {
         for (DueReads due : arrived.takeAll()) {
             if (due.index() <= appliedIndex || !due.releaseIfCancelled()) {
                 waiting.add(due);
-                if (due.exact()) {
+                if (due.kind() == Kind.EXACT) {
                     exact.add(due);
                 }
             }
@@ -103,24 +111,54 @@ final class PendingReads {
         return read == null || read.future().isDone();
     }
 
-    /** Serves the reads that are due at this index, and returns their number. */
-    int serve(long appliedIndex, ValueFormat format, Runnable afterEach) {
+    /** Readies the queries that are due at this index. Serves the other kinds of read at once, and returns their number. */
+    int onApplied(long appliedIndex, ValueFormat format, Runnable afterEach) {
         int served = 0;
         for (DueReads due = waiting.peek();
                 due != null && due.index() <= appliedIndex && !stopped;
                 due = waiting.peek()) {
-            callbacks.begin();
-            for (PendingRead<?> read = due.next(); read != null && !stopped; read = due.next()) {
-                callbacks.next();
-                serve(read, due, format);
-                due.served();
+            if (due.kind() == Kind.QUERY) {
+                ready.add(due);
+            } else {
+                callbacks.begin();
+                serveNext(due, format, afterEach);
+                callbacks.end(appliedIndex);
                 served++;
-                afterEach.run();
             }
-            callbacks.end(appliedIndex);
             waiting.remove(); // removed last, so that another thread can still fail these reads
         }
         return served;
+    }
+
+    boolean hasReady() {
+        return !ready.isEmpty();
+    }
+
+    /** Serves ready reads for one slice, and returns their number. A batch that outlasts the slice goes behind the others. */
+    int serve(long appliedIndex, ValueFormat format, ReadSlice slice, Runnable afterEach) {
+        int served = 0;
+        slice.begin();
+        for (DueReads due = ready.peek(); due != null && !slice.isOver() && !stopped; due = ready.peek()) {
+            callbacks.begin();
+            while (due.next() != null && !slice.isOver() && !stopped) {
+                serveNext(due, format, afterEach);
+                served++;
+                slice.afterRead();
+            }
+            callbacks.end(appliedIndex);
+            if (due.next() != null) {
+                ready.add(due);
+            }
+            ready.remove();
+        }
+        return served;
+    }
+
+    private void serveNext(DueReads due, ValueFormat format, Runnable afterEach) {
+        callbacks.next();
+        serve(Objects.requireNonNull(due.next()), due, format);
+        due.served();
+        afterEach.run();
     }
 
     /** The query looks keys up in the format in which the commands stored them. */
@@ -162,14 +200,15 @@ final class PendingReads {
     }
 
     boolean isEmpty() {
-        return waiting.isEmpty();
+        return waiting.isEmpty() && ready.isEmpty();
     }
 
     /** Fails the reads of a diverged state, and returns the number of batches. */
     int reject(Divergence divergence) {
-        int count = waiting.size();
+        int count = waiting.size() + ready.size();
         waiting.forEach(due -> due.fail(new StateDivergedException(divergence), completer));
-        waiting.clear();
+        ready.forEach(due -> due.fail(new StateDivergedException(divergence), completer));
+        clear();
         return count;
     }
 
@@ -186,10 +225,12 @@ final class PendingReads {
     /** Called by any thread. */
     void failWaiting() {
         waiting.forEach(this::fail);
+        ready.forEach(this::fail); // second, because batches move here
     }
 
     void clear() {
         waiting.clear();
+        ready.clear();
     }
 
     private void fail(DueReads due) {

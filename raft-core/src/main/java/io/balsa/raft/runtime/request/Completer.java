@@ -12,7 +12,7 @@ public record Completer(Executor executor, Probe probe) {
     public static final Executor DIRECT = Runnable::run;
 
     public <T> void complete(CompletableFuture<T> future, T value) {
-        if (executor == DIRECT) {
+        if (isDirect(future)) {
             future.complete(value);
         } else {
             run(() -> future.complete(value));
@@ -23,7 +23,15 @@ public record Completer(Executor executor, Probe probe) {
         if (failure instanceof ProposalRefusedException refused) {
             probe.onRefused(refused.reason());
         }
-        run(() -> future.completeExceptionally(failure));
+        if (isDirect(future)) {
+            future.completeExceptionally(failure);
+        } else {
+            run(() -> future.completeExceptionally(failure));
+        }
+    }
+
+    private boolean isDirect(CompletableFuture<?> future) {
+        return executor == DIRECT || (future instanceof RequestFuture<?> request && request.isOfLibrary());
     }
 
     private void run(Runnable completion) {

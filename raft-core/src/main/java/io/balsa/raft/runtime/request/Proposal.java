@@ -16,7 +16,7 @@ public class Proposal {
     private final long term;
     private final EntryKind kind;
     private final byte[] command;
-    private final CompletableFuture<Applied> future = new CompletableFuture<>();
+    private final RequestFuture<Applied> future = new RequestFuture<>();
 
     public Proposal(byte[] command) {
         this(EntryKind.COMMAND, command);
@@ -54,6 +54,11 @@ public class Proposal {
 
     public final CompletableFuture<Applied> future() {
         return future;
+    }
+
+    /** A new future that a {@link Completer} completes on the same thread as this proposal's own. */
+    public final CompletableFuture<Applied> newRelay() {
+        return new RequestFuture<>(future.isOfLibrary());
     }
 
     public long sizeBytes() {

@@ -1,7 +1,6 @@
 package io.balsa.raft.runtime.request;
 
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 
@@ -50,7 +49,7 @@ public final class ReadSlots {
     }
 
     /** A future that frees its slot before its callbacks run, so that a callback can retry the read. */
-    public class Slot<T> extends CompletableFuture<T> {
+    public class Slot<T> extends RequestFuture<T> {
         private static final int WAITING = 0;
         private static final int CANCELLED = 1;
         private static final int RELEASED = 2;

@@ -23,10 +23,12 @@ import io.balsa.raft.storage.EntryRun;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.DisplayName;
@@ -213,6 +215,69 @@ class ApplyAgentTest {
         runAll(agent);
         assertThat(recorder.applied).isEqualTo(commands(9));
         assertThat(loads).containsExactly(new Range(1, 9));
+    }
+
+    @Test
+    @DisplayName("gives committed entries as much time as a slow read took, and no more")
+    void slowReadsAlternateWithApplying() {
+        CommittedEntries committed = new CommittedEntries(new ByteBudget(10_000));
+        ApplyAgent agent = agentWithSlowReads(committed);
+        List<Integer> seen = new ArrayList<>();
+        agent.readAt(0, batchOf(4, () -> seen.add(recorder.applied.size())), Optional.empty());
+        agent.doWork();
+
+        committed.commit(
+                15,
+                LongStream.rangeClosed(1, 15)
+                        .mapToObj(index -> run(index, index))
+                        .toList());
+        runAll(agent);
+
+        assertThat(seen).containsExactly(0, 10, 15, 15);
+    }
+
+    @Test
+    @DisplayName("lets batches of slow reads take turns, behind forwarded results and exact reads")
+    void slowReadsTakeTurns() {
+        ApplyAgent agent = agentWithSlowReads(new CommittedEntries(new ByteBudget(10_000)));
+        List<String> order = new ArrayList<>();
+        agent.readAt(0, batchOf(4, () -> order.add("bulk")), Optional.empty());
+        agent.doWork();
+
+        agent.readAt(0, read(index -> order.add("single")));
+        agent.completeAt(read(index -> order.add("urgent")));
+        agent.readExactly(read(index -> order.add("urgent")));
+        runAll(agent);
+
+        assertThat(order).containsExactly("bulk", "urgent", "urgent", "bulk", "single", "bulk", "bulk");
+    }
+
+    @Test
+    @DisplayName("fails the rest of a partly served batch when it stops")
+    void stopsBetweenSlices() {
+        ApplyAgent agent = agentWithSlowReads(new CommittedEntries(new ByteBudget(10_000)));
+        List<PendingRead<?>> batch = batchOf(2, () -> true);
+        agent.readAt(0, batch, Optional.empty());
+        agent.doWork();
+
+        agent.onStop();
+
+        assertThat(batch.get(0).future()).isCompleted();
+        assertThat(failureOf(batch.get(1).future())).isInstanceOf(NodeStoppedException.class);
+    }
+
+    /** A read takes as long as ten commands, and fills a slice. */
+    private ApplyAgent agentWithSlowReads(CommittedEntries committed) {
+        ApplyAgent agent = agent(committed);
+        agent.sliceReads(() ->
+                Duration.ofMillis(10L * answeredReads + recorder.applied.size()).toNanos());
+        return agent;
+    }
+
+    private List<PendingRead<?>> batchOf(int count, BooleanSupplier query) {
+        return IntStream.range(0, count)
+                .<PendingRead<?>>mapToObj(i -> read(index -> query.getAsBoolean()))
+                .toList();
     }
 
     /** Three commands fill a turn. */

@@ -121,7 +121,7 @@ public final class Forwarder implements Duty, MessageFilter, ProposalFilter {
     private void onResult(ForwardedResult reply) {
         take(reply.id(), reply.from()).ifPresent(proposal -> {
             Applied applied = new Applied(reply.entry().index(), reply.entry().term(), reply.result());
-            CompletableFuture<Applied> here = new CompletableFuture<>();
+            CompletableFuture<Applied> here = proposal.newRelay();
             var unused = here.whenComplete((done, failure) -> {
                 if (failure == null) {
                     proposal.future().complete(done);
@@ -133,7 +133,7 @@ public final class Forwarder implements Duty, MessageFilter, ProposalFilter {
                 }
             });
             Runnable release = () -> pendingBytes.release(proposal.sizeBytes());
-            apply.readAt(applied.index(), new PendingRead<>(index -> applied, here, release, applied.index(), false));
+            apply.completeAt(new PendingRead<>(index -> applied, here, release, applied.index(), false));
         });
     }
 
