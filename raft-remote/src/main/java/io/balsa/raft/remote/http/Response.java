@@ -36,9 +36,10 @@ public record Response(int status, Map<String, String> headers, long length, Bod
         return new Response(status, Map.of("Content-Type", contentType), body.length, out -> out.write(body));
     }
 
-    /** A streamed response with status 200; the length is -1 if unknown. */
+    /** A streamed response with status 200; the length is -1 if unknown, and proxies are then asked not to buffer. */
     public static Response stream(String contentType, long length, Body body) {
-        return new Response(200, Map.of("Content-Type", contentType), length, body);
+        Response response = new Response(200, Map.of("Content-Type", contentType), length, body);
+        return length < 0 ? response.with("X-Accel-Buffering", "no") : response;
     }
 
     /** A JSON object whose {@code error} field holds the message, with the headers that the status calls for. */
