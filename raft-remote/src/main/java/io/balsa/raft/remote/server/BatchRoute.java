@@ -19,32 +19,41 @@ import java.util.function.Function;
 /** Admits batches over HTTP, and answers each with a {@link BatchStream}. */
 public final class BatchRoute {
 
+    private static final String CROWDED = "the endpoint is overloaded: too many requests of this group are pending";
+
     private BatchRoute() {}
 
     public static Route of(Dispatcher dispatcher, Limits limits) {
         // Hundreds of threads that validate at once would starve the consensus thread.
         Semaphore cores = new Semaphore(Math.max(2, Runtime.getRuntime().availableProcessors() / 2), true);
+        RouteShares shares = new RouteShares(limits);
         return new Route(
                 "POST",
                 Batch.PATH,
                 Set.of(Right.READ, Right.WRITE),
                 limits.maxRequestBytes(),
-                request -> handle(dispatcher, cores, request),
+                request -> handle(dispatcher, cores, shares, request),
                 Route.Scope.ANY_GROUPS);
     }
 
-    private static Response handle(Dispatcher dispatcher, Semaphore cores, Request request)
+    private static Response handle(Dispatcher dispatcher, Semaphore cores, RouteShares shares, Request request)
             throws InterruptedException {
         long arrivalNanos = System.nanoTime();
         Batch batch;
-        RunningBatch running;
+        BatchStream stream;
         try {
             batch = decode(request, Batch::decode);
-            running = start(dispatcher, cores, batch, request);
+            RouteShares.Ticket ticket = shares.open(batch.items(), request.body().length);
+            try {
+                stream = new BatchStream(batch, start(dispatcher, cores, batch, ticket, request), ticket, arrivalNanos);
+            } catch (Throwable e) {
+                ticket.close();
+                throw e;
+            }
         } catch (HttpProblem problem) {
             return problem.response().with(Router.REFUSED, "true");
         }
-        return respond(dispatcher, request, batch, new BatchStream(batch, running, arrivalNanos));
+        return respond(dispatcher, request, batch, stream);
     }
 
     /** Waits for the first replies. The response, or a failure, closes the running batch. */
@@ -61,7 +70,8 @@ public final class BatchRoute {
     }
 
     /** A probe needs no core, so that a busy endpoint does not look silent. */
-    private static RunningBatch start(Dispatcher dispatcher, Semaphore cores, Batch batch, Request request)
+    private static RunningBatch start(
+            Dispatcher dispatcher, Semaphore cores, Batch batch, RouteShares.Ticket ticket, Request request)
             throws InterruptedException {
         if (batch.items().isEmpty()) {
             return dispatcher.start(batch, request.caller());
@@ -70,7 +80,13 @@ public final class BatchRoute {
             throw new HttpProblem(503, "the endpoint is overloaded: too many commands await validation");
         }
         try {
-            return dispatcher.start(batch, request.caller());
+            return dispatcher.start(batch, request.caller(), (running, index, item, node) -> {
+                if (ticket.admits(item)) {
+                    dispatcher.submit(running, index, item, node);
+                } else {
+                    running.add(Reply.of(index, Reply.Status.BUSY, CROWDED));
+                }
+            });
         } finally {
             cores.release();
         }

@@ -2,11 +2,21 @@ package io.balsa.raft.remote.server;
 
 import io.balsa.raft.remote.protocol.Batch;
 import io.balsa.raft.remote.protocol.Reply;
+import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 
-/** The response to a batch. It gathers replies for a moment, so that most batches need one write. */
+/**
+ * The response to a batch. It gathers replies for a moment, so that most batches need one write. Large replies are written a few at a
+ * time, and small ones overtake those that wait.
+ */
 final class BatchStream extends ReplyStream {
+
+    private static final int SMALL_REPLY_BYTES = 1 << 10;
+
+    /** A write takes no further large reply once it has this much of them. */
+    private static final int LARGE_BYTES_PER_WRITE = 256 << 10;
 
     private enum Phase {
         WAITING,
@@ -17,13 +27,18 @@ final class BatchStream extends ReplyStream {
 
     private final long deadlineNanos;
     private final long keepAliveMillis;
+    private final RouteShares.Ticket ticket;
+    private final Queue<Reply> large = new ArrayDeque<>(); // bounded by the reply budget
+    private List<Reply> written = List.of();
     private Phase phase = Phase.WAITING;
 
     /** Clients of an earlier release accept one reply more than a full batch has items. */
     private int spareReplies;
 
-    BatchStream(Batch batch, RunningBatch running, long arrivalNanos) {
+    BatchStream(Batch batch, RunningBatch running, RouteShares.Ticket ticket, long arrivalNanos) {
         super(running);
+        this.ticket = ticket;
+        running.onClose(ticket::close);
         deadlineNanos = arrivalNanos + TimeUnit.MILLISECONDS.toNanos(batch.waitMillis());
         keepAliveMillis = Math.max(1, Math.min(MAX_KEEP_ALIVE_MILLIS, batch.waitMillis() / 2));
         spareReplies = Batch.MAX_ITEMS - batch.items().size();
@@ -31,23 +46,40 @@ final class BatchStream extends ReplyStream {
 
     @Override
     List<Reply> next() throws InterruptedException {
+        running.release(written);
+        ticket.onWritten(written);
+        written = List.of();
         long leftMillis = Math.max(1, TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime()));
         boolean keepsAlive = phase == Phase.OVERTIME || (spareReplies > 0 && running.hasPendingReads());
         long pauseMillis = keepsAlive ? Math.min(keepAliveMillis, leftMillis) : leftMillis;
-        running.await(LINGER_MILLIS, phase == Phase.OVERTIME ? keepAliveMillis : pauseMillis);
+        if (large.isEmpty()) {
+            running.await(LINGER_MILLIS, phase == Phase.OVERTIME ? keepAliveMillis : pauseMillis);
+        }
         if (phase == Phase.WAITING && System.nanoTime() - deadlineNanos >= 0) {
             phase = running.expire() ? Phase.OVERTIME : Phase.EXPIRED;
         }
-        List<Reply> replies = running.take();
-        if (replies.isEmpty() && keepsAlive && !isOver()) {
+        written = takeSmallFirst();
+        if (written.isEmpty() && keepsAlive && !isOver()) {
             spareReplies--;
             return List.of(running.directory());
+        }
+        return written;
+    }
+
+    private List<Reply> takeSmallFirst() {
+        List<Reply> replies = running.take();
+        replies.removeIf(reply ->
+                reply.status() == Reply.Status.OK && reply.payload().length > SMALL_REPLY_BYTES && large.add(reply));
+        int bytes = 0;
+        while (bytes < LARGE_BYTES_PER_WRITE && !large.isEmpty()) {
+            bytes += large.element().payload().length;
+            replies.add(large.remove());
         }
         return replies;
     }
 
     @Override
     boolean isOver() {
-        return phase == Phase.EXPIRED || running.isFinished();
+        return large.isEmpty() && (phase == Phase.EXPIRED || running.isFinished());
     }
 }

@@ -18,6 +18,7 @@ import io.balsa.raft.remote.protocol.Item;
 import io.balsa.raft.remote.protocol.Reply;
 import io.balsa.raft.remote.protocol.Reply.Status;
 import io.balsa.raft.runtime.request.DeferredWakeups;
+import io.balsa.raft.runtime.request.LibraryRequests;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -25,7 +26,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Semaphore;
 
 /** Submits the items of a batch to their groups, each at most once. Thread-safe, with no threads, clock or I/O. */
 public final class Dispatcher {
@@ -48,7 +48,7 @@ public final class Dispatcher {
 
     private final Groups groups;
     private final Optional<GroupQueries> queries;
-    private final Semaphore replyBytes;
+    private final ReplyBudget replyBytes;
     private final int maxResultBytes;
     private volatile Listing listing = Listing.of(Map.of());
 
@@ -56,7 +56,7 @@ public final class Dispatcher {
         this.groups = groups;
         this.queries = queries;
 
-        replyBytes = new Semaphore(limits.maxBufferedBytes());
+        replyBytes = new ReplyBudget(limits.maxBufferedBytes());
         maxResultBytes = Math.min(limits.maxBufferedBytes() / 2, Reply.MAX_PAYLOAD_BYTES);
     }
 
@@ -71,8 +71,10 @@ public final class Dispatcher {
                     421, "this node belongs to cluster '" + groups.cluster() + "', not '" + batch.cluster() + "'");
         }
         RunningBatch running = new RunningBatch(batch, replyBytes, directory());
-        DeferredWakeups.during(() -> submitAll(running, batch, caller, submitter));
-        return running;
+        return LibraryRequests.during(() -> {
+            DeferredWakeups.during(() -> submitAll(running, batch, caller, submitter));
+            return running;
+        });
     }
 
     private Reply directory() {
@@ -134,7 +136,7 @@ public final class Dispatcher {
         submitter.submit(running, index, item, node);
     }
 
-    private void submit(RunningBatch running, int index, Item item, RaftNode node) {
+    void submit(RunningBatch running, int index, Item item, RaftNode node) {
         switch (item.kind()) {
             case SESSION -> propose(running, index, item, node);
             case LINEARIZABLE_READ -> read(running, index, item, node, ReadPolicy.LINEARIZABLE);
@@ -154,11 +156,14 @@ public final class Dispatcher {
         var unused = proposal.whenComplete((result, failure) -> {
             if (failure != null) {
                 running.add(failed(index, failure));
-            } else if (result.length > maxResultBytes || !running.reserve(result.length)) {
+                return;
+            }
+            byte[] payload = HistoryCheck.payloadOf(node, item, result);
+            if (result.length > maxResultBytes || !running.reserveResult(payload.length)) {
                 running.add(
                         Reply.of(index, Status.UNKNOWN, "no buffer space for a result of " + result.length + " bytes"));
             } else {
-                running.add(new Reply(index, Status.OK, HistoryCheck.payloadOf(node, item, result)));
+                running.add(new Reply(index, Status.OK, payload));
             }
         });
     }
@@ -191,14 +196,16 @@ public final class Dispatcher {
 
     Reply answered(RunningBatch running, int index, byte[] answer) {
         if (answer.length > maxResultBytes) {
+            running.forget(index);
             return Reply.of(
                     index,
                     Status.TOO_LARGE,
                     "the answer of " + answer.length + " bytes exceeds the limit of " + maxResultBytes);
         }
-        if (running.reserve(answer.length)) {
+        if (running.reserveAnswer(answer.length)) {
             return new Reply(index, Status.OK, answer);
         }
+        running.forget(index);
         running.cancelReads(); // the apply thread would compute their answers in vain
         return Reply.of(index, Status.BUSY, RunningBatch.OVERLOADED);
     }

@@ -21,6 +21,7 @@ abstract sealed class ReplyStream permits BatchStream, WatchStream {
     private static final int WRITE_BYTES = 64 << 10;
 
     final RunningBatch running;
+    private byte[] first = {};
 
     ReplyStream(RunningBatch running) {
         this.running = running;
@@ -33,11 +34,12 @@ abstract sealed class ReplyStream permits BatchStream, WatchStream {
 
     /** A response that starts with these replies, and closes the batch. */
     Response respond(List<Reply> replies) {
-        byte[] first = Reply.encode(replies);
+        first = Reply.encode(replies);
         return Response.stream(Batch.CONTENT_TYPE, isOver() ? first.length : -1, new Response.Body() {
             @Override
             public void writeTo(OutputStream out) throws IOException {
                 write(first, out);
+                first = new byte[0]; // its budget is released next
                 writeRest(out);
             }
 

@@ -3,6 +3,7 @@ package io.balsa.raft.remote.server;
 import io.balsa.raft.remote.http.HttpProblem;
 import io.balsa.raft.remote.protocol.Batch;
 import io.balsa.raft.remote.protocol.Reply;
+import io.balsa.raft.remote.server.ReplyBudget.Use;
 import io.balsa.raft.runtime.request.ReadSlots;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -10,7 +11,6 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Future;
-import java.util.concurrent.Semaphore;
 
 /** Collects a batch's replies from apply threads for the one thread that started it, and holds their budget. */
 public final class RunningBatch implements AutoCloseable {
@@ -18,7 +18,7 @@ public final class RunningBatch implements AutoCloseable {
     static final String OVERLOADED = "the endpoint is overloaded: too many replies are pending";
 
     /** Covers an item's futures, and a message or a result of up to {@link #PREPAID_BYTES}. */
-    private static final int ITEM_BYTES = 512;
+    static final int ITEM_BYTES = 512;
 
     private static final int PREPAID_BYTES = 128;
 
@@ -28,20 +28,20 @@ public final class RunningBatch implements AutoCloseable {
         }
     }
 
-    private final Semaphore budget;
+    private final ReplyBudget budget;
     private final Reply directory;
     private final int items;
     private final Queue<Read> reads = new ConcurrentLinkedQueue<>();
     private final BitSet answered = new BitSet();
     private List<Reply> ready = new ArrayList<>();
     private int unanswered;
-    private int reservedBytes;
+    private long reservedBytes;
     private boolean wakeOnAny;
     private boolean wakeOnResult;
     private boolean closed;
     private Runnable onClose = () -> {};
 
-    RunningBatch(Batch batch, Semaphore budget, Reply directory) {
+    RunningBatch(Batch batch, ReplyBudget budget, Reply directory) {
         this.budget = budget;
         this.directory = directory;
         items = batch.items().size();
@@ -49,18 +49,26 @@ public final class RunningBatch implements AutoCloseable {
             ready.add(directory);
         }
         unanswered = items;
-        reservedBytes = items * ITEM_BYTES;
-        if (!budget.tryAcquire(reservedBytes)) {
+        reservedBytes = (long) items * ITEM_BYTES;
+        if (!budget.tryReserve(0, reservedBytes, Use.ITEMS_AND_RESULTS)) {
             throw new HttpProblem(503, OVERLOADED);
         }
     }
 
-    boolean reserve(int resultBytes) {
-        return resultBytes <= PREPAID_BYTES || acquire(resultBytes);
+    boolean reserveResult(int resultBytes) {
+        return resultBytes <= PREPAID_BYTES || acquire(resultBytes, Use.ITEMS_AND_RESULTS);
     }
 
-    private synchronized boolean acquire(int resultBytes) {
-        if (closed || !budget.tryAcquire(resultBytes)) {
+    boolean reserveAnswer(int answerBytes) {
+        return answerBytes <= PREPAID_BYTES || acquireAnswer(answerBytes);
+    }
+
+    private synchronized boolean acquireAnswer(int answerBytes) {
+        return acquire(answerBytes, reservedBytes > (long) items * ITEM_BYTES ? Use.FURTHER_ANSWER : Use.FIRST_ANSWER);
+    }
+
+    private synchronized boolean acquire(int resultBytes, Use use) {
+        if (closed || !budget.tryReserve(reservedBytes, resultBytes, use)) {
             return false;
         }
         reservedBytes += resultBytes;
@@ -95,8 +103,8 @@ public final class RunningBatch implements AutoCloseable {
                 .sum();
         if (bytes > 0 && !closed) {
             reads.removeIf(read -> answered.get(read.item));
+            budget.release(reservedBytes, bytes);
             reservedBytes -= bytes;
-            budget.release(bytes);
         }
     }
 
@@ -107,6 +115,11 @@ public final class RunningBatch implements AutoCloseable {
                 read.future.cancel(false);
             }
         }
+    }
+
+    /** Drops the future of a read whose answer has no place in the budget. */
+    void forget(int item) {
+        reads.removeIf(read -> read.item == item);
     }
 
     void track(int item, Future<?> read) {
@@ -223,7 +236,7 @@ public final class RunningBatch implements AutoCloseable {
         synchronized (this) {
             closed = true;
             ready.clear();
-            budget.release(reservedBytes);
+            budget.release(reservedBytes, reservedBytes);
             reservedBytes = 0;
         }
         onClose.run();
