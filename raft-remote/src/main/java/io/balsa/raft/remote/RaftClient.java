@@ -8,6 +8,7 @@ import io.balsa.raft.remote.client.ClientSettings;
 import io.balsa.raft.remote.client.HttpEnvironment;
 import io.balsa.raft.remote.protocol.Batch;
 import io.balsa.raft.remote.protocol.EndpointAddress;
+import io.balsa.raft.runtime.request.LibraryRequests;
 import io.balsa.raft.transport.http.Tls;
 import io.balsa.raft.typed.Protocol;
 import io.balsa.raft.typed.TypedClient;
@@ -36,7 +37,8 @@ import javax.net.ssl.SSLContext;
  * }
  * }</pre>
  *
- * <p>Futures complete on the client's one thread, where callbacks must not block, or on the builder's callback executor.
+ * <p>Futures complete one at a time on a thread of the client, where callbacks must not block, or on the builder's callback executor.
+ * Neither kind of callback delays a coordinator that shares the client.
  */
 public final class RaftClient implements AutoCloseable {
 
@@ -93,7 +95,7 @@ public final class RaftClient implements AutoCloseable {
     }
 
     <T> CompletableFuture<T> deliver(CompletableFuture<T> request) {
-        if (callbackExecutor.isEmpty()) {
+        if (callbackExecutor.isEmpty() || LibraryRequests.isActive()) {
             return request;
         }
         CompletableFuture<T> result = new CompletableFuture<>();
@@ -212,7 +214,8 @@ public final class RaftClient implements AutoCloseable {
 
         /**
          * Beyond this many pending requests or bytes, new requests fail as overloaded. By default 16,384 and 32 MiB.
-         * Watches are counted separately, against the same limits.
+         * Watches are counted separately, against the same limits, and so are the requests of coordinators. A further quarter is
+         * reserved for groups whose reads or commands take at most 1/64 of the limits, so that a stalled group refuses no other's.
          */
         public Builder maxPending(int requests, long bytes) {
             maxPendingRequests = inRange("requests", requests, 1, Integer.MAX_VALUE);

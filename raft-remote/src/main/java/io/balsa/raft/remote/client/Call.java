@@ -1,7 +1,7 @@
 package io.balsa.raft.remote.client;
 
 import java.util.concurrent.CompletableFuture;
-import java.util.function.IntConsumer;
+import java.util.concurrent.Executor;
 
 /** An admitted request of the application. The client's thread finishes it exactly once. */
 final class Call<T> {
@@ -10,12 +10,14 @@ final class Call<T> {
     final byte[] payload;
     final long deadlineNanos;
     int failures;
-    private final IntConsumer release;
+    private final Quota.Share share;
+    private final Executor callbacks;
 
-    Call(byte[] payload, long deadlineNanos, IntConsumer release) {
+    Call(byte[] payload, long deadlineNanos, Quota.Share share, Executor callbacks) {
         this.payload = payload;
         this.deadlineNanos = deadlineNanos;
-        this.release = release;
+        this.share = share;
+        this.callbacks = callbacks;
     }
 
     /** Whether the deadline has passed or the application has cancelled. */
@@ -24,12 +26,16 @@ final class Call<T> {
     }
 
     void complete(T value) {
-        release.accept(payload.length); // first, so that a callback can use the freed capacity
-        future.complete(value);
+        callbacks.execute(() -> {
+            share.release(payload.length); // first, so that a callback can use the freed capacity
+            future.complete(value);
+        });
     }
 
     void fail(Throwable failure) {
-        release.accept(payload.length);
-        future.completeExceptionally(failure);
+        callbacks.execute(() -> {
+            share.release(payload.length);
+            future.completeExceptionally(failure);
+        });
     }
 }

@@ -3,8 +3,10 @@ package io.balsa.raft.remote.client;
 import io.balsa.raft.Applied;
 import io.balsa.raft.NodeStoppedException;
 import io.balsa.raft.ProposalRefusedException;
+import io.balsa.raft.remote.client.Quota.Traffic;
 import io.balsa.raft.remote.protocol.Item;
 import io.balsa.raft.runtime.feature.watch.Watch;
+import io.balsa.raft.runtime.request.LibraryRequests;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -12,12 +14,12 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.IntConsumer;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,24 +32,6 @@ public final class ClientCore {
     private static final long CLOSE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final Duration MAX_WAIT = Duration.ofHours(1);
 
-    /** Admitted calls. Raised under the lock, but lowered without it, so that the client's thread does not contend with callers. */
-    private static final class Pending implements IntConsumer {
-        private final String noun;
-        private final AtomicInteger calls = new AtomicInteger();
-        private final AtomicLong bytes = new AtomicLong();
-
-        Pending(String noun) {
-            this.noun = noun;
-        }
-
-        /** Releases a call of this size. */
-        @Override
-        public void accept(int callBytes) {
-            bytes.addAndGet(-callBytes);
-            calls.decrementAndGet();
-        }
-    }
-
     private final ClientSettings settings;
     private final Environment environment;
     private final Directory directory;
@@ -55,9 +39,11 @@ public final class ClientCore {
     private final Watches watches;
     private final IndexOrigins origins = new IndexOrigins();
     private final CompletableFuture<Void> terminated = new CompletableFuture<>();
+    private final CompletableFuture<Void> callbacksEnded = new CompletableFuture<>();
+    private final Executor applicationCallbacks = this::runCallback;
 
-    private final Pending pendingRequests = new Pending("requests");
-    private final Pending pendingWatches = new Pending("watches");
+    /** Whether the library has sent requests of its own, such as a coordinator's renewals. */
+    private volatile boolean servesLibrary;
 
     // Confined to the client's thread.
     private final Map<Integer, GroupSession> sessions = new LinkedHashMap<>();
@@ -65,6 +51,8 @@ public final class ClientCore {
     private boolean ticking;
 
     // Guarded by this.
+    private final Quota applicationQuota;
+    private final Quota libraryQuota;
     private List<Runnable> inbox = new ArrayList<>();
     private boolean closed;
 
@@ -75,13 +63,15 @@ public final class ClientCore {
         directory = new Directory(settings.seeds());
         delivery = new Delivery(settings, environment, this::execute, directory);
         watches = new Watches(environment, delivery);
+        applicationQuota = new Quota(settings);
+        libraryQuota = new Quota(settings);
+        var unused = terminated.thenRun(() -> runCallback(() -> callbacksEnded.complete(null)));
         execute(this::probe);
     }
 
     /** Applies a command exactly once. */
     public CompletableFuture<Applied> propose(int group, byte[] command) {
-        Call<Applied> call = new Call<>(command, deadlineNanos(), pendingRequests);
-        return admit(call, pendingRequests, () -> {
+        return admit(group, Traffic.COMMANDS, command, deadlineNanos(), call -> {
             GroupSession session = sessions.computeIfAbsent(
                     group, id -> new GroupSession(id, settings, environment, delivery, origins));
             active.add(session);
@@ -91,11 +81,12 @@ public final class ClientCore {
 
     /** Runs a query, or appends a session request at most once. */
     public CompletableFuture<byte[]> send(Item item) {
-        Call<byte[]> call = new Call<>(item.payload(), deadlineNanos(), pendingRequests);
         return admit(
-                call,
-                pendingRequests,
-                () -> delivery.submit(item, call.deadlineNanos, call.future, call::complete, call::fail));
+                item.group(),
+                item.isRead() ? Traffic.READS : Traffic.COMMANDS,
+                item.payload(),
+                deadlineNanos(),
+                call -> delivery.submit(item, call.deadlineNanos, call.future, call::complete, call::fail));
     }
 
     /** Runs a linearizable query until its answer differs from the known one, or the wait is over. */
@@ -108,9 +99,9 @@ public final class ClientCore {
                     ProposalRefusedException.Reason.TOO_LARGE,
                     "a watched query of " + query.length + " bytes exceeds the limit of " + Watch.MAX_QUERY_BYTES));
         }
-        Call<byte[]> call = new Call<>(query, environment.nanoTime() + maxWait.toNanos(), pendingWatches);
+        long endNanos = environment.nanoTime() + maxWait.toNanos();
         byte[] digest = Watch.digest(known);
-        return admit(call, pendingWatches, () -> watches.start(group, call, known, digest));
+        return admit(group, Traffic.WATCHES, query, endNanos, call -> watches.start(group, call, known, digest));
     }
 
     private long deadlineNanos() {
@@ -125,27 +116,32 @@ public final class ClientCore {
         return directory.links().stream().map(link -> link.address).toList();
     }
 
-    private synchronized <T> CompletableFuture<T> admit(Call<T> call, Pending pending, Runnable start) {
-        int bytes = call.payload.length;
+    private synchronized <T> CompletableFuture<T> admit(
+            int group, Traffic traffic, byte[] payload, long deadlineNanos, Consumer<Call<T>> start) {
         if (closed) {
             return CompletableFuture.failedFuture(closedException());
         }
-        if (bytes > settings.maxPendingBytes()) {
-            return CompletableFuture.failedFuture(new ProposalRefusedException(
-                    ProposalRefusedException.Reason.TOO_LARGE,
-                    "a request of " + bytes + " bytes exceeds the client's limit of " + settings.maxPendingBytes()));
+        boolean ofLibrary = LibraryRequests.isActive();
+        if (ofLibrary) {
+            servesLibrary = true;
         }
-        if (pending.calls.get() >= settings.maxPendingRequests()
-                || pending.bytes.get() + bytes > settings.maxPendingBytes()) {
-            return CompletableFuture.failedFuture(new ProposalRefusedException(
-                    ProposalRefusedException.Reason.OVERLOADED,
-                    "the client already has " + pending.calls + " " + pending.noun + " of " + pending.bytes
-                            + " bytes pending"));
+        Quota.Share share = (ofLibrary ? libraryQuota : applicationQuota).shareOf(group, traffic);
+        Optional<ProposalRefusedException> refusal = share.admit(payload.length);
+        if (refusal.isPresent()) {
+            return CompletableFuture.failedFuture(refusal.get());
         }
-        pending.calls.incrementAndGet();
-        pending.bytes.addAndGet(bytes);
-        execute(start);
+        Call<T> call = new Call<>(payload, deadlineNanos, share, ofLibrary ? Runnable::run : applicationCallbacks);
+        execute(() -> start.accept(call));
         return call.future;
+    }
+
+    /** A second thread costs a wake-up and splits batches, so it is used only if a callback could delay the library. */
+    private void runCallback(Runnable callback) {
+        if (servesLibrary) {
+            environment.runCallback(callback);
+        } else {
+            callback.run();
+        }
     }
 
     private synchronized void execute(Runnable task) {
@@ -211,7 +207,7 @@ public final class ClientCore {
                         .whenComplete((done, failure) -> terminated.complete(null));
             });
         }
-        return terminated;
+        return callbacksEnded;
     }
 
     static NodeStoppedException closedException() {

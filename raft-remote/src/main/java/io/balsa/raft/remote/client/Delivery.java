@@ -302,6 +302,9 @@ final class Delivery {
             operation.target.onResult();
         }
         if (reply.status() == Reply.Status.OK) {
+            if (operation.item.isRead()) {
+                operation.target.onAnswer(reply.payload().length);
+            }
             finish(operation);
             operation.onResult.accept(reply.payload());
             return;
@@ -479,6 +482,7 @@ final class Delivery {
                 leaveIfStalled(operation, settings.attemptNanos()); // it may be queued behind a slow query
             }
         }
+        directory.links().forEach(link -> link.nextSpareBatch(nowNanos).ifPresent(flight -> send(link, flight)));
         if (expired) {
             directory.links().forEach(link -> link.removeQueued(Operation::isDone));
             directory.links().forEach(link -> link.watches.dropAbandoned(nowNanos));

@@ -89,7 +89,7 @@ final class Directory {
         return links.stream().allMatch(link -> addresses.contains(link.address) || isGone(link));
     }
 
-    /** Another endpoint for this turn. An endpoint that has never replied may be unreachable, so it comes second. */
+    /** Another endpoint for this turn. Endpoints often fail together, so those with a recent sign of life come first. */
     Link alternativeTo(Link current, int turn) {
         List<Link> working = links.stream()
                 .filter(link -> !link.isDown && !link.equals(current))
@@ -97,15 +97,21 @@ final class Directory {
         if (working.isEmpty()) {
             return current.isDown ? pick(turn, link -> true) : current;
         }
-        List<Link> proven = working.stream().filter(Link::hasReplied).toList();
-        List<Link> candidates = proven.isEmpty() ? working : proven;
+        List<Link> candidates = preferring(preferring(working, Link::hasReplied), Link::isResponsive);
+        if (current.isDown) {
+            candidates = preferring(candidates, link -> link.hasOutlived(current));
+        }
         return candidates.get(Math.floorMod(turn, candidates.size()));
     }
 
     /** The endpoint for this turn among those that match, or among all if none does. */
     Link pick(int turn, Predicate<Link> preferred) {
-        List<Link> matching = links.stream().filter(preferred).toList();
-        List<Link> candidates = matching.isEmpty() ? links : matching;
+        List<Link> candidates = preferring(links, preferred);
         return candidates.get(Math.floorMod(turn, candidates.size()));
+    }
+
+    private static List<Link> preferring(List<Link> all, Predicate<Link> preferred) {
+        List<Link> matching = all.stream().filter(preferred).toList();
+        return matching.isEmpty() ? all : matching;
     }
 }

@@ -13,6 +13,11 @@ public interface Environment {
     /** Runs a task on the client's one thread. Called by any thread. */
     void schedule(long delayNanos, Runnable task);
 
+    /** Runs the application's callbacks in order, on a second thread if there is one. Called on the client's thread. */
+    default void runCallback(Runnable callback) {
+        callback.run();
+    }
+
     /**
      * Sends a batch at most once. Calls back in order on any thread, and ends exactly once: at the latest when the
      * endpoint has been silent for the timeout.

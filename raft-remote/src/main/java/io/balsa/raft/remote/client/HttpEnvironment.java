@@ -13,6 +13,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -49,10 +51,14 @@ public final class HttpEnvironment implements Environment, AutoCloseable {
     private final HttpClient http = new HttpClient();
     private final Map<String, Resource> resources = new ConcurrentHashMap<>();
     private final ScheduledThreadPoolExecutor executor;
+    /** Its thread starts with the first callback. A queued callback still counts against its quota, which bounds the queue. */
+    private final ExecutorService callbacks = Executors.newSingleThreadExecutor(this::newCallbackThread);
+
     private final Optional<String> token;
     private final Predicate<URI> permitted;
     private final long requestNanos;
     private volatile @Nullable Thread thread;
+    private volatile @Nullable Thread callbackThread;
 
     public HttpEnvironment(
             ClientSettings settings, Optional<SSLContext> tls, Optional<String> token, Predicate<URI> permitted) {
@@ -70,7 +76,8 @@ public final class HttpEnvironment implements Environment, AutoCloseable {
         tls.ifPresent(factory::setSslContext);
         http.setSslContextFactory(factory);
         http.setHttpCookieStore(new HttpCookieStore.Empty());
-        http.setMaxConnectionsPerDestination(Link.MAX_BATCHES + WatchRequests.MAX_REQUESTS + 1); // and a probe
+        http.setMaxConnectionsPerDestination(
+                Link.MAX_BATCHES + Link.SPARE_BATCHES + WatchRequests.MAX_REQUESTS + 1); // and a probe
         http.setConnectTimeout(TimeUnit.NANOSECONDS.toMillis(settings.attemptNanos()));
         http.setIdleTimeout(20_000); // below the endpoint's, so that no batch meets a closing connection
         http.setDestinationIdleTimeout(60_000);
@@ -86,8 +93,21 @@ public final class HttpEnvironment implements Environment, AutoCloseable {
         return created;
     }
 
+    private Thread newCallbackThread(Runnable task) {
+        Thread created = new Thread(task, "raft-client-callbacks");
+        created.setDaemon(true);
+        callbackThread = created;
+        return created;
+    }
+
+    /** Whether the caller is a thread that closing waits for. */
     public boolean isClientThread() {
-        return Thread.currentThread().equals(thread);
+        return Thread.currentThread().equals(thread) || Thread.currentThread().equals(callbackThread);
+    }
+
+    @Override
+    public void runCallback(Runnable callback) {
+        callbacks.execute(callback);
     }
 
     @Override
@@ -160,6 +180,7 @@ public final class HttpEnvironment implements Environment, AutoCloseable {
     @Override
     public void close() {
         executor.shutdown();
+        callbacks.shutdown();
         LifeCycle.stop(http);
     }
 

@@ -25,12 +25,18 @@ final class Link {
 
     static final int MAX_BATCHES = 16;
 
+    /** Further batches for flows with little to send, while several stalled flows hold all the others. */
+    static final int SPARE_BATCHES = 4;
+
     static final int MAX_BATCH_BYTES = 256 << 10;
 
     /** An abort costs the connection, so a batch first gets this long to end by itself. */
     static final long ABORT_AFTER_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
     private static final int MAX_BATCHES_PER_FLOW = 3;
+    private static final long SPARE_AFTER_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final int LIGHT_FLOW_ITEMS = 128;
+    private static final int LIGHT_FLOW_BYTES = 16 << 10;
 
     /** Operations that tend to stall together. */
     private record FlowKey(int group, Item.Kind kind, boolean awaitsIndex) {}
@@ -48,6 +54,21 @@ final class Link {
         /** Each batch costs the cluster a sync, so a small one waits for a larger one to finish. */
         boolean isSendable() {
             return !queue.isEmpty() && batches < MAX_BATCHES_PER_FLOW && (key.awaitsIndex || queue.size() >= inFlight);
+        }
+
+        boolean isLight() {
+            return batches == 0
+                    && queue.size() <= LIGHT_FLOW_ITEMS
+                    && queue.stream()
+                                    .mapToLong(operation -> operation.item.sizeBytes())
+                                    .sum()
+                            <= LIGHT_FLOW_BYTES;
+        }
+
+        /** Reads that await an index may wait long, and must not hold back those whose index is applied. */
+        int itemsPerBatch() {
+            Operation first = queue.element();
+            return first.item.isRead() && !key.awaitsIndex ? first.target.readsPerBatch() : Integer.MAX_VALUE;
         }
     }
 
@@ -79,6 +100,7 @@ final class Link {
     private final Set<Flow> sendable = new LinkedHashSet<>();
     private final List<Flight> batches = new ArrayList<>(); // oldest first
     private boolean isProbing;
+    private boolean owesReply;
     private boolean hasReplied;
     private long repliedNanos;
 
@@ -106,6 +128,7 @@ final class Link {
 
     void onReply(long nowNanos) {
         isDown = false;
+        owesReply = false;
         hasReplied = true;
         repliedNanos = nowNanos;
         seenNanos = nowNanos;
@@ -114,6 +137,16 @@ final class Link {
 
     boolean hasReplied() {
         return hasReplied;
+    }
+
+    /** Whether the endpoint has replied since it was last probed. */
+    boolean isResponsive() {
+        return hasReplied && !owesReply;
+    }
+
+    /** Whether the endpoint has replied after the other one last did. */
+    boolean hasOutlived(Link other) {
+        return other.hasReplied ? hasRepliedSince(other.repliedNanos + 1) : hasReplied;
     }
 
     boolean hasRepliedSince(long nanos) {
@@ -149,6 +182,7 @@ final class Link {
             return Optional.empty();
         }
         isProbing = true;
+        owesReply = true;
         return Optional.of(new Flight());
     }
 
@@ -161,17 +195,43 @@ final class Link {
             if (!flight.fits(flow.queue.element())) {
                 break;
             }
-            Share share = new Share(flow);
-            while (!flow.queue.isEmpty() && flight.fits(flow.queue.element())) {
-                flight.add(flow.queue.remove(), share);
-            }
-            share.size = share.unanswered;
-            flow.inFlight += share.size;
-            flow.batches += Integer.signum(share.size);
-            sendable.remove(flow);
-            update(flow);
+            load(flight, flow);
         }
         return flight;
+    }
+
+    /** A batch of the light flows, if every ordinary batch has been in flight for a while. */
+    Optional<Flight> nextSpareBatch(long nowNanos) {
+        if (batches.size() < MAX_BATCHES
+                || batches.size() >= MAX_BATCHES + SPARE_BATCHES
+                || nowNanos - batches.get(batches.size() - 1).sentNanos < SPARE_AFTER_NANOS) {
+            return Optional.empty();
+        }
+        List<Flow> light = sendable.stream().filter(Flow::isLight).toList();
+        if (light.isEmpty()) {
+            return Optional.empty();
+        }
+        Flight flight = new Flight();
+        batches.add(flight);
+        for (Flow flow : light) {
+            if (flight.fits(flow.queue.element())) {
+                load(flight, flow);
+            }
+        }
+        return Optional.of(flight);
+    }
+
+    private void load(Flight flight, Flow flow) {
+        Share share = new Share(flow);
+        int maxItems = flow.itemsPerBatch();
+        while (!flow.queue.isEmpty() && share.unanswered < maxItems && flight.fits(flow.queue.element())) {
+            flight.add(flow.queue.remove(), share);
+        }
+        share.size = share.unanswered;
+        flow.inFlight += share.size;
+        flow.batches += Integer.signum(share.size);
+        sendable.remove(flow);
+        update(flow);
     }
 
     List<Operation> removeQueued(Predicate<Operation> condition) {

@@ -10,6 +10,12 @@ final class Target {
     /** An extended wait leaves time to try other nodes before a request's deadline. */
     private static final int MIN_ATTEMPTS = 3;
 
+    /** The answers that one batch should bring for the group. */
+    private static final int ANSWER_BYTES_PER_BATCH = 4 << 20;
+
+    /** About this many answers make up the mean size. */
+    private static final int RECENT_ANSWERS = 8;
+
     Link link;
     int moves;
 
@@ -25,6 +31,7 @@ final class Target {
 
     private final ClientSettings settings;
     private int turn;
+    private int meanAnswerBytes;
     private boolean isWaiting;
     private long waitingSinceNanos;
 
@@ -51,6 +58,15 @@ final class Target {
             isWaiting = true;
             waitingSinceNanos = clock.nanoTime();
         }
+    }
+
+    void onAnswer(int bytes) {
+        meanAnswerBytes += (bytes - meanAnswerBytes) / RECENT_ANSWERS;
+    }
+
+    /** A read's cost is known only from its answer, so recent answers stand for the next ones. */
+    int readsPerBatch() {
+        return 1 + ANSWER_BYTES_PER_BATCH / Math.max(1, meanAnswerBytes);
     }
 
     void onResult() {

@@ -62,6 +62,21 @@ class FailoverTest {
     }
 
     @Test
+    void aClientSkipsAnEndpointThatFellSilentTogetherWithItsOwn() {
+        for (int neighbour = 1; neighbour < 5; neighbour++) {
+            ScriptedEndpoints endpoints = new ScriptedEndpoints(PROMPT, PROMPT, PROMPT, PROMPT, PROMPT);
+            ClientCore client = endpoints.client(30_000);
+            endpoints.pass(8500);
+            endpoints.behaviours[0] = SILENT;
+            endpoints.behaviours[neighbour] = SILENT;
+
+            endpoints.finish(client.send(READ));
+
+            assertThat(endpoints.receivers).hasSize(2).doesNotContain(neighbour);
+        }
+    }
+
+    @Test
     void otherGroupsLeaveASilentEndpointWithoutWaitingForIt() {
         ScriptedEndpoints endpoints = new ScriptedEndpoints(PROMPT, PROMPT);
         ClientCore client = endpoints.client(30_000);

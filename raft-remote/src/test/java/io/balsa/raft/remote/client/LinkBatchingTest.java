@@ -38,16 +38,46 @@ class LinkBatchingTest {
         assertThat(link.nextBatch().items).extracting(Item::group).containsExactly(0);
     }
 
+    @Test
+    void aLightFlowGetsASpareBatchWhileStalledFlowsHoldTheOthers() {
+        for (int group = 1; group <= Link.MAX_BATCHES; group++) {
+            enqueue(group, 1);
+            link.nextBatch();
+        }
+
+        enqueue(1, 1);
+        enqueue(99, 1000);
+        enqueue(0, 1);
+
+        assertThat(link.canSend()).isFalse();
+        assertThat(link.nextSpareBatch(0)).isEmpty();
+        assertThat(link.nextSpareBatch(1_000_000_000).orElseThrow().items)
+                .extracting(Item::group)
+                .containsExactly(0);
+    }
+
+    @Test
+    void largeAnswersMakeBatchesSmallUntilTheAnswersShrink() {
+        Target target = newTarget();
+        enqueue(target, new Item(Item.Kind.LINEARIZABLE_READ, 0, 0, new byte[1]), 1000);
+
+        IntStream.range(0, 100).forEach(i -> target.onAnswer(3 << 20));
+        assertThat(link.nextBatch().items).hasSize(2);
+        IntStream.range(0, 100).forEach(i -> target.onAnswer(8));
+        assertThat(link.nextBatch().items).hasSize(998);
+    }
+
     private void enqueue(int group, int count) {
-        Target target = new Target(link, new ClientSettings("shop", List.of(link.address), 1, 1, 1, 1, 1));
+        enqueue(newTarget(), Item.session(group, new byte[8]), count);
+    }
+
+    private Target newTarget() {
+        return new Target(link, new ClientSettings("shop", List.of(link.address), 1, 1, 1, 1, 1));
+    }
+
+    private void enqueue(Target target, Item item, int count) {
         for (int i = 0; i < count; i++) {
-            link.enqueue(new Operation(
-                    Item.session(group, new byte[8]),
-                    target,
-                    0,
-                    new CompletableFuture<>(),
-                    result -> {},
-                    failure -> {}));
+            link.enqueue(new Operation(item, target, 0, new CompletableFuture<>(), result -> {}, failure -> {}));
         }
     }
 }

@@ -1,0 +1,110 @@
+package io.balsa.raft.remote;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.raft.RaftConfig;
+import io.balsa.raft.RaftNode;
+import io.balsa.raft.ReadPolicy;
+import io.balsa.raft.fixtures.Ports;
+import io.balsa.raft.runtime.request.LibraryRequests;
+import io.balsa.raft.typed.Codec;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The library's own requests complete while the application's callbacks do not. */
+@Timeout(30)
+class BlockedCallbacksTest {
+
+    private static final byte[] TOTAL = Codec.utf8().encode("total");
+
+    @AutoClose
+    private final Resources resources = new Resources();
+
+    private final CompletableFuture<Void> release = new CompletableFuture<>();
+    private final Executor saturated = task -> {
+        var unused = release.thenRun(task);
+    };
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void aBlockedCallbackHoldsNeitherTheClientsThreadNorTheLibrarysQuota() throws Exception {
+        RemoteGroup group = connect(
+                resources.own(Account.startAlone(directory)),
+                RaftClient.builder().maxPending(1, 100));
+        long index =
+                LibraryRequests.during(() -> group.propose(new byte[8])).get().index();
+        CountDownLatch blocked = new CountDownLatch(1);
+        var callback = group.read(ReadPolicy.LOCAL, index + 10, TOTAL).thenRun(() -> {
+            blocked.countDown();
+            release.join();
+        });
+        while (blocked.getCount() > 0) {
+            useAsLibrary(group);
+        }
+        var queued = group.propose(new byte[8]);
+
+        useAsLibrary(group);
+
+        assertThat(queued).isNotDone();
+        release.complete(null);
+        CompletableFuture.allOf(callback, queued).get();
+    }
+
+    @Test
+    void saturatedExecutorsDelayNeitherAnEndpointNorAClientNorAForwardedCommand() throws Exception {
+        List<Integer> ports = Ports.free(2);
+        List<RaftNode> nodes = List.of(start(1, ports), start(2, ports));
+        RemoteGroup group = connect(nodes.get(0), RaftClient.builder().callbackExecutor(saturated));
+        var ofApplication = group.propose(new byte[8]);
+
+        useAsLibrary(group);
+        for (RaftNode node : nodes) {
+            Awaitility.await()
+                    .ignoreExceptions()
+                    .until(() -> LibraryRequests.during(() -> node.propose(new byte[8]))
+                                    .get()
+                                    .index()
+                            > 0);
+        }
+
+        assertThat(ofApplication).isNotDone();
+    }
+
+    private RaftNode start(int id, List<Integer> ports) {
+        RaftNode node = resources.own(Account.node(id, directory.resolve("node" + id), ports.get(id - 1))
+                .member(1, "http://127.0.0.1:" + ports.get(0))
+                .member(2, "http://127.0.0.1:" + ports.get(1))
+                .config(RaftConfig.builder().forwardProposals(true).build())
+                .callbackExecutor(saturated)
+                .build());
+        node.start();
+        return node;
+    }
+
+    private RemoteGroup connect(RaftNode node, RaftClient.Builder builder) {
+        RaftEndpoint endpoint = resources.own(RaftEndpoint.builder(node).start());
+        RaftClient client = resources.own(builder.cluster(Account.CLUSTER)
+                .seeds(endpoint.uri().toString())
+                .build());
+        resources.onClose(() -> release.complete(null));
+        return client.group(0);
+    }
+
+    private static void useAsLibrary(RemoteGroup group) throws Exception {
+        LibraryRequests.during(() -> group.propose(new byte[8])).get();
+        LibraryRequests.during(() -> group.read(ReadPolicy.LINEARIZABLE, TOTAL)).get();
+        LibraryRequests.during(() -> group.awaitChange(TOTAL, new byte[0], Duration.ofMinutes(1)))
+                .get();
+    }
+}
