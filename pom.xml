@@ -62,6 +62,7 @@
     <jackson-annotations.version>2.21</jackson-annotations.version>
     <micrometer.version>1.16.9</micrometer.version>
     <spring-boot.version>4.0.10</spring-boot.version>
+    <spring-integration.version>7.0.8</spring-integration.version>
     <picocli.version>4.7.7</picocli.version>
     <logback.version>1.5.21</logback.version>
     <jmh.version>1.37</jmh.version>

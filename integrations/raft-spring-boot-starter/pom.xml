@@ -47,6 +47,12 @@
       <optional>true</optional>
     </dependency>
     <dependency>
+      <groupId>org.springframework.integration</groupId>
+      <artifactId>spring-integration-core</artifactId>
+      <version>${spring-integration.version}</version>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
       <!-- Only for the health types of Spring Boot 3. -->
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-actuator</artifactId>

@@ -25,7 +25,10 @@ final class Boot3HealthConfiguration {
     @Conditional(OnEnabled.class)
     @ConditionalOnMissingBean(name = "raftHealthIndicator")
     HealthIndicator raftHealthIndicator(ObjectProvider<RaftNode> nodes, ObjectProvider<RaftHost> hosts) {
-        Supplier<RaftHealthReport> reports = RaftHealthReport.source(nodes, hosts);
+        return indicator(RaftHealthReport.source(nodes, hosts));
+    }
+
+    static HealthIndicator indicator(Supplier<RaftHealthReport> reports) {
         return () -> {
             RaftHealthReport report = reports.get();
             return Health.status(report.status()).withDetails(report.details()).build();

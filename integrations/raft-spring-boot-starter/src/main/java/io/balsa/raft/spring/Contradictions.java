@@ -3,10 +3,13 @@ package io.balsa.raft.spring;
 import io.balsa.raft.LeadershipListener;
 import io.balsa.raft.MembershipPolicy;
 import io.balsa.raft.RaftHost;
+import io.balsa.raft.RaftNode;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.storage.Storage;
+import io.balsa.raft.transport.Transport;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.core.env.Environment;
 
@@ -14,6 +17,9 @@ import org.springframework.core.env.Environment;
 final class Contradictions {
 
     private static final String NO_POLICY = "a host's groups have no membership policy; use `balsa host replace`";
+
+    private static final Set<String> STARTER_BEANS = Set.of(
+            CoordinatorConfiguration.STATE_MACHINE, InMemoryConfiguration.STORAGE, InMemoryConfiguration.TRANSPORT);
 
     private final ListableBeanFactory beans;
     private final List<String> found = new ArrayList<>();
@@ -77,6 +83,18 @@ final class Contradictions {
         check.failIfAny("balsa.node.coordination makes the starter's node run coordination, which cannot use:");
     }
 
+    static void checkInMemory(ListableBeanFactory beans) {
+        Contradictions check = new Contradictions(beans);
+        String remedy = "declare it in a profile that tests do not use";
+        check.refuseBeans(Storage.class, remedy);
+        check.refuseBeans(Transport.class, remedy);
+        check.refuseBeans(RaftHost.class, "test a host with a temporary directory and port 0 instead");
+        if (beans.getBeanNamesForType(RaftNodeAutoConfiguration.class, false, false).length == 0) {
+            check.refuseBeans(RaftNode.class, remedy);
+        }
+        check.failIfAny(InMemoryProperties.SWITCH + " runs the starter's node without files or peers, and cannot use:");
+    }
+
     static void checkClient(RaftProperties.Client client) {
         if (!client.coordination() && (client.coordinationGroup() != null || client.maxClockDrift() != null)) {
             throw new IllegalArgumentException("balsa.client.coordination-group and balsa.client.max-clock-drift"
@@ -87,7 +105,7 @@ final class Contradictions {
     /** Only singletons count: a {@code GroupSetup} may ask for a prototype for each replica. */
     private void refuseBeans(Class<?> type, String remedy) {
         for (String name : beans.getBeanNamesForType(type, false, false)) {
-            if (!name.equals(CoordinatorConfiguration.STATE_MACHINE)) {
+            if (!STARTER_BEANS.contains(name)) {
                 found.add("the " + type.getSimpleName() + " bean '" + name + "': " + remedy);
             }
         }

@@ -2,7 +2,6 @@ package io.balsa.raft.spring;
 
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
-import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Import;
@@ -14,8 +13,7 @@ import org.springframework.core.env.Environment;
  */
 @AutoConfiguration(after = {RaftNodeAutoConfiguration.class, RaftRemoteAutoConfiguration.class})
 @Conditional(CoordinationCondition.OnEither.class)
-@EnableConfigurationProperties(RaftProperties.class)
-@Import(CoordinatorConfiguration.class)
+@Import({PropertiesConfiguration.class, CoordinatorConfiguration.class, CoordinatorMonitoring.class})
 public final class RaftCoordinationAutoConfiguration {
 
     RaftCoordinationAutoConfiguration() {}

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.function.Supplier;
 import org.springframework.beans.factory.ObjectProvider;
 
-/** A node's or host's health in Actuator's terms, but without its types, which differ between Spring Boot 3 and 4. */
+/** The health of a node, host or coordinator in Actuator's terms, but without its types, which differ between Spring Boot 3 and 4. */
 record RaftHealthReport(String status, Map<String, Object> details) {
 
     /** Reports on the node if there is one, and otherwise on the host. */
@@ -58,7 +58,7 @@ record RaftHealthReport(String status, Map<String, Object> details) {
         return health.live() ? whileLive : "DOWN";
     }
 
-    private static List<String> problems(RaftHealth health) {
+    static List<String> problems(RaftHealth health) {
         return health.problems().stream()
                 .map(problem -> problem.kind() + ": " + problem.sentence())
                 .toList();

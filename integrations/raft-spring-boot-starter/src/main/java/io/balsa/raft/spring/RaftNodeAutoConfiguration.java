@@ -22,7 +22,6 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
-import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
@@ -36,8 +35,7 @@ import org.springframework.core.env.Environment;
 @AutoConfiguration
 @Conditional(SectionCondition.OnNode.class)
 @ConditionalOnMissingBean(RaftNode.class)
-@EnableConfigurationProperties(RaftProperties.class)
-@Import(HostConfiguration.class)
+@Import({PropertiesConfiguration.class, InMemoryConfiguration.class, HostConfiguration.class})
 public final class RaftNodeAutoConfiguration {
 
     private final RaftProperties properties;
@@ -45,11 +43,13 @@ public final class RaftNodeAutoConfiguration {
     private final BuilderSettings settings;
     private final ObjectProvider<MembershipPolicy> policy;
     private final boolean runsHost;
+    private final boolean inMemory;
 
     RaftNodeAutoConfiguration(RaftProperties properties, Environment environment, ListableBeanFactory beans) {
         Variables variables = new Variables(environment);
         this.properties = properties;
-        node = properties.node().completedBy(variables);
+        inMemory = InMemoryProperties.isOn(environment);
+        node = inMemory ? properties.node().alone() : properties.node().completedBy(variables);
         settings = new BuilderSettings(variables);
         policy = beans.getBeanProvider(MembershipPolicy.class);
         runsHost = HostConfiguration.isActive(beans);
@@ -90,7 +90,9 @@ public final class RaftNodeAutoConfiguration {
         if (node.rebuildState()) {
             builder.rebuildState();
         }
-        SelfManagedSettings.apply(node, policy.getIfAvailable(), builder);
+        if (!inMemory) {
+            SelfManagedSettings.apply(node, policy.getIfAvailable(), builder);
+        }
         customizers.orderedStream().forEach(customizer -> customizer.customize(builder));
         return builder.build();
     }

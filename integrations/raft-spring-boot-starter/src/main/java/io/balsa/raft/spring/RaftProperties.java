@@ -77,6 +77,14 @@ record RaftProperties(
                     selfManaged);
         }
 
+        /** This node as the only member of a new cluster. It never rebuilds, which would clear the application's database. */
+        Node alone() {
+            long self = Objects.requireNonNullElse(id, 1L);
+            Map<Long, String> only = Map.of(self, "in-memory");
+            SelfManaged off = new SelfManaged(null, null, null, null);
+            return new Node(self, null, only, Map.of(), Map.of(), false, false, false, coordination, off);
+        }
+
         @Nullable
         String ownAddress() {
             Long self = required("node.id", id);
@@ -164,7 +172,13 @@ record RaftProperties(
             @Nullable String backupDirectory,
             @Nullable String accessFile,
             @Nullable String sslBundle,
-            boolean plaintext) {}
+            boolean plaintext) {
+
+        /** The same routes on a free loopback port, without the deployment's files. */
+        Server onLoopback() {
+            return new Server("127.0.0.1:0", null, admin, livePage, null, null, null, false);
+        }
+    }
 
     /**
      * The remote client.
@@ -187,6 +201,12 @@ record RaftProperties(
             boolean coordination,
             @Nullable Integer coordinationGroup,
             @Nullable Double maxClockDrift) {
+
+        /** This client with another seed, and without its credentials. */
+        Client redirectedTo(String seed) {
+            return new Client(
+                    List.of(seed), null, null, timeout, false, coordination, coordinationGroup, maxClockDrift);
+        }
 
         /** Spring has already split the list at its commas. */
         List<String> seedList() {

@@ -16,24 +16,27 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
-import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
+import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
 
 /** Creates an endpoint from the {@code balsa.endpoint} properties and a client from {@code balsa.client}, if they are set. */
 @AutoConfiguration(after = RaftNodeAutoConfiguration.class)
-@EnableConfigurationProperties(RaftProperties.class)
+@Import({PropertiesConfiguration.class, InMemoryConfiguration.class})
 public final class RaftRemoteAutoConfiguration {
 
     private final RaftProperties properties;
     private final ObjectProvider<SslBundles> bundles;
+    private final boolean inMemory;
 
-    RaftRemoteAutoConfiguration(RaftProperties properties, ObjectProvider<SslBundles> bundles) {
+    RaftRemoteAutoConfiguration(
+            RaftProperties properties, InMemoryProperties test, ObjectProvider<SslBundles> bundles) {
         Contradictions.checkClient(properties.client());
         this.properties = properties;
         this.bundles = bundles;
+        inMemory = test.inMemory();
     }
 
     @Bean
@@ -46,7 +49,7 @@ public final class RaftRemoteAutoConfiguration {
             ObjectProvider<HttpTransport> transport,
             ObjectProvider<RaftEndpointCustomizer> customizers)
             throws IOException {
-        RaftProperties.Server endpoint = properties.endpoint();
+        RaftProperties.Server endpoint = inMemory ? properties.endpoint().onLoopback() : properties.endpoint();
         RaftNode node = nodes.getIfAvailable();
         RaftEndpoint.Builder builder = node != null
                 ? RaftEndpoint.builder(node)
@@ -76,8 +79,8 @@ public final class RaftRemoteAutoConfiguration {
     @Bean
     @Conditional(SectionCondition.OnClient.class)
     @ConditionalOnMissingBean
-    RaftClient raftClient() {
-        RaftProperties.Client client = properties.client();
+    RaftClient raftClient(ObjectProvider<RaftEndpoint> endpoint) {
+        RaftProperties.Client client = inMemory ? clientOf(endpoint.getIfUnique()) : properties.client();
         RaftClient.Builder builder = RaftClient.builder()
                 .cluster(required("cluster", properties.cluster()))
                 .seeds(client.seedList());
@@ -88,6 +91,15 @@ public final class RaftRemoteAutoConfiguration {
             builder.plaintext();
         }
         return builder.build();
+    }
+
+    private RaftProperties.Client clientOf(@Nullable RaftEndpoint own) {
+        if (own == null || properties.client().coordination()) {
+            throw new IllegalArgumentException(InMemoryProperties.SWITCH
+                    + " cannot replace the remote cluster of balsa.client; move those properties to a profile that"
+                    + " tests do not use. With balsa.node.coordination=true, tests then get a local Coordinator");
+        }
+        return properties.client().redirectedTo(own.uri().toString());
     }
 
     private Optional<SSLContext> sslContext(@Nullable String bundle) {

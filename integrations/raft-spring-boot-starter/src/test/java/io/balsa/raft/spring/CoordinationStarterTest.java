@@ -3,6 +3,7 @@ package io.balsa.raft.spring;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.RaftHost;
 import io.balsa.raft.RaftNode;
@@ -16,6 +17,9 @@ import io.balsa.raft.coordination.Lease;
 import io.balsa.raft.remote.RaftEndpoint;
 import io.balsa.raft.transport.LocalNetwork;
 import io.balsa.raft.transport.Transport;
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -34,6 +38,8 @@ import org.springframework.boot.ApplicationRunner;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.health.contributor.Health;
+import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -214,6 +220,27 @@ class CoordinationStarterTest {
 
             empty.withPropertyValues("balsa.client.coordination=true", "balsa.client.coordination-group=4", seeds)
                     .run(client -> assertThat(lock(client).join().isValid()).isTrue());
+        });
+    }
+
+    @Test
+    @DisplayName("counts a lost lease and shows an inactive registration, but stays UP")
+    void reportsToActuator() {
+        embedded(1).run(context -> {
+            SimpleMeterRegistry meters = new SimpleMeterRegistry();
+            context.getBean(MeterBinder.class).bindTo(meters);
+            FunctionCounter lost = meters.get("raft.coordinator.leases.lost").functionCounter();
+            Coordinator coordinator = context.getBean(Coordinator.class);
+            coordinator.register("a", "", LEASE);
+            coordinator.lease(Duration.ofMillis(800)).join();
+
+            context.getBean(RaftNode.class).close();
+
+            await().until(() -> lost.count() > 0);
+            Health health = context.getBean(HealthIndicator.class).health();
+            assertThat(health.getStatus().getCode()).isEqualTo("UP");
+            assertThat(health.getDetails()).containsEntry("ready", false);
+            assertThat(health.getDetails().get("problems")).asString().contains("is not active");
         });
     }
 

@@ -28,6 +28,7 @@ class LedgerGlueTest {
     private static final Path BUSINESS_LOGIC = SOURCES.resolve("main/java/ledger/Book.java");
     private static final Path ON_SQLITE = Path.of("src", "test", "java", "sqliteledger");
     private static final Path SQLITE_RESOURCES = Path.of("src", "test", "resources", "sqliteledger");
+    private static final Path BILLING = Path.of("src/test/java/billing/Billing.java");
     private static final Pattern JAVA_BLOCK = Pattern.compile("(?s)```java(.*?)```");
     private static final Pattern NOT_CODE = Pattern.compile("(package|import) [^;]*;|/\\*\\*[^/]*\\*/|");
 
@@ -44,13 +45,22 @@ class LedgerGlueTest {
     void guideQuotesIt() throws IOException {
         String source = Files.readString(BUSINESS_LOGIC.resolveSibling("Ledger.java"))
                 + Files.readString(Path.of("src/test/java/io/balsa/raft/spring/HostClusterTest.java"))
-                + Files.readString(Path.of("src/test/java/io/balsa/raft/spring/CoordinationStarterTest.java"))
+                + Files.readString(BILLING)
+                + Files.readString(Path.of("src/test/java/io/balsa/raft/spring/StarterLockRegistryTest.java"))
                 + Files.readString(Path.of("src/test/java/io/balsa/raft/spring/SelfManagedStarterTest.java"));
         String guide = Files.readString(Path.of("..", "..", "docs", "spring-boot.md"));
 
         assertThat(JAVA_BLOCK.matcher(guide).results())
                 .isNotEmpty()
                 .allSatisfy(block -> assertThat(source).containsIgnoringWhitespaces(block.group(1)));
+    }
+
+    @Test
+    @DisplayName("shares the guide with a coordinated service of at most 20 lines of Java")
+    void billingGlueIsShort() throws IOException {
+        assertThat(Files.readAllLines(BILLING))
+                .filteredOn(line -> !NOT_CODE.matcher(line.strip()).matches())
+                .hasSizeBetween(1, 20);
     }
 
     @Test
