@@ -63,8 +63,8 @@ public final class Registration implements AutoCloseable {
 
     /**
      * Whether the registration is in effect, as far as this process knows. A key is then written with a valid lease, a watch has
-     * delivered an answer and has contact, and a candidate holds its lock or waits in the lock's queue. To find out whether a candidate
-     * leads, use its {@link Hold}.
+     * delivered an answer and has had contact within the timeout, and a candidate holds its lock or waits in the lock's queue. To find
+     * out whether a candidate leads, use its {@link Hold}.
      */
     public boolean isActive() {
         Attempt current = attempt;
