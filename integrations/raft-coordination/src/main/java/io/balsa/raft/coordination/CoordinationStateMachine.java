@@ -293,6 +293,7 @@ public final class CoordinationStateMachine implements TimedStateMachine, QueryH
      * @hidden
      */
     @Override
+    @SuppressWarnings("InvalidBlockTag") // Javadoc allows @hidden on a method
     public StateMeter stateMeter() {
         return meter;
     }
