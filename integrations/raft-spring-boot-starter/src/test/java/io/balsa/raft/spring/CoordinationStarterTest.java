@@ -231,12 +231,12 @@ class CoordinationStarterTest {
             context.getBean(MeterBinder.class).bindTo(meters);
             FunctionCounter lost = meters.get("raft.coordinator.leases.lost").functionCounter();
             Coordinator coordinator = context.getBean(Coordinator.class);
-            coordinator.register("a", "", LEASE);
+            coordinator.register("a", "", Duration.ofMillis(800));
             coordinator.lease(Duration.ofMillis(800)).join();
 
             context.getBean(RaftNode.class).close();
 
-            await().until(() -> lost.count() > 0);
+            await().until(() -> lost.count() > 0 && !coordinator.health().ready());
             Health health = context.getBean(HealthIndicator.class).health();
             assertThat(health.getStatus().getCode()).isEqualTo("UP");
             assertThat(health.getDetails()).containsEntry("ready", false);
