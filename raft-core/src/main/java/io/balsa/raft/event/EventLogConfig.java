@@ -128,7 +128,7 @@ public record EventLogConfig(Type type, EventLevel level, Output output, Format 
     }
 
     /**
-     * Reads settings from parsed JSON or YAML; see {@code docs/observability.md}. Numbers and booleans may be strings,
+     * Reads settings from parsed JSON or YAML; see {@code docs/operating/observability.md}. Numbers and booleans may be strings,
      * and sizes and ages may have units.
      *
      * @throws IllegalArgumentException if a key or value is invalid

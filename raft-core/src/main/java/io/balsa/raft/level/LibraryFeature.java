@@ -2,7 +2,7 @@ package io.balsa.raft.level;
 
 /**
  * The behaviors that older releases could not follow, each with the library level that switches it on. A released level never
- * changes. {@code docs/upgrades.md} has the same table for users.
+ * changes. {@code docs/operating/upgrades.md} has the same table for users.
  */
 public enum LibraryFeature {
     /** Every frame must carry a stamp with the history id, and application levels can be raised (ADR 57). */

@@ -14,7 +14,7 @@
  *       <td>Balsa's extension</td></tr>
  * </table>
  *
- * <p>{@code docs/peer-messages.md} lists all messages with their bytes.
+ * <p>{@code docs/internals/peer-messages.md} lists all messages with their bytes.
  *
  * <p>Unlike in figure 3.1, a heartbeat is a separate message and not an empty AppendEntries. The reply to a heartbeat
  * depends on no persistent state. Reads wait only for that reply, so they never wait for a disk.

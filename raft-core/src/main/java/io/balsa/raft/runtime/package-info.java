@@ -1,6 +1,6 @@
 /**
  * Threads, clocks and futures around the consensus core. This package implements the public API and wires the agents
- * in its subpackages; {@code docs/architecture.md} follows a proposal through them.
+ * in its subpackages; {@code docs/internals/architecture.md} follows a proposal through them.
  *
  * <p>Agents communicate through inboxes and never wait for each other. Pending requests stay visible to other threads,
  * so that the closing thread can fail them if an agent hangs. An uncaught exception in an agent stops the node; a

@@ -20,7 +20,7 @@ import java.util.zip.CRC32C;
 /**
  * The table of contents of a {@linkplain SnapshotFile file-set snapshot}. As a byte stream, such a snapshot is the
  * manifest followed by the files in order. Only a storage that keeps the files separately needs this class. Immutable;
- * {@code docs/storage-format.md} specifies the encoding.
+ * {@code docs/internals/storage-format.md} specifies the encoding.
  */
 public final class FileManifest {
 

@@ -10,10 +10,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Compares the table of levels in {@code docs/upgrades.md} with {@link LibraryFeature}. */
+/** Compares the table of levels in {@code docs/operating/upgrades.md} with {@link LibraryFeature}. */
 final class LevelTableTest {
 
-    private final List<String> rows = Page.read(SourceFile.reactorRoot().resolve("docs/upgrades.md")).prose().stream()
+    private final Page page = Page.read(SourceFile.reactorRoot().resolve("docs/operating/upgrades.md"));
+    private final List<String> rows = page.prose().stream()
             .dropWhile(line -> !line.startsWith("| Library level |"))
             .skip(2)
             .takeWhile(line -> line.startsWith("|"))

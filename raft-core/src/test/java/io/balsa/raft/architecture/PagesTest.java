@@ -66,7 +66,8 @@ final class PagesTest {
             sources.append(SourceFile.read(source));
         }
         String said = JOINT.matcher(sources).replaceAll("");
-        List<String> words = Page.read(SourceFile.reactorRoot().resolve("docs/troubleshooting.md")).prose().stream()
+        Page page = Page.read(SourceFile.reactorRoot().resolve("docs/operating/troubleshooting.md"));
+        List<String> words = page.prose().stream()
                 .filter(line -> line.startsWith("| `"))
                 .flatMap(line -> CODE.matcher(line.split(" \\| ", 2)[0]).results())
                 .flatMap(code -> Stream.of(code.group(1).split("…")))
@@ -101,7 +102,7 @@ final class PagesTest {
                 .flatMap(source -> matches(REPORTED_INVARIANT, source))
                 .collect(Collectors.toSet());
 
-        assertThat(matches(DEFINED_INVARIANT, root.resolve("docs/correctness.md")))
+        assertThat(matches(DEFINED_INVARIANT, root.resolve("docs/internals/correctness.md")))
                 .isNotEmpty()
                 .containsExactlyInAnyOrderElementsOf(reported);
     }

@@ -165,7 +165,7 @@ final class DurableClusterTest {
         assertAllHold(12);
     }
 
-    /** The procedure in docs/troubleshooting.md. */
+    /** The procedure in docs/operating/troubleshooting.md. */
     @Test
     void recoversFromACommandThatMakesApplyThrow() {
         addOnes(1);

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The example of docs/simulation.md, in the three forms that it shows. */
+/** The example of docs/guides/simulation.md, in the three forms that it shows. */
 @DisplayName("A bank")
 class SimulationExampleTest {
 
@@ -85,12 +85,12 @@ class SimulationExampleTest {
     }
 
     @Test
-    @DisplayName("matches docs/simulation.md, apart from display names and line breaks")
+    @DisplayName("matches docs/guides/simulation.md, apart from display names and line breaks")
     void matchesTheDocumentation() throws IOException {
         String compiled = normalized(Files.readString(
                 Path.of("src", "test", "java", "io", "balsa", "raft", "testkit", "SimulationExampleTest.java")));
         List<String> shown = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL)
-                .matcher(Files.readString(Path.of("..", "docs", "simulation.md")))
+                .matcher(Files.readString(Path.of("..", "docs", "guides", "simulation.md")))
                 .results()
                 .map(block -> block.group(1))
                 .filter(block -> block.contains("Bank") || block.contains("SIMULATION"))

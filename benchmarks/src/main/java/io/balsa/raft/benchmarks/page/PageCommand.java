@@ -29,7 +29,7 @@ public final class PageCommand implements Callable<Integer> {
     private static final String DATA = "performance.json";
 
     @Option(names = "--docs", paramLabel = "DIR", description = "The directory of these files.")
-    private Path docs = Path.of("docs");
+    private Path docs = Path.of("docs", "reference");
 
     @Option(names = "--partial", description = "Publish the steady results, and list the others as omitted.")
     private boolean partial;

@@ -62,7 +62,7 @@ final class Sections {
         return tables.isEmpty()
                 ? ""
                 : heading("Coordination") + "The benchmarks' manual describes [the loads and ZooKeeper's settings]"
-                        + "(../benchmarks/README.md#coordination). Parentheses hold the ratio to the baseline.\n\n"
+                        + "(../../benchmarks/README.md#coordination). Parentheses hold the ratio to the baseline.\n\n"
                         + tables;
     }
 

@@ -96,7 +96,7 @@ final class PageTest {
     @Test
     @DisplayName("shows the committed results, and no others")
     void committed() throws IOException {
-        Path real = Path.of("..", "docs");
+        Path real = Path.of("..", "docs", "reference");
 
         if (Files.exists(real.resolve("performance.json"))) {
             assertCurrent(real);

@@ -48,7 +48,7 @@ class LedgerGlueTest {
                 + Files.readString(BILLING)
                 + Files.readString(Path.of("src/test/java/io/balsa/raft/spring/StarterLockRegistryTest.java"))
                 + Files.readString(Path.of("src/test/java/io/balsa/raft/spring/SelfManagedStarterTest.java"));
-        String guide = Files.readString(Path.of("..", "..", "docs", "spring-boot.md"));
+        String guide = Files.readString(Path.of("..", "..", "docs", "guides", "spring-boot.md"));
 
         assertThat(JAVA_BLOCK.matcher(guide).results())
                 .isNotEmpty()
@@ -76,7 +76,7 @@ class LedgerGlueTest {
     void manualQuotesIt() throws IOException {
         String source = Files.readString(ON_SQLITE.resolve("Ledger.java"))
                 + Files.readString(ON_SQLITE.resolve("LedgerTest.java"));
-        String section = Files.readString(Path.of("..", "..", "docs", "databases.md"))
+        String section = Files.readString(Path.of("..", "..", "docs", "guides", "databases.md"))
                 .split("## Typed commands on a database", 2)[1]
                 .split("\n## ", 2)[0];
 

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
- * The list of a complete backup's files, in JSON Lines: the {@link Origin}, a line for each group, and a checksum. {@code docs/cli.md}
+ * The list of a complete backup's files, in JSON Lines: the {@link Origin}, a line for each group, and a checksum. {@code docs/reference/cli.md}
  * specifies it.
  *
  * @param withoutHosts the hosts that the backup did not ask

@@ -1,3 +1,3 @@
-/** The SQLite ledger of {@code docs/databases.md}. */
+/** The SQLite ledger of {@code docs/guides/databases.md}. */
 @org.jspecify.annotations.NullMarked
 package io.balsa.raft.ledger;

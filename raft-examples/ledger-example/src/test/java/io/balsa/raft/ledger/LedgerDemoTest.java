@@ -35,7 +35,7 @@ final class LedgerDemoTest {
         Path sources = Path.of("src/main/java/io/balsa/raft/ledger");
         String code =
                 Files.readString(sources.resolve("Ledger.java")) + Files.readString(sources.resolve("LedgerDemo.java"));
-        String section = Files.readString(Path.of("../../docs/databases.md"))
+        String section = Files.readString(Path.of("../../docs/guides/databases.md"))
                 .split("## A SQLite ledger", 2)[1]
                 .split("\n## ", 2)[0];
 

@@ -1,3 +1,3 @@
-/** The programs of {@code docs/tutorial.md}. */
+/** The programs of {@code docs/start/tutorial.md}. */
 @org.jspecify.annotations.NullMarked
 package io.balsa.raft.examples.tutorial;

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-@DisplayName("docs/coordination.md")
+@DisplayName("docs/guides/coordination.md")
 class CoordinationPageTest {
 
     /** The soak builds and runs this program as a project of its own. */
@@ -41,7 +41,7 @@ class CoordinationPageTest {
     @Test
     @DisplayName("shows only code that the build compiles")
     void showsOnlyCompiledCode() throws IOException {
-        List<String> blocks = Page.read("coordination.md").code();
+        List<String> blocks = Page.read("guides/coordination.md").code();
         String here = Page.words(Page.source("test", "coordination/CoordinationPageTest.java"));
         String fence = Page.words(Page.source("test", "coordination/Fence.java"));
 

@@ -30,10 +30,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Compares each row of the page with the builder that takes the setting. */
-@DisplayName("docs/configuration.md")
+@DisplayName("docs/reference/configuration.md")
 class ConfigurationPageTest {
 
-    private static final Path PAGE = Path.of("..", "docs", "configuration.md");
+    private static final Path PAGE = Path.of("..", "docs", "reference", "configuration.md");
     private static final Set<Class<?>> MEASURED = Set.of(Duration.class, int.class, long.class, double.class);
 
     /** A section of the page, and the builder that it describes. */

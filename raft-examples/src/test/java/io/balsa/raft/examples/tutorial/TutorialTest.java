@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 @DisplayName("The tutorial")
 class TutorialTest {
 
-    private static final Page PAGE = Page.read("tutorial.md");
+    private static final Page PAGE = Page.read("start/tutorial.md");
 
     @TempDir
     private Path folder;

@@ -32,7 +32,7 @@ import tools.jackson.databind.JsonNode;
  * }</pre>
  *
  * <p>Methods that take a server ask that server, once. The others find the leader, and retry only while the request
- * certainly had no effect. Results are the JSON documents listed in {@code docs/cli.md}. Failures throw
+ * certainly had no effect. Results are the JSON documents listed in {@code docs/reference/cli.md}. Failures throw
  * {@link HttpCallException}.
  *
  * <p>A membership change can be repeated after any failure: see {@link io.balsa.raft.MembershipAdmin#ensure}.

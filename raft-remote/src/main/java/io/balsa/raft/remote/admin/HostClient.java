@@ -14,7 +14,7 @@ import tools.jackson.databind.JsonNode;
 
 /**
  * A client of the admin API of one {@link RaftHost}, from {@link AdminClient#host}. It is thread-safe. Every call blocks and is
- * sent once. Results are the JSON documents listed in {@code docs/cli.md}. Failures throw {@link HttpCallException}, with status 404
+ * sent once. Results are the JSON documents listed in {@code docs/reference/cli.md}. Failures throw {@link HttpCallException}, with status 404
  * for an unknown group, 409 for a duplicate and 410 for a deleted one.
  */
 public final class HostClient {

@@ -7,7 +7,7 @@
  * what a startup did. {@link io.balsa.raft.storage.file.Disk} and {@link io.balsa.raft.storage.file.DiskFile} are SPI,
  * for replacing the file system.
  *
- * <p>{@code docs/storage-format.md} and {@code docs/storage-shared.md} specify the files and their recovery.
+ * <p>{@code docs/internals/storage-format.md} and {@code docs/internals/storage-shared.md} specify the files and their recovery.
  */
 @org.jspecify.annotations.NullMarked
 package io.balsa.raft.storage.file;

@@ -98,7 +98,7 @@ class ReverseProxyTest {
 
     private static String snippet(String program, String mode) throws IOException {
         return Pattern.compile("```" + program + "\\R(.*?)```", Pattern.DOTALL)
-                .matcher(Files.readString(Path.of("../docs/transport.md")))
+                .matcher(Files.readString(Path.of("../docs/operating/transport.md")))
                 .results()
                 .map(block -> block.group(1))
                 .filter(block -> block.contains("mode tcp") == mode.equals("tls"))

@@ -17,7 +17,7 @@ import java.util.zip.CRC32C;
 
 /**
  * Recomputes the checksums of a store's image. It finds the records by their magic numbers. The offsets are those of
- * {@code docs/storage-format.md} and {@code docs/storage-shared.md}.
+ * {@code docs/internals/storage-format.md} and {@code docs/internals/storage-shared.md}.
  */
 final class StoreChecksums {
 

@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
- * The header of a record in the shared log; docs/storage-shared.md has the layout.
+ * The header of a record in the shared log; docs/internals/storage-shared.md has the layout.
  *
  * @param synced the log offset that was durable before the record was written
  * @param catalogVersion the catalog version that was durable before the record was written

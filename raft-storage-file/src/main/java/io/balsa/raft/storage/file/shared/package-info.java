@@ -1,6 +1,6 @@
 /**
  * Internal: the write-ahead log (WAL) and catalog that all groups of a host share (format 3, specified in
- * {@code docs/storage-shared.md}). {@code SharedStore} is the entry point.
+ * {@code docs/internals/storage-shared.md}). {@code SharedStore} is the entry point.
  *
  * <p>Each log record holds one <em>run</em> of a group's entries, and a <em>label</em> that names the group and the
  * entries. A run is <em>live</em> until it is truncated or compacted, and the <em>collector</em> frees old segments by
