@@ -2,7 +2,6 @@ package io.balsa.raft.examples.tutorial;
 
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftNode;
-import io.balsa.raft.RaftSession;
 import io.balsa.raft.remote.RaftEndpoint;
 import io.balsa.raft.storage.file.FileStorage;
 import io.balsa.raft.transport.http.HttpTransport;
@@ -26,15 +25,11 @@ final class StockServer {
         }
         try (RaftNode node = builder.build()) {
             node.start();
+            System.out.println("Server " + id + " started. Waiting for a majority to elect a leader.");
             node.awaitLeader().join();
-
-            RaftSession session = RaftSession.open(node.sessions()).join();
-            var stock = Stock.PROTOCOL.client(node, session);
-            stock.propose(new Stock.Change("apples", 5)).join();
-
             try (RaftEndpoint endpoint =
                     RaftEndpoint.builder(node).listen("127.0.0.1:0").start()) {
-                System.out.println("Added 5 apples. Serving " + endpoint.uri());
+                System.out.println("Ready. Serving " + endpoint.uri());
                 node.terminated().join();
             }
         }

@@ -1,16 +1,11 @@
 package io.balsa.raft.examples.tutorial;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.balsa.raft.ProposalRefusedException;
-import io.balsa.raft.RaftNode;
 import io.balsa.raft.testkit.junit.RaftCluster;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Runs the tutorial's JUnit test and its job for the leader. */
 class StockTest {
 
     @RegisterExtension
@@ -22,25 +17,5 @@ class StockTest {
         stock.propose(new Stock.Change("apples", 5)).join();
         cluster.kill(cluster.leader());
         assertEquals(5, stock.read("apples").join());
-    }
-
-    @Test
-    void changeWithoutAnItemIsRefused() {
-        var stock = Stock.PROTOCOL.client(cluster);
-
-        assertThatThrownBy(stock.propose(new Stock.Change(null, 5))::join)
-                .hasCauseInstanceOf(ProposalRefusedException.class);
-    }
-
-    @Test
-    void theJobRunsOnTheLeader() {
-        RaftNode node = cluster.node(cluster.leader());
-
-        var stock = Stock.PROTOCOL.client(node);
-        node.onLeadership(term -> {
-            var unused = stock.proposeInTerm(term, new Stock.Change("apples", 1));
-        });
-
-        await().until(() -> Stock.PROTOCOL.client(cluster).read("apples").join() > 0);
     }
 }

@@ -38,9 +38,12 @@ class TutorialTest {
                 .satisfiesExactly(
                         block -> assertThat(block).isEqualTo(source("main", "Stock")),
                         block -> assertThat(block).isEqualTo(source("main", "StockServer")),
+                        block ->
+                                assertThat(source("test", "StockFragmentsTest")).contains(block),
                         block -> assertThat(block).isEqualTo(source("main", "StockClient")),
-                        block -> assertThat(source("test", "StockTest")).contains(block),
-                        block -> assertThat(source("test", "StockTest")).contains(block),
+                        block ->
+                                assertThat(source("test", "StockFragmentsTest")).contains(block),
+                        block -> assertThat(block).isEqualTo(source("test", "StockTest")),
                         block -> assertThat(block).isEqualTo(source("test", "StockSimulation")));
     }
 
@@ -50,25 +53,30 @@ class TutorialTest {
 
     @Tag("long")
     @Test
-    @DisplayName("runs three servers that serve a remote client, even after one is killed")
+    @DisplayName("runs three servers that serve a remote client, and keep the count through a kill and a restart")
     void servesARemoteClient() throws Exception {
         List<String> ports = Examples.freePorts(3);
-        for (int id = 1; id <= 3; id++) {
-            servers.add(Examples.start(
-                    folder,
-                    StockServer.class.getName(),
-                    Integer.toString(id),
-                    ports.get(0),
-                    ports.get(1),
-                    ports.get(2)));
-        }
-        servers.forEach(server -> server.awaitLines(1, "Added"));
-        String url = servers.get(2).output().split("Serving ", 2)[1].strip();
-        assertClientPrints("Done: 12 left", url, "-3");
+        start(1, ports).awaitLines(1, "Server 1 started");
+        start(2, ports);
+        String url = urlOf(start(3, ports));
+        assertClientPrints("Done: 5 left", url, "5");
 
         servers.get(0).kill();
+        assertClientPrints("Done: 2 left", url, "-3");
 
-        assertClientPrints("Not enough: 12 left", url, "-13");
+        assertClientPrints("Not enough: 2 left", urlOf(start(1, ports)), "-3");
+    }
+
+    private ChildProcess start(int id, List<String> ports) throws IOException {
+        ChildProcess server = Examples.start(
+                folder, StockServer.class.getName(), Integer.toString(id), ports.get(0), ports.get(1), ports.get(2));
+        servers.add(server);
+        return server;
+    }
+
+    private static String urlOf(ChildProcess server) {
+        server.awaitLines(1, "Ready");
+        return server.output().split("Serving ", 2)[1].strip();
     }
 
     private void assertClientPrints(String line, String url, String amount) throws IOException {
