@@ -82,7 +82,7 @@
         </configuration>
       </plugin>
       <plugin>
-        <!-- Moves Jetty into the jar and out of the published POM: see docs/adr/0097. -->
+        <!-- Moves Jetty into the jar and out of the published POM: see ADR 97 in docs/adr. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-shade-plugin</artifactId>
         <executions>

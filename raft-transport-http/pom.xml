@@ -59,7 +59,7 @@
             <configuration>
               <rules>
                 <bannedDependencies>
-                  <message>A user of this module gets no dependency but these: see docs/adr/0006.</message>
+                  <message>A user of this module gets no dependency but these: see ADR 6 in docs/adr.</message>
                   <excludes>
                     <exclude>*:*:*:*:compile</exclude>
                     <exclude>*:*:*:*:runtime</exclude>

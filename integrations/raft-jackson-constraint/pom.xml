@@ -9,7 +9,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
-  <!-- Depend on this after jackson-databind. The range then only rules versions out, and never chooses one: see docs/adr/0098. -->
+  <!-- Depend on this after jackson-databind. The range then only rules versions out, and never chooses one: see ADR 98 in docs/adr. -->
   <artifactId>raft-jackson-constraint</artifactId>
   <name>Balsa Jackson constraint</name>
   <description>Keeps Maven from choosing annotations that are too old for Jackson 3</description>

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /**
- * Messages can be delayed, so a reply from a server's lost store may arrive after one from its new store (ADR 0025).
+ * Messages can be delayed, so a reply from a server's lost store may arrive after one from its new store (ADR 25).
  */
 @DisplayName("A follower that was wiped")
 class LostStoreTest {

@@ -45,7 +45,7 @@ import java.util.Set;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** Tests the guard against servers that lose their disk and return with their old id (ADR 0025). */
+/** Tests the guard against servers that lose their disk and return with their old id (ADR 25). */
 @DisplayName("A server that has lost its disk")
 class WipedVoterTest {
 

@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
- * Detects agents that make no progress and a transport that has died (ADR 0050).
+ * Detects agents that make no progress and a transport that has died (ADR 50).
  *
  * <p>The consensus agent calls {@link #poll} about once per heartbeat interval, and {@link #expectCycleBy} before it
  * sleeps; it counts as stalled itself when it is overdue. The other methods are for any thread.

@@ -12,7 +12,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.random.RandomGenerator;
 
 /**
- * Exchanges beats with other hosts on behalf of all quiescent groups, and carries their signals (ADR 0071). Thread-safe.
+ * Exchanges beats with other hosts on behalf of all quiescent groups, and carries their signals (ADR 71). Thread-safe.
  *
  * <p>A beat echoes the peer's last beat, so a link is live only if it works both ways. It also lists the groups to wake, until the
  * peer acknowledges them. Each side of a link has a random epoch; a new one, after a restart or an overflow of that list, wakes all

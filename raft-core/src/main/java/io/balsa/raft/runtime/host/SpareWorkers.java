@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** Adds threads to a pool while slow cycles occupy all its workers, and stops them when they are idle (ADR 0087). */
+/** Adds threads to a pool while slow cycles occupy all its workers, and stops them when they are idle (ADR 87). */
 final class SpareWorkers {
 
     static final int MAX_SPARES = 32;

@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Limits the snapshot chunks that a host has in flight to each peer (ADR 0086). Thread-safe.
+ * Limits the snapshot chunks that a host has in flight to each peer (ADR 86). Thread-safe.
  *
  * <p>A chunk holds its slot until its transfer asks for the next one, ends or times out. Half of the slots go to the oldest
  * transfers and half to those with the fewest bytes left, so neither large nor small snapshots starve. Each group has at most one

@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Keeps a backlog on this host or a peer's host from deposing leaders (ADR 0071). Hosts exchange <em>beats</em>, which
+ * Keeps a backlog on this host or a peer's host from deposing leaders (ADR 71). Hosts exchange <em>beats</em>, which
  * show that a host is alive. During a backlog, a beat from a peer's host counts in place of the group's late messages,
  * for a bounded time. Consensus thread only.
  */

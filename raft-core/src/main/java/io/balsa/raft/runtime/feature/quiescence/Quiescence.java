@@ -30,7 +30,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * Stops an idle group's timers and restarts them when anything happens (ADR 0071). Only timers depend on this class, so
+ * Stops an idle group's timers and restarts them when anything happens (ADR 71). Only timers depend on this class, so
  * a mistake costs availability and never safety. Consensus thread only.
  */
 public final class Quiescence implements Duty, InputObserver, ProposalHook {

@@ -20,7 +20,7 @@ import java.util.Optional;
  *
  * <p>POSIX drops a process's lock when the process closes <em>any</em> descriptor of the file. This class therefore
  * never reopens a file that it has locked, and never closes a channel whose file is locked by other code in the JVM
- * (ADR 0053).
+ * (ADR 53).
  */
 public final class FileLocks {
 
