@@ -28,14 +28,16 @@ record Page(Path file, String text, List<String> prose) {
     private static final Pattern CODE = Pattern.compile("`[^`]*`");
     private static final Pattern HEADING = Pattern.compile("^#{1,6} +(.+?)(?: +#+)? *$");
     private static final List<String> READMES =
-            List.of("benchmarks/README.md", "verification/README.md", "raft-testkit/src/test/mutants/README.md");
+            List.of("benchmarks/README.md", "raft-testkit/src/test/mutants/README.md");
 
-    /** The top-level pages, the READMEs in modules and all below {@code docs}, in the order of their paths. */
+    /** The pages at the top level, in {@code verification} and below {@code docs}, and the modules' READMEs, sorted. */
     static List<Page> all() throws IOException {
         Path root = SourceFile.reactorRoot();
         try (Stream<Path> beside = Files.list(root);
+                Stream<Path> checks = Files.list(root.resolve("verification"));
                 Stream<Path> below = Files.walk(root.resolve("docs"))) {
-            return Stream.concat(Stream.concat(beside, below), READMES.stream().map(root::resolve))
+            return Stream.of(beside, checks, below, READMES.stream().map(root::resolve))
+                    .flatMap(files -> files)
                     .filter(file -> file.toString().endsWith(".md"))
                     .sorted()
                     .map(Page::read)

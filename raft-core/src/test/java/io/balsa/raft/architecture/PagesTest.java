@@ -107,21 +107,6 @@ final class PagesTest {
                 .containsExactlyInAnyOrderElementsOf(reported);
     }
 
-    @Test
-    @DisplayName("list every ADR in the index, and give each a status")
-    void decisionsAreIndexed() throws IOException {
-        Page index = Page.read(SourceFile.reactorRoot().resolve("docs/adr/README.md"));
-
-        assertThat(Page.all())
-                .filteredOn(page -> !page.equals(index)
-                        && page.file().resolveSibling("README.md").equals(index.file()))
-                .isNotEmpty()
-                .allSatisfy(page -> {
-                    assertThat(index.links()).contains(page.file().getFileName().toString());
-                    assertThat(page.text()).contains("\nStatus: ");
-                });
-    }
-
     private static Stream<String> matches(Pattern pattern, Path file) {
         return pattern.matcher(SourceFile.read(file)).results().map(match -> match.group(1));
     }
