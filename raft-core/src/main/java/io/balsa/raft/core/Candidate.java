@@ -46,7 +46,7 @@ final class Candidate extends Campaigner {
 
     /**
      * Restarts the timer if the rival's log is more up-to-date, so that the rival starts the next term first and can
-     * get this server's vote (ADR 42).
+     * get this server's vote (ADR 76).
      */
     @Override
     public void onRequestVote(RequestVote request) {
