@@ -155,7 +155,7 @@
       </build>
     </profile>
     <profile>
-      <!-- Searches for seeds that kill each planted bug, and does nothing else: see docs/guides/simulation.md. -->
+      <!-- Searches for seeds that kill each planted bug, and does nothing else: see docs/internals/simulator.md. -->
       <id>mutants</id>
       <build>
         <plugins>

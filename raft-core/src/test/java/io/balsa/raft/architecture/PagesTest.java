@@ -66,14 +66,17 @@ final class PagesTest {
             sources.append(SourceFile.read(source));
         }
         String said = JOINT.matcher(sources).replaceAll("");
-        Page page = Page.read(SourceFile.reactorRoot().resolve("docs/operating/troubleshooting.md"));
-        List<String> words = page.prose().stream()
+        Path operating = SourceFile.reactorRoot().resolve("docs/operating");
+        Page general = Page.read(operating.resolve("troubleshooting.md"));
+        Page selfManaged = Page.read(operating.resolve("self-managed.md"));
+        Stream<String> diagnosis = selfManaged.prose().stream().dropWhile(line -> !line.equals("## Diagnosis"));
+        List<String> words = Stream.concat(general.prose().stream(), diagnosis)
                 .filter(line -> line.startsWith("| `"))
                 .flatMap(line -> CODE.matcher(line.split(" \\| ", 2)[0]).results())
                 .flatMap(code -> Stream.of(code.group(1).split("…")))
                 .toList();
 
-        assertThat(words).hasSizeGreaterThan(30);
+        assertThat(words).hasSizeGreaterThan(30).contains("POLICY_PENDING");
         assertThat(words).allMatch(said::contains);
     }
 
@@ -102,7 +105,7 @@ final class PagesTest {
                 .flatMap(source -> matches(REPORTED_INVARIANT, source))
                 .collect(Collectors.toSet());
 
-        assertThat(matches(DEFINED_INVARIANT, root.resolve("docs/internals/correctness.md")))
+        assertThat(matches(DEFINED_INVARIANT, root.resolve("docs/internals/invariants.md")))
                 .isNotEmpty()
                 .containsExactlyInAnyOrderElementsOf(reported);
     }

@@ -2,7 +2,7 @@ package io.balsa.raft.explore;
 
 import org.jspecify.annotations.Nullable;
 
-/** A violated invariant. The message begins with its code, such as S1, from {@code docs/internals/correctness.md}. */
+/** A violated invariant. The message begins with its code, such as S1, from {@code docs/internals/invariants.md}. */
 final class Violation extends RuntimeException {
 
     private static final long serialVersionUID = 1L;

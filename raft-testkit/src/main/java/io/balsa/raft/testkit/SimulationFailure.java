@@ -9,7 +9,7 @@ import java.util.OptionalLong;
  *
  * @param seed the run's seed
  * @param kind the failure category
- * @param invariant the violated invariant's code, such as S5; {@code docs/internals/correctness.md} defines the codes
+ * @param invariant the violated invariant's code, such as S5; {@code docs/internals/invariants.md} defines the codes
  * @param message a description
  * @param index the log index of the first affected command, if known
  * @param command a description of that command, if known

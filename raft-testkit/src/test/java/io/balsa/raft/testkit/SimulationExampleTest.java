@@ -21,7 +21,7 @@ import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The example of docs/guides/simulation.md, in the three forms that it shows. */
+/** The example of docs/guides/simulation.md, in the three forms that it names. */
 @DisplayName("A bank")
 class SimulationExampleTest {
 
@@ -98,9 +98,7 @@ class SimulationExampleTest {
                 .map(SimulationExampleTest::normalized)
                 .toList();
 
-        assertThat(shown)
-                .hasSizeGreaterThan(4)
-                .allSatisfy(part -> assertThat(compiled).contains(part));
+        assertThat(shown).hasSize(2).allSatisfy(part -> assertThat(compiled).contains(part));
     }
 
     private static String normalized(String code) {

@@ -32,7 +32,7 @@ import java.util.function.Predicate;
  *       holds a first election's votes back until the stores of the other members are known (H4).
  * </ol>
  *
- * <p>The codes name invariants in {@code docs/internals/correctness.md}. A routine cycle skips the filters, but takes only entries and
+ * <p>The codes name invariants in {@code docs/internals/invariants.md}. A routine cycle skips the filters, but takes only entries and
  * acknowledgements of the current term and history, while every feature is steady. Consensus thread only.
  */
 public final class MessageGate {

@@ -18,7 +18,7 @@ import java.util.TreeMap;
 
 /**
  * The feature levels and history as of a log index. The first no-op, activation entries and snapshots all carry this
- * state in the same encoding, which {@code docs/operating/upgrades.md} specifies.
+ * state in the same encoding, which {@code docs/internals/storage-format.md} specifies.
  *
  * @param confirmed false between an activation and the entry that repeats it after its commit. The repetition lets a
  *     node that restarts without a commit index know that the activation is final

@@ -23,7 +23,7 @@ class ReadmeCommandsTest {
 
     private static final Path ROOT = Path.of("..");
     private static final String JAR = "java -jar raft-examples/target/kvstore.jar ";
-    private static final String BALSA = "java -jar raft-cli/target/balsa.jar ";
+    private static final String BALSA = "balsa ";
     private static final Pattern METHOD = Pattern.compile(" -X ([A-Z]+) ");
     private static final Pattern ADDRESS = Pattern.compile("http://127\\.0\\.0\\.1:800\\d(/[^ ']*)");
 
@@ -39,8 +39,7 @@ class ReadmeCommandsTest {
 
         assertThat(commands).hasSizeGreaterThan(30);
         for (String command : commands) {
-            String line = command.replace(JAR, "")
-                    .replace(BALSA, "")
+            String line = command.substring(command.startsWith(JAR) ? JAR.length() : BALSA.length())
                     .replace("$PEERS", "1=http://a:1,2=http://b:1")
                     .replace("$CLUSTER", "http://a:1,http://b:1")
                     .replace("'good morning'", "morning")

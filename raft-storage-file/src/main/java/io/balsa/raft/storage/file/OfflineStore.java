@@ -168,7 +168,7 @@ public final class OfflineStore {
 
     /**
      * <b>Last resort: may lose acknowledged writes and commit unacknowledged ones.</b> Appends a membership entry in a
-     * new term without a quorum. Use it only after permanent quorum loss, following {@code docs/operating/operations.md}:
+     * new term without a quorum. Use it only after permanent quorum loss, following {@code docs/operating/recovery.md}:
      *
      * <ul>
      *   <li>Force only <em>one</em> node, the one with the most up-to-date log. Forcing two causes split brain.

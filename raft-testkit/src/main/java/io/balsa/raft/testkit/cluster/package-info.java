@@ -6,7 +6,7 @@
  * <i>nemesis</i> injects the faults, and a <i>cut</i> is the set of links that one partition blocks. An
  * <i>incarnation</i> is one run of a server's process, from its start to its end. A <i>store id</i> identifies one data
  * directory, so a wiped server gets a new one. Codes such as L4 name the invariants listed in
- * {@code docs/internals/correctness.md}.
+ * {@code docs/internals/invariants.md}.
  *
  * <p>A plan may make the nodes self-managed, which adds {@link io.balsa.raft.testkit.cluster.SelfManagement}. The classes named
  * {@code ...Scenario} drive a run step by step, through {@link io.balsa.raft.testkit.cluster.ScriptedRun}.

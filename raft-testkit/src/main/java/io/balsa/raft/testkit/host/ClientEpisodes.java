@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Episodes whose faults hit the session clients. Codes such as L2 name invariants in {@code docs/internals/correctness.md}. */
+/** Episodes whose faults hit the session clients. Codes such as L2 name invariants in {@code docs/internals/invariants.md}. */
 final class ClientEpisodes {
 
     private final HostCluster cluster;

@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 
 /**
  * All hosts lose their disks while clients keep running. The operator restores each group from a backup as
- * {@code docs/operating/operations.md} says, or bootstraps it again. Log indexes are then reused, and so are the session ids
+ * {@code docs/operating/backup.md} says, or bootstraps it again. Log indexes are then reused, and so are the session ids
  * derived from them.
  */
 final class RestoreEpisode {

@@ -285,7 +285,7 @@ final class SimulatedHost extends SimulatedProcess {
         return scrubs;
     }
 
-    // --- checks; codes such as G4 name invariants in docs/internals/correctness.md ---
+    // --- checks; codes such as G4 name invariants in docs/internals/invariants.md ---
 
     void onFailure(Object where, Throwable cause) {
         for (Throwable reason = cause; reason != null; reason = reason.getCause()) {

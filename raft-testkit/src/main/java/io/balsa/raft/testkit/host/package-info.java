@@ -5,7 +5,7 @@
  * heartbeats; its hosts then rely on <i>beats</i>, the liveness messages that they exchange for all groups. A host
  * limits how many of its groups may campaign at once, and a group that may do so has an <i>election turn</i>. A host is
  * <i>crowded</i> while many of its groups are not quiescent. A <i>bundle</i> is one frame with the messages of several
- * groups. Codes such as L4 name the invariants listed in {@code docs/internals/correctness.md}.
+ * groups. Codes such as L4 name the invariants listed in {@code docs/internals/invariants.md}.
  */
 @org.jspecify.annotations.NullMarked
 package io.balsa.raft.testkit.host;

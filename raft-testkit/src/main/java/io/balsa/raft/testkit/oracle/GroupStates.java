@@ -5,7 +5,7 @@ import java.nio.ByteBuffer;
 /**
  * Reads a group's state. The state holds the feature levels and the history id, which distinguishes clusters that were
  * bootstrapped separately. It is the payload of the log's first no-op and of each entry that activates a level; see
- * {@code docs/operating/upgrades.md}. An empty payload means level 1 and no history id.
+ * {@code docs/internals/storage-format.md}. An empty payload means level 1 and no history id.
  */
 final class GroupStates {
 

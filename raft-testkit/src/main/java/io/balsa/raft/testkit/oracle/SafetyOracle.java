@@ -29,7 +29,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 
 /**
- * Checks a cluster's safety after every action of a server. Invariants are named as in {@code docs/internals/correctness.md}: S
+ * Checks a cluster's safety after every action of a server. Invariants are named as in {@code docs/internals/invariants.md}: S
  * for the properties of figure 3.2 of the dissertation and their consequences, D for durability, M for membership, R
  * for reads, A for the runtime.
  *

@@ -19,7 +19,7 @@ public class Violation extends RuntimeException {
         this.invariant = invariant;
     }
 
-    /** The invariant's name, such as S1; see {@code docs/internals/correctness.md}. */
+    /** The invariant's name, such as S1; see {@code docs/internals/invariants.md}. */
     public String invariant() {
         return invariant;
     }

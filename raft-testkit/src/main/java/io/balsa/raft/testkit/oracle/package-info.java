@@ -2,7 +2,7 @@
  * Checks the invariants of a running cluster, with a global view that no server has. Not exported.
  *
  * <p>{@code SafetyOracle} receives every event and passes it to the rule classes. Codes such as S1 and D3 name the
- * invariants of {@code docs/internals/correctness.md}. The package uses these terms:
+ * invariants of {@code docs/internals/invariants.md}. The package uses these terms:
  *
  * <ul>
  *   <li>An <i>incarnation</i> is one process of a server, from a start to the next crash or stop.

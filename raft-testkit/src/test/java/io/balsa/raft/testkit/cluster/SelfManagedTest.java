@@ -9,7 +9,7 @@ import io.balsa.raft.testkit.world.RunResult;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Runs self-managed clusters under faults. The invariants are N1 to N10 in {@code docs/internals/correctness.md}. */
+/** Runs self-managed clusters under faults. The invariants are N1 to N10 in {@code docs/internals/invariants.md}. */
 class SelfManagedTest {
 
     @Test

@@ -15,11 +15,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The examples of docs/guides/storage-spi.md. */
+/** The examples of docs/guides/extending.md. */
 @DisplayName("The storage SPI page")
 class StorageExampleTest {
 
-    private static final Path PAGE = Path.of("..", "docs", "guides", "storage-spi.md");
+    private static final Path PAGE = Path.of("..", "docs", "guides", "extending.md");
     private static final Path THIS =
             Path.of("src", "test", "java", "io", "balsa", "raft", "testkit", "conformance", "StorageExampleTest.java");
 

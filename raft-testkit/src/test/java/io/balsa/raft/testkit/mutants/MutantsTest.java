@@ -48,7 +48,7 @@ class MutantsTest {
         return MutantRunner.killAll(List.copyOf(mutants), killers::firstSeed, (mutant, kill) -> {
             if (kill.seed() != killers.firstSeed(mutant)) {
                 System.out.printf(
-                        "%s: the recorded seed is stale, seed %d kills it; see docs/guides/simulation.md%n",
+                        "%s: the recorded seed is stale, seed %d kills it; see docs/internals/simulator.md%n",
                         mutant.name(), kill.seed());
             }
         });

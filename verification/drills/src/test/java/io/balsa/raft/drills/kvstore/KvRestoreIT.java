@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Follows the backup procedure of docs/operating/operations.md with real processes. */
+/** Follows the backup procedure of docs/operating/backup.md with real processes. */
 @Tag("long")
 @DisplayName("A backup")
 class KvRestoreIT {
