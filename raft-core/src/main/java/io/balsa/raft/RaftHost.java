@@ -8,6 +8,7 @@ import io.balsa.raft.runtime.NodeRuntime;
 import io.balsa.raft.runtime.agent.Seams;
 import io.balsa.raft.runtime.host.HostParts;
 import io.balsa.raft.runtime.host.HostRuntime;
+import io.balsa.raft.runtime.request.LibraryVersions;
 import io.balsa.raft.storage.HostStorage;
 import io.balsa.raft.transport.Transport;
 import java.util.ArrayList;
@@ -183,7 +184,9 @@ public interface RaftHost extends AutoCloseable {
         private int maxElections = 256;
         private boolean explicitBootstrap;
 
-        private Builder() {}
+        private Builder() {
+            LibraryVersions.requireSame(Builder.class);
+        }
 
         private static int halfTheProcessors(int min, int max) {
             return Math.max(min, Math.min(max, Runtime.getRuntime().availableProcessors() / 2));

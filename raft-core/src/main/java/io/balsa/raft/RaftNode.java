@@ -15,6 +15,7 @@ import io.balsa.raft.runtime.agent.Seams;
 import io.balsa.raft.runtime.health.AddressReport;
 import io.balsa.raft.runtime.health.TransportChecks;
 import io.balsa.raft.runtime.request.Completer;
+import io.balsa.raft.runtime.request.LibraryVersions;
 import io.balsa.raft.storage.Storage;
 import io.balsa.raft.transport.Transport;
 import java.time.Duration;
@@ -357,7 +358,9 @@ public interface RaftNode extends AutoCloseable {
         private final List<CommandValidator> validators = new ArrayList<>();
         private SupportedLevels levels = SupportedLevels.DEFAULT;
 
-        private Builder() {}
+        private Builder() {
+            LibraryVersions.requireSame(Builder.class);
+        }
 
         /** Name of the cluster, which all its servers must share: see {@link NodeIdentity#cluster}. Required. */
         public Builder cluster(String cluster) {

@@ -48,6 +48,7 @@ import io.balsa.raft.runtime.health.AddressReport;
 import io.balsa.raft.runtime.health.HealthCheck;
 import io.balsa.raft.runtime.health.TransportChecks;
 import io.balsa.raft.runtime.request.CommandCheck;
+import io.balsa.raft.runtime.request.LibraryVersions;
 import io.balsa.raft.runtime.request.Proposal;
 import io.balsa.raft.runtime.telemetry.EventProbe;
 import io.balsa.raft.runtime.telemetry.FlightRecorderProbe;
@@ -109,6 +110,7 @@ public final class NodeRuntime implements RaftNode, Watchable, Measured {
 
     /** A node that does nothing before {@link #start}. */
     public NodeRuntime(NodeParts parts, Seams seams, SupportedLevels levels) {
+        LibraryVersions.requireSame(NodeRuntime.class); // the simulator uses no builder
         this.levels = levels;
         this.parts = parts;
         stateMeter = parts.stateMachine() instanceof Measured measured ? measured.stateMeter() : new StateMeter();

@@ -9,6 +9,7 @@ import io.balsa.raft.remote.client.HttpEnvironment;
 import io.balsa.raft.remote.protocol.Batch;
 import io.balsa.raft.remote.protocol.EndpointAddress;
 import io.balsa.raft.runtime.request.LibraryRequests;
+import io.balsa.raft.runtime.request.LibraryVersions;
 import io.balsa.raft.transport.http.Tls;
 import io.balsa.raft.typed.Protocol;
 import io.balsa.raft.typed.TypedClient;
@@ -148,7 +149,9 @@ public final class RaftClient implements AutoCloseable {
         private long sessionExpiryEntries = 1 << 24;
         private boolean plaintext;
 
-        private Builder() {}
+        private Builder() {
+            LibraryVersions.requireSame(Builder.class);
+        }
 
         /** The cluster's name. An endpoint of another cluster rejects the client. Required. */
         public Builder cluster(String name) {

@@ -4,6 +4,7 @@ import io.balsa.raft.Outcome;
 import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.cluster.ChangeRefusal;
 import io.balsa.raft.remote.admin.json.StrictJson;
+import io.balsa.raft.runtime.request.LibraryVersions;
 import io.balsa.raft.storage.SnapshotInfo;
 import java.io.IOException;
 import java.net.URI;
@@ -308,7 +309,9 @@ public final class AdminClient {
         private Optional<SSLContext> tls = Optional.empty();
         private boolean plaintext;
 
-        private Builder() {}
+        private Builder() {
+            LibraryVersions.requireSame(Builder.class);
+        }
 
         /** The client addresses of one or more servers. */
         public Builder servers(List<URI> addresses) {
