@@ -21,7 +21,7 @@
       <name>The Balsa authors</name>
     </developer>
   </developers>
-  <!-- There is no url, scm and issueManagement yet, because the project has no public address yet: see CONTRIBUTING.md, "Release". -->
+  <!-- scripts/release adds url and scm, from the public address that it is given. -->
 
   <modules>
     <module>integrations/raft-bom</module>
@@ -459,6 +459,46 @@
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-antrun-plugin</artifactId>
+          <version>3.2.0</version>
+          <executions>
+            <execution>
+              <!--
+                Collects the directories of third-party that the module lists in bundled.libraries, for its executable jar.
+                They are not resources, because the module's own jar does not contain those libraries.
+              -->
+              <id>bundled-terms</id>
+              <phase>prepare-package</phase>
+              <goals>
+                <goal>run</goal>
+              </goals>
+              <configuration>
+                <target>
+                  <property name="from" location="${maven.multiModuleProjectDirectory}/third-party"/>
+                  <property name="terms" location="${project.build.directory}/bundled-terms"/>
+                  <delete dir="${terms}"/>
+                  <delete file="${terms}.zip"/>
+                  <copy file="${maven.multiModuleProjectDirectory}/LICENSE" todir="${terms}/META-INF"/>
+                  <copy todir="${terms}/META-INF/licenses">
+                    <fileset dir="${from}" includes="Apache-2.0.txt ${bundled.libraries}" excludes="*/maven/"/>
+                  </copy>
+                  <!-- Scanners read META-INF/maven, which the jars of some libraries lack. -->
+                  <copy todir="${terms}/META-INF" includeEmptyDirs="false" encoding="UTF-8">
+                    <fileset dir="${from}" includes="${bundled.libraries}" excludes="*/*"/>
+                    <cutdirsmapper dirs="1"/>
+                    <filterchain>
+                      <expandproperties/>
+                    </filterchain>
+                  </copy>
+                  <!-- Like the times in a zip file, this format has no time zone. -->
+                  <zip destfile="${terms}.zip" basedir="${terms}" modificationtime="01/01/2026 12:00 PM"/>
+                </target>
+              </configuration>
+            </execution>
+          </executions>
+        </plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-shade-plugin</artifactId>
           <version>3.6.2</version>
           <executions>
@@ -478,6 +518,9 @@
                     <exclude>org.eclipse.jetty*:*</exclude>
                   </excludes>
                 </artifactSet>
+                <extraJars>
+                  <extraJar>${project.build.directory}/bundled-terms.zip</extraJar>
+                </extraJars>
                 <filters>
                   <filter>
                     <artifact>*:*</artifact>
@@ -489,79 +532,7 @@
                       <exclude>META-INF/*.DSA</exclude>
                       <exclude>META-INF/*.RSA</exclude>
                       <exclude>META-INF/MANIFEST.MF</exclude>
-                      <exclude>META-INF/maven/**</exclude>
-                    </excludes>
-                  </filter>
-                  <filter>
-                    <!-- Our licence once, that of raft-core, which is in each; those of others are appended to it. -->
-                    <artifact>io.balsa:raft-examples</artifact>
-                    <excludes>
-                      <exclude>META-INF/LICENSE</exclude>
-                    </excludes>
-                  </filter>
-                  <filter>
-                    <artifact>io.balsa:benchmarks</artifact>
-                    <excludes>
-                      <exclude>META-INF/LICENSE</exclude>
-                    </excludes>
-                  </filter>
-                  <filter>
-                    <artifact>io.balsa:raft-storage-file</artifact>
-                    <excludes>
-                      <exclude>META-INF/LICENSE</exclude>
-                    </excludes>
-                  </filter>
-                  <filter>
-                    <artifact>io.balsa:raft-transport-http</artifact>
-                    <excludes>
-                      <exclude>META-INF/LICENSE</exclude>
-                    </excludes>
-                  </filter>
-                  <filter>
-                    <artifact>io.balsa:raft-testkit</artifact>
-                    <excludes>
-                      <exclude>META-INF/LICENSE</exclude>
-                    </excludes>
-                  </filter>
-                  <filter>
-                    <artifact>io.balsa:raft-remote</artifact>
-                    <excludes>
-                      <exclude>META-INF/LICENSE</exclude>
-                    </excludes>
-                  </filter>
-                  <filter>
-                    <artifact>io.balsa:raft-jackson-constraint</artifact>
-                    <excludes>
-                      <exclude>META-INF/LICENSE</exclude>
-                    </excludes>
-                  </filter>
-                  <filter>
-                    <artifact>io.balsa:raft-cli</artifact>
-                    <excludes>
-                      <exclude>META-INF/LICENSE</exclude>
-                    </excludes>
-                  </filter>
-                  <filter>
-                    <artifact>io.balsa:raft-micrometer</artifact>
-                    <excludes>
-                      <exclude>META-INF/LICENSE</exclude>
-                    </excludes>
-                  </filter>
-                  <filter>
-                    <artifact>io.balsa:raft-coordination</artifact>
-                    <excludes>
-                      <exclude>META-INF/LICENSE</exclude>
-                    </excludes>
-                  </filter>
-                  <filter>
-                    <artifact>io.balsa:raft-sqlite</artifact>
-                    <excludes>
-                      <exclude>META-INF/LICENSE</exclude>
-                    </excludes>
-                  </filter>
-                  <filter>
-                    <artifact>io.balsa:raft-rocksdb</artifact>
-                    <excludes>
+                      <!-- bundled-terms.zip brings Balsa's licence under this name, and the Apache License once. -->
                       <exclude>META-INF/LICENSE</exclude>
                     </excludes>
                   </filter>
@@ -576,9 +547,6 @@
                     </manifestEntries>
                   </transformer>
                   <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>
-                  <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
-                    <resource>META-INF/LICENSE</resource>
-                  </transformer>
                   <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
                     <resource>META-INF/LICENSE.txt</resource>
                   </transformer>

@@ -15,8 +15,7 @@
   <properties>
     <executable.name>balsa</executable.name>
     <executable.main>io.balsa.raft.cli.BalsaMain</executable.main>
-    <!-- A program: of its Java types, only MainCommand and ClientOptions are API. -->
-    <maven.javadoc.skip>true</maven.javadoc.skip>
+    <bundled.libraries>jackson/ logback/ picocli/ slf4j/</bundled.libraries>
   </properties>
 
   <dependencies>
@@ -53,7 +52,27 @@
   </dependencies>
 
   <build>
+    <pluginManagement>
+      <plugins>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-javadoc-plugin</artifactId>
+          <configuration>
+            <legacyMode>true</legacyMode>
+            <!-- A program: of its Java types, only these are API. -->
+            <sourceFileIncludes>
+              <include>io/balsa/raft/cli/ClientOptions.java</include>
+              <include>io/balsa/raft/cli/MainCommand.java</include>
+            </sourceFileIncludes>
+          </configuration>
+        </plugin>
+      </plugins>
+    </pluginManagement>
     <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-shade-plugin</artifactId>

@@ -15,6 +15,7 @@
   <properties>
     <executable.name>kvstore</executable.name>
     <executable.main>io.balsa.raft.examples.kvstore.KvStoreMain</executable.main>
+    <bundled.libraries>hdrhistogram/ jackson/ latencyutils/ logback/ micrometer/ netty/ picocli/ prometheus/ protobuf/ slf4j/</bundled.libraries>
     <!-- Programs, not libraries: nobody depends on them. -->
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <maven.source.skip>true</maven.source.skip>
@@ -95,6 +96,10 @@
 
   <build>
     <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-shade-plugin</artifactId>

@@ -138,8 +138,11 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>
-        <version>3.2.0</version>
         <executions>
+          <execution>
+            <id>bundled-terms</id>
+            <phase>none</phase>
+          </execution>
           <execution>
             <!-- Shade drops module-info.class, but relocates this copy like any other class. -->
             <id>keep-module-descriptor</id>

@@ -20,6 +20,7 @@
     <test.jvm.flags>-XX:+UseSerialGC -XX:FreqInlineSize=50 -XX:InlineSmallCode=500 -XX:MaxInlineLevel=6</test.jvm.flags>
     <executable.name>raft-testkit</executable.name>
     <executable.main>io.balsa.raft.testkit.cli.TestkitMain</executable.main>
+    <bundled.libraries>picocli/ slf4j/</bundled.libraries>
     <!-- The report is about this module only, and simulations are slower when the core is measured with it. -->
     <coverage.of>io.balsa.raft.testkit.*</coverage.of>
     <!-- The tests that wait on the real clock. .ci/run runs all others at idle priority, where they can stall for minutes. -->
@@ -109,6 +110,10 @@
             </configuration>
           </execution>
         </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

@@ -3,6 +3,7 @@ package io.balsa.raft.remote;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.raft.fixtures.BundledTerms;
 import io.balsa.raft.fixtures.ChildProcess;
 import io.balsa.raft.fixtures.Launcher;
 import io.balsa.raft.transport.http.tls.TestCertificate;
@@ -74,6 +75,7 @@ class PackagedJarIT {
                         "META-INF/licenses/jetty/NOTICE")
                 .allMatch(name -> name.matches("io/balsa/raft/remote/.*|module-info.class"
                         + "|META-INF/(MANIFEST.MF|LICENSE|licenses/.*|maven/.*|services/io.balsa.raft.remote.*)"));
+        assertThat(BundledTerms.problemsOf(file)).isEmpty();
     }
 
     @Test
