@@ -387,6 +387,13 @@
             <additionalJOption>-J-Dbuilt.at=${maven.build.timestamp}</additionalJOption>
             <!-- Never asks the network for the JDK's package list. -->
             <detectJavaApiLink>false</detectJavaApiLink>
+            <!-- A release has a url, below which the plugin would expect the Javadoc of the other modules. -->
+            <detectOfflineLinks>false</detectOfflineLinks>
+            <!-- A run is too short to repay C2. -->
+            <additionalJOptions>
+              <option>-J-XX:TieredStopAtLevel=1</option>
+              <option>-J-XX:+UseSerialGC</option>
+            </additionalJOptions>
           </configuration>
         </plugin>
         <plugin>

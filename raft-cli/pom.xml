@@ -64,6 +64,10 @@
               <include>io/balsa/raft/cli/ClientOptions.java</include>
               <include>io/balsa/raft/cli/MainCommand.java</include>
             </sourceFileIncludes>
+            <!-- The types that they import. In legacy mode the plugin passes no source path. -->
+            <additionalOptions>
+              <option>-sourcepath '${project.build.sourceDirectory}'</option>
+            </additionalOptions>
           </configuration>
         </plugin>
       </plugins>
