@@ -107,6 +107,15 @@
                   <shadedPattern>io.balsa.raft.remote.shaded.jetty</shadedPattern>
                 </relocation>
                 <relocation>
+                  <!-- This rule and the next put Loggers between Jetty and SLF4J. -->
+                  <pattern>org.slf4j.LoggerFactory</pattern>
+                  <shadedPattern>io.balsa.raft.remote.logging.Loggers</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>io.balsa.raft.remote.logging.Slf4j</pattern>
+                  <shadedPattern>org.slf4j.LoggerFactory</shadedPattern>
+                </relocation>
+                <relocation>
                   <pattern>^META-INF/descriptor/module-info</pattern>
                   <shadedPattern>module-info</shadedPattern>
                   <rawString>true</rawString>
@@ -117,6 +126,7 @@
                   <artifact>*:*</artifact>
                   <excludes>
                     <exclude>module-info.class</exclude>
+                    <exclude>io/balsa/raft/remote/logging/Slf4j.class</exclude>
                   </excludes>
                 </filter>
                 <filter>

@@ -1,16 +1,25 @@
 package io.balsa.raft.remote;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
 import io.balsa.raft.fixtures.BundledTerms;
+import io.balsa.raft.fixtures.CapturedLog;
 import io.balsa.raft.fixtures.ChildProcess;
 import io.balsa.raft.fixtures.Launcher;
+import io.balsa.raft.fixtures.nodes.Nodes;
+import io.balsa.raft.remote.http.AccessControl;
+import io.balsa.raft.remote.http.Right;
 import io.balsa.raft.transport.http.tls.TestCertificate;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
 import java.util.stream.Stream;
@@ -54,11 +63,7 @@ class PackagedJarIT {
     @Test
     @DisplayName("has classes and services only in its own packages, and carries Jetty's licence")
     void containsOnlyRelocatedClasses() throws Exception {
-        Path file = Path.of(RaftClient.class
-                .getProtectionDomain()
-                .getCodeSource()
-                .getLocation()
-                .toURI());
+        Path file = jarFile();
 
         List<String> names;
         try (JarFile jar = new JarFile(file.toFile())) {
@@ -76,6 +81,58 @@ class PackagedJarIT {
                 .allMatch(name -> name.matches("io/balsa/raft/remote/.*|module-info.class"
                         + "|META-INF/(MANIFEST.MF|LICENSE|licenses/.*|maven/.*|services/io.balsa.raft.remote.*)"));
         assertThat(BundledTerms.problemsOf(file)).isEmpty();
+    }
+
+    private static Path jarFile() throws Exception {
+        return Path.of(RaftClient.class
+                .getProtectionDomain()
+                .getCodeSource()
+                .getLocation()
+                .toURI());
+    }
+
+    @Test
+    @DisplayName("logs neither tokens nor commands at any level")
+    void logsNoSecrets() throws Exception {
+        String token = "0123456789abcdef";
+        AccessControl access = AccessControl.builder()
+                .token("app", token, Set.of(Right.READ, Right.WRITE))
+                .build();
+        try (CapturedLog log = new CapturedLog(Level.TRACE);
+                Nodes nodes = new Nodes("c");
+                RaftEndpoint endpoint = RaftEndpoint.builder(nodes.start(nodes.builder(1, 1)))
+                        .access(access)
+                        .start();
+                RaftClient client = RaftClient.builder()
+                        .cluster("c")
+                        .seeds(endpoint.uri().toString())
+                        .token(token)
+                        .build()) {
+
+            client.group(0).propose("hunter2".getBytes(UTF_8)).join();
+
+            assertThat(log.containing("Started")).as("Jetty's INFO").isNotEmpty();
+            assertThat(log.containing(token)).isEmpty();
+            assertThat(log.containing("hunter2")).isEmpty();
+        }
+    }
+
+    @Test
+    @DisplayName("has a Jetty that uses only the logging methods that Loggers filters")
+    void jettyCannotBypassTheFilter() throws Exception {
+        try (JarFile jar = new JarFile(jarFile().toFile())) {
+            for (JarEntry entry : Collections.list(jar.entries())) {
+                if (entry.getName().matches(".*/shaded/.*\\.class")) {
+                    assertThat(new String(jar.getInputStream(entry).readAllBytes(), ISO_8859_1))
+                            .as(entry.getName())
+                            .doesNotContain(
+                                    "org/slf4j/LoggerFactory",
+                                    "org/slf4j/Marker",
+                                    "org/slf4j/spi/",
+                                    "org/slf4j/event/");
+                }
+            }
+        }
     }
 
     @Test
