@@ -21,11 +21,14 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.security.auth.x500.X500Principal;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Maps bearer tokens and client certificates to rights. Immutable.
@@ -35,7 +38,10 @@ import javax.security.auth.x500.X500Principal;
  */
 public final class AccessControl {
 
+    private static final Logger LOG = LoggerFactory.getLogger(AccessControl.class);
+
     private static final Pattern TOKEN = Pattern.compile("[!-~]{16,1024}");
+    private static final Pattern QUOTED = Pattern.compile("([\"'`])(.+)\\1");
     private static final Pattern LITERAL_HOST =
             Pattern.compile("(?i)(localhost|\\d{1,3}(\\.\\d{1,3}){3}|\\[[0-9a-f:.]+])(:\\d+)?");
     private static final Set<Integer> DNS_AND_URI_NAMES = Set.of(2, 6);
@@ -159,11 +165,16 @@ public final class AccessControl {
     }
 
     private Grant tokenGrant(String authorization) {
-        Grant grant = grants.byTokenDigest.get(digest(tokenOf(authorization)));
-        if (grant == null) {
-            throw new HttpProblem(401, "the token is not valid");
-        }
-        return grant;
+        String token = tokenOf(authorization);
+        return Optional.ofNullable(grants.byTokenDigest.get(digest(token)))
+                .or(() -> unquoted(token).map(bare -> grants.byTokenDigest.get(digest(bare))))
+                .orElseThrow(() -> new HttpProblem(401, "the token is not valid"));
+    }
+
+    /** The text between a pair of quotes. People write quotes in files as they would in a shell, which removes them. */
+    private static Optional<String> unquoted(String word) {
+        Matcher quoted = QUOTED.matcher(word);
+        return quoted.matches() ? Optional.of(quoted.group(2)) : Optional.empty();
     }
 
     private static String tokenOf(String authorization) {
@@ -215,6 +226,11 @@ public final class AccessControl {
 
         private final Map<String, Grant> tokens = new HashMap<>();
         private final Map<String, Grant> certificates = new HashMap<>();
+
+        // Quotes may be part of a credential, so its reading without them yields to any exact grant.
+        private final Map<String, Grant> unquotedTokens = new HashMap<>();
+        private final Map<String, Grant> unquotedCertificates = new HashMap<>();
+
         private final Set<Right> anonymous = EnumSet.noneOf(Right.class);
         private Rule rule = (caller, right, group) -> true;
 
@@ -240,9 +256,12 @@ public final class AccessControl {
          * @param name its whole subject, such as {@code CN=billing,O=Shop}, or a DNS or URI subject alternative name
          */
         public Builder certificate(String name, Set<Right> rights) {
-            String key =
-                    name.matches("[^:]*=.*") ? new X500Principal(name).getName(X500Principal.CANONICAL) : "san:" + name;
+            String key = isSubject(name) ? new X500Principal(name).getName(X500Principal.CANONICAL) : "san:" + name;
             return grant(certificates, key, name, rights);
+        }
+
+        private static boolean isSubject(String name) {
+            return name.matches("[^:]*=.*");
         }
 
         private Builder grant(Map<String, Grant> grants, String key, String name, Set<Right> rights) {
@@ -264,7 +283,8 @@ public final class AccessControl {
 
         /**
          * Reads at least one grant from a file. Its lines are {@code token RIGHTS NAME TOKEN},
-         * {@code certificate RIGHTS NAME}, {@code anonymous RIGHTS}, blank, or comments that start with {@code #}.
+         * {@code certificate RIGHTS NAME}, {@code anonymous RIGHTS}, blank, or comments that start with {@code #}. A token
+         * or a certificate's name may be in quotes; such a token is valid with and without them.
          */
         public Builder file(Path file) throws IOException {
             List<String> lines = CredentialFile.text(CredentialFile.readAllBytes(file))
@@ -273,13 +293,14 @@ public final class AccessControl {
             int granted = 0;
             for (int i = 0; i < lines.size(); i++) {
                 String line = lines.get(i).strip();
+                String where = file + ", line " + (i + 1);
                 try {
                     if (!line.isEmpty() && !line.startsWith("#")) {
-                        parse(line);
+                        parse(line, where);
                         granted++;
                     }
                 } catch (IllegalArgumentException e) {
-                    throw new IllegalArgumentException(file + ", line " + (i + 1) + ": " + e.getMessage(), e);
+                    throw new IllegalArgumentException(where + ": " + e.getMessage(), e);
                 }
             }
             if (granted == 0) {
@@ -288,18 +309,38 @@ public final class AccessControl {
             return this;
         }
 
-        private void parse(String line) {
+        private void parse(String line, String where) {
             if (CredentialFile.isMisdecoded(line)) {
                 throw new IllegalArgumentException("the text is not UTF-8; save the file in that encoding");
             }
             String[] words = line.split("\\s+", line.startsWith("certificate") ? 3 : -1);
             switch (words[0] + "/" + words.length) {
-                case "token/4" -> token(words[2], words[3], Right.parse(words[1]));
-                case "certificate/3" -> certificate(words[2], Right.parse(words[1]));
+                case "token/4" -> parseToken(words[2], words[3], Right.parse(words[1]), where);
+                case "certificate/3" -> parseCertificate(words[2], Right.parse(words[1]), where);
                 case "anonymous/2" -> anonymous(Right.parse(words[1]));
                 default ->
                     throw new IllegalArgumentException(
                             "expected 'token RIGHTS NAME TOKEN', 'certificate RIGHTS NAME' or 'anonymous RIGHTS'");
+            }
+        }
+
+        private void parseToken(String name, String token, Set<Right> rights, String where) {
+            token(name, token, rights);
+            Optional<String> bare = unquoted(token);
+            if (bare.isPresent() && TOKEN.matcher(bare.get()).matches()) {
+                unquotedTokens.putIfAbsent(digest(bare.get()), new Grant(name, Set.copyOf(rights)));
+            } else if (bare.isPresent()) {
+                LOG.warn("{}: the token is too short without its quotes, so callers must send them too", where);
+            }
+        }
+
+        private void parseCertificate(String name, Set<Right> rights, String where) {
+            String bare = unquoted(name).orElse(name);
+            certificate(isSubject(bare) ? bare : name, rights);
+            if (bare.matches(isSubject(bare) ? ".*\\s#.*" : ".*\\s.*")) {
+                LOG.warn("{}: all of '{}' is the certificate's name; put a comment on a line of its own", where, bare);
+            } else if (!isSubject(bare)) {
+                unquotedCertificates.putIfAbsent("san:" + bare, new Grant(bare, Set.copyOf(rights)));
             }
         }
 
@@ -312,10 +353,19 @@ public final class AccessControl {
         /** The access control with these grants. */
         public AccessControl build() {
             return new AccessControl(
-                    new Grants(Map.copyOf(tokens), Map.copyOf(certificates), Set.copyOf(anonymous)),
+                    new Grants(
+                            union(unquotedTokens, tokens),
+                            union(unquotedCertificates, certificates),
+                            Set.copyOf(anonymous)),
                     rule,
                     Plaintext.LOOPBACK,
                     List.of());
+        }
+
+        private static Map<String, Grant> union(Map<String, Grant> unquoted, Map<String, Grant> exact) {
+            Map<String, Grant> all = new HashMap<>(unquoted);
+            all.putAll(exact);
+            return Map.copyOf(all);
         }
     }
 }

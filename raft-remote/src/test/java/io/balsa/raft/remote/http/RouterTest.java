@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.balsa.raft.fixtures.CapturedLog;
 import io.balsa.raft.remote.admin.OwnOrigin;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -166,6 +167,56 @@ class RouterTest {
             assertThatThrownBy(() -> AccessControl.builder().file(file))
                     .hasMessageContaining("line 1: the text is not UTF-8");
         }
+    }
+
+    @Test
+    void aTokenInQuotesIsValidWithAndWithoutThem(@TempDir Path directory) throws IOException {
+        for (String quoted : List.of('"' + TOKEN + '"', "'" + TOKEN + "'")) {
+            AccessControl access = read(directory, "token write app " + quoted).build();
+
+            assertThat(List.of(sendToken(TOKEN, access), sendToken(quoted, access), sendToken(quoted, TOKENS)))
+                    .containsOnly(200);
+            assertThat(sendToken(quoted.substring(1), access)).isEqualTo(401);
+        }
+    }
+
+    @Test
+    void tokensThatDifferOnlyInQuotesKeepTheirOwnRights(@TempDir Path directory) throws IOException {
+        AccessControl access = read(directory, "token write app '" + TOKEN + "'")
+                .token("reader", TOKEN, Set.of(Right.READ))
+                .build();
+
+        assertThat(sendToken("'" + TOKEN + "'", access)).isEqualTo(200);
+        assertThat(sendToken(TOKEN, access)).isEqualTo(403);
+    }
+
+    @Test
+    void aLineThatProbablyMeansSomethingElseIsNamed(@TempDir Path directory) throws IOException {
+        String lines = """
+                token write app "fourteen-chars"
+                certificate read billing.example # the night shift
+                certificate read "CN=Night Shift"
+                certificate read "shop.example"
+                """;
+        try (CapturedLog log = CapturedLog.ofWarnings()) {
+            AccessControl access = read(directory, lines).build();
+
+            assertThat(sendToken("fourteen-chars", access)).isEqualTo(401);
+            assertThat(log.containing(""))
+                    .satisfiesExactly(
+                            first -> assertThat(first)
+                                    .contains("line 1: the token")
+                                    .doesNotContain("fourteen"),
+                            second -> assertThat(second).contains("line 2: all of"));
+        }
+    }
+
+    private static AccessControl.Builder read(Path directory, String lines) throws IOException {
+        return AccessControl.builder().file(Files.writeString(directory.resolve("access"), lines));
+    }
+
+    private static int sendToken(String token, AccessControl access) throws IOException {
+        return new Fake().with("Authorization", "Bearer " + token).send(access);
     }
 
     private static Router router(AccessControl access, Route.Handler handler) {
