@@ -57,7 +57,11 @@ public final class AdminCommands {
         }
 
         final void print(Object answer, String text) {
-            GroupZeroWarning.print(options, new Output(spec, asJson, new ProgressOption()), answer, text);
+            print(answer, List.of(text));
+        }
+
+        final void print(Object answer, List<String> lines) {
+            GroupZeroWarning.print(options, new Output(spec, asJson, new ProgressOption()), answer, lines);
         }
     }
 
@@ -304,7 +308,7 @@ public final class AdminCommands {
             for (JsonNode id : answer.path("silent")) {
                 lines.add("server " + id + " did not report: it is unreachable or runs an older release");
             }
-            print(answer, String.join(System.lineSeparator(), lines));
+            print(answer, lines);
             return ExitCode.OK;
         }
     }

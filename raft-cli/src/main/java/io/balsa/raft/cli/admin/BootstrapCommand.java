@@ -77,7 +77,7 @@ public final class BootstrapCommand extends Subcommand {
                 options,
                 output,
                 result,
-                result.historyId() == null ? text : text + "; its history id is " + result.historyId());
+                List.of(result.historyId() == null ? text : text + "; its history id is " + result.historyId()));
         return ExitCode.OK;
     }
 

@@ -14,6 +14,8 @@ import io.balsa.raft.cli.scan.Coverage;
 import io.balsa.raft.cli.scan.GroupScan;
 import io.balsa.raft.remote.admin.AdminClient;
 import io.balsa.raft.remote.admin.HttpAnswer;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -124,7 +126,11 @@ final class ClusterUpgrade {
         Map<String, Object> json = coverage.json();
         json.put("raised", raised);
         json.putAll(census.json());
-        output.print(json, (verdict + System.lineSeparator() + census.text()).strip());
+        List<String> lines = new ArrayList<>(census.lines());
+        if (!verdict.isEmpty()) {
+            lines.add(0, verdict);
+        }
+        output.print(json, lines);
         return coverage.isComplete() ? ExitCode.OK : ExitCode.FAILED;
     }
 

@@ -7,7 +7,9 @@ import io.balsa.raft.remote.admin.HttpCallException;
 import io.balsa.raft.remote.admin.json.StrictJson;
 import java.net.URI;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
 /** Without {@code --group}, the single-group commands act on a host's group 0. An operator must not take that for the cluster. */
@@ -18,15 +20,17 @@ final class GroupZeroWarning {
     private GroupZeroWarning() {}
 
     /** Prints a command's result. If that covers only group 0 of multi-group hosts, it names the group and warns. */
-    static void print(ClusterOptions options, Output output, Object result, String text) {
+    static void print(ClusterOptions options, Output output, Object result, List<String> lines) {
         if (options.namesGroup() || !namesHosts(options)) {
-            output.print(result, text);
+            output.print(result, lines);
             return;
         }
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("group", 0);
         StrictJson.readObject(StrictJson.write(result)).forEachEntry(json::put);
-        output.print(json, "group 0: " + text);
+        List<String> named = new ArrayList<>(lines);
+        named.set(0, "group 0: " + named.get(0));
+        output.print(json, named);
         output.warn("this covered only group 0, and none of the hosts' other groups; use --group N"
                 + (output.command().findOption("--all-groups") == null ? "" : " or --all-groups"));
     }

@@ -74,14 +74,14 @@ final class LevelCensus {
         }
     }
 
-    String text() {
+    List<String> lines() {
         List<String> lines = new ArrayList<>();
         active.forEach((levels, count) -> lines.add(Output.groups(count.groups) + " at " + levels
                 + (active.size() > 1 ? ", such as group " + count.example : "")));
         supported.forEach((id, ranges) -> ranges.forEach(range -> lines.add("server " + id + " supports " + range)));
         silent.forEach(id -> lines.add(
                 "server " + id + " did not report for some groups: it is unreachable or runs an older release"));
-        return String.join(System.lineSeparator(), lines);
+        return lines;
     }
 
     Map<String, Object> json() {

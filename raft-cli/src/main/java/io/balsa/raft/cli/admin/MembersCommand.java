@@ -46,11 +46,7 @@ public final class MembersCommand extends Subcommand {
                 + (Reports.leads(members) ? ", the leader" : ", not the leader, so replication progress is unknown"));
         lines.add(String.format(FORMAT, "id", "address", "role", "state", "priority", "lag", "last heard"));
         members.path("members").forEach(member -> lines.add(line(member)));
-        GroupZeroWarning.print(
-                options,
-                new Output(spec, json, new ProgressOption()),
-                members,
-                String.join(System.lineSeparator(), lines));
+        GroupZeroWarning.print(options, new Output(spec, json, new ProgressOption()), members, lines);
         Reports.caveat(members).ifPresent(this::warn);
         return ExitCode.OK;
     }

@@ -4,11 +4,10 @@ import io.balsa.raft.cli.common.ClusterOptions;
 import io.balsa.raft.cli.common.ExitCode;
 import io.balsa.raft.cli.common.LevelText;
 import io.balsa.raft.cli.common.PolicyReport;
+import io.balsa.raft.cli.common.Printer;
 import io.balsa.raft.cli.common.Subcommand;
 import io.balsa.raft.cli.common.Survey;
 import io.balsa.raft.remote.admin.AdminClient;
-import io.balsa.raft.remote.admin.json.StrictJson;
-import java.io.PrintWriter;
 import java.net.URI;
 import java.util.List;
 import java.util.Map;
@@ -35,10 +34,9 @@ public final class StatusCommand extends Subcommand {
     public Integer call() {
         Survey survey = options.surveyHosts(AdminClient::status);
         List<Survey.Response> responses = survey.responses();
-        PrintWriter out = out();
+        Printer out = out();
         if (json) {
-            out.println(
-                    StrictJson.line(responses.stream().map(StatusCommand::json).toList()));
+            out.printJson(responses.stream().map(StatusCommand::json).toList());
         } else if (responses.stream()
                 .flatMap(response -> response.report().stream())
                 .anyMatch(Survey::isOfHost)) {
@@ -53,7 +51,7 @@ public final class StatusCommand extends Subcommand {
                     "leaderless",
                     "stopped",
                     "levels"));
-            responses.forEach(response -> out.println(Ansi.AUTO.string(line(response))));
+            responses.forEach(this::print);
         } else {
             out.println(String.format(
                     FORMAT,
@@ -67,7 +65,7 @@ public final class StatusCommand extends Subcommand {
                     "last",
                     "snapshot",
                     "levels"));
-            responses.forEach(response -> out.println(Ansi.AUTO.string(line(response))));
+            responses.forEach(this::print);
             noteOutsiders(survey);
             PolicyReport.inForce(survey.reports()).ifPresent(policy -> {
                 out.println(policy.summary());
@@ -93,15 +91,17 @@ public final class StatusCommand extends Subcommand {
                 : Map.of("server", server, "error", response.error());
     }
 
-    private static String line(Survey.Response response) {
+    private void print(Survey.Response response) {
         URI server = response.server();
         if (response.report().isEmpty()) {
             String reason = response.error().replace(server + " does not answer: ", "");
-            return String.format("%-28s  @|red does not answer|@: %s", server, reason);
+            out().println(String.format("%-28s  ", server), Ansi.Style.fg_red, "does not answer", ": " + reason);
+            return;
         }
         JsonNode stats = response.report().get();
         if (Survey.isOfHost(stats)) {
-            return hostLine(server, stats);
+            out().println(hostLine(server, stats));
+            return;
         }
         String line = String.format(
                 FORMAT,
@@ -115,7 +115,11 @@ public final class StatusCommand extends Subcommand {
                 stats.path("lastIndex").asString(),
                 stats.path("snapshotIndex").asString(),
                 LevelText.cell(stats));
-        return stats.path("role").asString().equals("leader") ? "@|green " + line + "|@" : line;
+        if (stats.path("role").asString().equals("leader")) {
+            out().println("", Ansi.Style.fg_green, line, "");
+        } else {
+            out().println(line);
+        }
     }
 
     private static String hostLine(URI server, JsonNode host) {

@@ -259,7 +259,7 @@ public final class ClusterBackup {
             lines.add("it covers hosts " + coverage.hosts()
                     + "; a host that shares no group with them is found only if --cluster names it");
         }
-        output.print(json, String.join(System.lineSeparator(), lines));
+        output.print(json, lines);
     }
 
     private void reportIncomplete(Origin origin, Coverage coverage) {

@@ -190,6 +190,6 @@ public final class ClusterRestore {
                 origin.ofHosts()
                         ? "start this host and the others, those with empty directories; then run 'host spread'"
                         : "start this server, then 'add' the others with empty directories");
-        output.print(json, String.join(System.lineSeparator(), lines));
+        output.print(json, lines);
     }
 }

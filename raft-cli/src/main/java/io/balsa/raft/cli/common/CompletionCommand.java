@@ -23,7 +23,7 @@ public final class CompletionCommand extends Subcommand {
             throw usageError("completion supports bash and zsh, not " + shell);
         }
         var program = spec.commandLine().getParent();
-        out().println(AutoComplete.bash(program.getCommandName(), program));
+        spec.commandLine().getOut().println(AutoComplete.bash(program.getCommandName(), program));
         return ExitCode.OK;
     }
 }

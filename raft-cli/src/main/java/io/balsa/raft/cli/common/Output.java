@@ -1,7 +1,7 @@
 package io.balsa.raft.cli.common;
 
-import io.balsa.raft.remote.admin.json.StrictJson;
 import java.io.PrintWriter;
+import java.util.List;
 import picocli.CommandLine.Model.CommandSpec;
 
 /**
@@ -12,7 +12,16 @@ import picocli.CommandLine.Model.CommandSpec;
 public record Output(CommandSpec command, boolean json, ProgressOption progressOption) {
 
     public void print(Object value, String text) {
-        command.commandLine().getOut().println(json ? StrictJson.line(value) : text);
+        print(value, List.of(text));
+    }
+
+    public void print(Object value, List<String> lines) {
+        Printer out = new Printer(command.commandLine().getOut());
+        if (json) {
+            out.printJson(value);
+        } else {
+            lines.forEach(out::println);
+        }
     }
 
     public void warn(String line) {

@@ -7,19 +7,19 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Prints text that others have stored, so that it cannot control the terminal or break a line. */
-public final class ShellText {
+final class ShellText {
 
     private static final Pattern CONTROL = Pattern.compile("[\\p{Cc}\\p{Zl}\\p{Zp}]");
 
     private ShellText() {}
 
     /** Replaces control characters with backslash escapes. */
-    public static String escaped(String text) {
+    static String escaped(String text) {
         return CONTROL.matcher(text).replaceAll(match -> Matcher.quoteReplacement(escape(match.group())));
     }
 
     /** Escapes the control characters that JSON allows in a string. The line keeps its meaning. */
-    public static String escapedJson(String line) {
+    static String escapedJson(String line) {
         return CONTROL.matcher(line)
                 .replaceAll(match -> Matcher.quoteReplacement(
                         "\\u" + HexFormat.of().toHexDigits(match.group().charAt(0))));

@@ -13,14 +13,14 @@ public abstract class Subcommand implements Callable<Integer> {
     @SuppressWarnings("NullAway.Init") // set by picocli
     protected CommandSpec spec;
 
-    protected final PrintWriter out() {
-        return spec.commandLine().getOut();
+    protected final Printer out() {
+        return new Printer(spec.commandLine().getOut());
     }
 
     /** Prints a line on standard error, after the program's name. */
     protected final void warn(String line) {
         PrintWriter err = spec.commandLine().getErr();
-        err.println(spec.root().name() + ": " + line);
+        err.println(spec.root().name() + ": " + ShellText.escaped(line));
         err.flush();
     }
 

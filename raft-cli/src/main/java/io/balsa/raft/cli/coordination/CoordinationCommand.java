@@ -5,7 +5,6 @@ import io.balsa.raft.RaftException;
 import io.balsa.raft.cli.common.ClusterOptions;
 import io.balsa.raft.cli.common.CommandFailure;
 import io.balsa.raft.cli.common.ExitCode;
-import io.balsa.raft.cli.common.ShellText;
 import io.balsa.raft.cli.common.Subcommand;
 import io.balsa.raft.coordination.Coordinator;
 import io.balsa.raft.coordination.inspect.Inspector;
@@ -14,7 +13,6 @@ import io.balsa.raft.remote.RemoteGroup;
 import io.balsa.raft.remote.RequestRejectedException;
 import io.balsa.raft.remote.admin.AdminClient;
 import io.balsa.raft.remote.admin.HttpCallException;
-import io.balsa.raft.remote.admin.json.StrictJson;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -130,17 +128,17 @@ abstract class CoordinationCommand extends Subcommand {
     /** Prints the names of a table's columns, unless the output is JSON. */
     final void printHeader(String... columns) {
         if (!json) {
-            out().println(String.join("\t", columns));
+            out().printRow((Object[]) columns);
         }
     }
 
     /** Prints the value as JSON, or else the columns with tabs between them. A closed pipe or a full disk ends the command. */
     final void print(Object value, Object... columns) {
-        List<String> cells = new ArrayList<>();
-        for (Object column : columns) {
-            cells.add(ShellText.escaped(column.toString()));
+        if (json) {
+            out().printJson(value);
+        } else {
+            out().printRow(columns);
         }
-        out().println(json ? ShellText.escapedJson(StrictJson.line(value)) : String.join("\t", cells));
         if (out().checkError()) {
             throw new IllegalStateException("cannot write to standard output");
         }

@@ -2,6 +2,7 @@ package io.balsa.raft.cli.doctor;
 
 import io.balsa.raft.Outcome;
 import io.balsa.raft.cli.common.ClusterOptions;
+import io.balsa.raft.cli.common.Printer;
 import io.balsa.raft.cli.common.Subcommand;
 import io.balsa.raft.cli.common.Survey;
 import io.balsa.raft.cli.host.Hosts;
@@ -9,10 +10,8 @@ import io.balsa.raft.cli.host.Replica;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.remote.admin.AdminClient;
 import io.balsa.raft.remote.admin.HttpCallException;
-import io.balsa.raft.remote.admin.json.StrictJson;
 import io.balsa.raft.text.Lists;
 import io.balsa.raft.text.Numbers;
-import java.io.PrintWriter;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -177,7 +176,7 @@ public final class DoctorCommand extends Subcommand {
 
     private void print(
             Doctor.Diagnosis diagnosis, List<String> problems, List<String> notes, Map<String, Object> answers) {
-        PrintWriter out = out();
+        Printer out = out();
         if (json) {
             Map<String, Object> all = new LinkedHashMap<>();
             all.put("finding", diagnosis.finding().name());
@@ -185,11 +184,10 @@ public final class DoctorCommand extends Subcommand {
             all.put("problems", problems);
             all.put("notes", notes);
             all.put("servers", answers);
-            out.println(StrictJson.line(all));
+            out.printJson(all);
         } else {
-            String colour = diagnosis.finding().exitCode() == 0 ? "green" : "red";
-            out.println(
-                    Ansi.AUTO.string("@|" + colour + " " + diagnosis.finding() + "|@") + ": " + diagnosis.sentence());
+            Ansi.Style colour = diagnosis.finding().exitCode() == 0 ? Ansi.Style.fg_green : Ansi.Style.fg_red;
+            out.println("", colour, diagnosis.finding().toString(), ": " + diagnosis.sentence());
             problems.stream()
                     .filter(line -> !line.equals(diagnosis.sentence()))
                     .forEach(line -> out.println("  " + line));

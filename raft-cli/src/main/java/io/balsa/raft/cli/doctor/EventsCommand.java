@@ -1,10 +1,9 @@
 package io.balsa.raft.cli.doctor;
 
 import io.balsa.raft.cli.common.ExitCode;
+import io.balsa.raft.cli.common.Printer;
 import io.balsa.raft.cli.common.Subcommand;
-import io.balsa.raft.remote.admin.json.StrictJson;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -43,7 +42,7 @@ public final class EventsCommand extends Subcommand {
                 complete = false;
             }
         }
-        PrintWriter out = out();
+        Printer out = out();
         if (json) {
             Map<String, Object> all = new LinkedHashMap<>();
             all.put("counts", analysis.counts());
@@ -59,7 +58,7 @@ public final class EventsCommand extends Subcommand {
                             .toList());
             all.put("skippedLines", analysis.skipped());
             all.put("leftOff", analysis.leftOff());
-            out.println(StrictJson.line(all));
+            out.printJson(all);
         } else {
             print(out, analysis);
         }
@@ -67,9 +66,9 @@ public final class EventsCommand extends Subcommand {
         return complete ? ExitCode.OK : ExitCode.FAILED;
     }
 
-    private static void print(PrintWriter out, EventLogAnalysis analysis) {
+    private static void print(Printer out, EventLogAnalysis analysis) {
         out.println("event statistics");
-        analysis.counts().forEach((type, count) -> out.printf("  %-22s %9d%n", type, count));
+        analysis.counts().forEach((type, count) -> out.println(String.format("  %-22s %9d", type, count)));
         out.println(
                 analysis.leftOff() == 0
                         ? "timeline"

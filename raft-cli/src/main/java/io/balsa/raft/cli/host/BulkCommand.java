@@ -2,8 +2,10 @@ package io.balsa.raft.cli.host;
 
 import io.balsa.raft.cli.common.ClusterOptions;
 import io.balsa.raft.cli.common.ExitCode;
+import io.balsa.raft.cli.common.Output;
+import io.balsa.raft.cli.common.ProgressOption;
 import io.balsa.raft.cli.common.Subcommand;
-import io.balsa.raft.remote.admin.json.StrictJson;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Mixin;
@@ -30,7 +32,11 @@ abstract class BulkCommand extends Subcommand {
     }
 
     final void print(Object value, String text) {
-        out().println(json ? StrictJson.line(value) : text);
+        print(value, List.of(text));
+    }
+
+    final void print(Object value, List<String> lines) {
+        new Output(spec, json, new ProgressOption()).print(value, lines);
     }
 
     /** Prints at most one line a second. */

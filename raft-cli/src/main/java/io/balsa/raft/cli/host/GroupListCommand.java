@@ -4,11 +4,10 @@ import io.balsa.raft.cli.common.ClusterOptions;
 import io.balsa.raft.cli.common.CommandFailure;
 import io.balsa.raft.cli.common.ExitCode;
 import io.balsa.raft.cli.common.LevelText;
+import io.balsa.raft.cli.common.Printer;
 import io.balsa.raft.cli.common.Subcommand;
 import io.balsa.raft.remote.admin.HostClient;
 import io.balsa.raft.remote.admin.HttpCallException;
-import io.balsa.raft.remote.admin.json.StrictJson;
-import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -68,12 +67,12 @@ final class GroupListCommand extends Subcommand {
         Optional<Integer> next = groups.stream().skip(limit).findFirst().map(GroupView::group);
         Map<Integer, GroupView> unfiltered = unfiltered(hosts, page);
         UnaryOperator<GroupView> withAllReplicas = listed -> unfiltered.getOrDefault(listed.group(), listed);
-        PrintWriter out = out();
+        Printer out = out();
         if (json) {
             List<JsonNode> rows = page.stream()
                     .map(listed -> row(listed, withAllReplicas.apply(listed)))
                     .toList();
-            out.println(StrictJson.line(Map.of("groups", rows, "next", next)));
+            out.printJson(Map.of("groups", rows, "next", next));
         } else {
             out.println(String.format(FORMAT, "group", "leader", "term", "committed", "levels", "hosts", "problem"));
             page.forEach(listed -> out.println(line(listed, withAllReplicas.apply(listed))));

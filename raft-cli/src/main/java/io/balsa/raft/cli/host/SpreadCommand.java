@@ -79,7 +79,7 @@ final class SpreadCommand extends BulkCommand {
         plan.requireKnownHosts();
         plan.warnings().forEach(this::warn);
         if (dryRun) {
-            print(plan.json(), String.join(System.lineSeparator(), plan.lines()));
+            print(plan.json(), plan.lines());
             return ExitCode.OK;
         }
         plan.summary().forEach(this::warn);

@@ -1,13 +1,12 @@
 package io.balsa.raft.cli.store;
 
 import io.balsa.raft.cli.common.ExitCode;
+import io.balsa.raft.cli.common.Printer;
 import io.balsa.raft.cli.common.Subcommand;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.remote.admin.ServerUrls;
-import io.balsa.raft.remote.admin.json.StrictJson;
 import io.balsa.raft.storage.file.OfflineStore.ForcedMembership;
-import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -51,7 +50,7 @@ public final class ForceMembershipCommand extends Subcommand {
                     + " copy this directory, and add --yes");
         }
         ForcedMembership forced = group.store(data).forceMembership(Membership.ofVoters(List.of(survivor)));
-        PrintWriter out = out();
+        Printer out = out();
         if (json) {
             Map<String, Object> answer = new LinkedHashMap<>();
             answer.put(
@@ -66,7 +65,7 @@ public final class ForceMembershipCommand extends Subcommand {
                             .toList());
             answer.put("index", forced.entry().index());
             answer.put("term", forced.entry().term());
-            out.println(StrictJson.line(answer));
+            out.printJson(answer);
         } else {
             out.println("before: " + forced.before().members().values());
             out.println("after:  " + forced.after().members().values() + ", at index "

@@ -3,19 +3,18 @@ package io.balsa.raft.cli.store;
 import io.balsa.raft.cli.common.CommandFailure;
 import io.balsa.raft.cli.common.ExitCode;
 import io.balsa.raft.cli.common.Output;
+import io.balsa.raft.cli.common.Printer;
 import io.balsa.raft.cli.common.ProgressOption;
 import io.balsa.raft.cli.common.Subcommand;
-import io.balsa.raft.remote.admin.json.StrictJson;
 import io.balsa.raft.storage.LogEntry;
 import io.balsa.raft.storage.StorageException;
 import io.balsa.raft.storage.file.CorruptionException;
 import io.balsa.raft.storage.file.StoreInspection;
 import io.balsa.raft.storage.file.StoreReport;
-import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
+import java.util.function.Consumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -111,13 +110,13 @@ public final class LogCommand extends Subcommand {
 
         @Override
         public Integer call() throws CommandFailure {
-            PrintWriter out = out();
+            Printer out = out();
             try {
                 List<Integer> groups = List.copyOf(StoreInspection.groups(data));
                 if (json) {
-                    out.println(StrictJson.line(Map.of("groups", groups)));
+                    out.printJson(Map.of("groups", groups));
                 } else {
-                    groups.forEach(out::println);
+                    groups.forEach(group -> out.println(group.toString()));
                 }
                 return ExitCode.OK;
             } catch (StorageException e) {
@@ -136,7 +135,7 @@ public final class LogCommand extends Subcommand {
         int inspect(StoreInspection store) {
             warnIfInUse(store);
             StoreReport report = store.overview(progress());
-            output().print(LogJson.report(report), String.join(System.lineSeparator(), LogText.lines(report)));
+            output().print(LogJson.report(report), LogText.lines(report));
             return reportCorruption(report);
         }
     }
@@ -190,11 +189,12 @@ public final class LogCommand extends Subcommand {
 
         /** Prints in batches, and stops early if the reader closes the output. */
         private void print(StoreInspection store, long first, long last) {
-            Function<LogEntry, String> format =
-                    output().json() ? entry -> StrictJson.line(LogJson.entry(entry)) : LogText::entry;
+            Consumer<LogEntry> print = output().json()
+                    ? entry -> out().printJson(LogJson.entry(entry))
+                    : entry -> out().println(LogText.entry(entry));
             for (long next = first; next <= last && !out().checkError(); ) {
                 long end = next + Math.min(last - next, AT_ONCE - 1);
-                store.entries(next, end, entry -> out().println(format.apply(entry)));
+                store.entries(next, end, print);
                 next = end + 1;
             }
         }

@@ -2,10 +2,9 @@ package io.balsa.raft.cli.verify;
 
 import io.balsa.raft.cli.common.ClusterOptions;
 import io.balsa.raft.cli.common.CommandFailure;
+import io.balsa.raft.cli.common.Printer;
 import io.balsa.raft.cli.common.Subcommand;
 import io.balsa.raft.remote.admin.AdminClient;
-import io.balsa.raft.remote.admin.json.StrictJson;
-import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -54,14 +53,14 @@ public final class VerifyCommand extends Subcommand {
         Verdict verdict = Verdict.worst(Stream.concat(
                 groups.stream().map(GroupReport::result),
                 Stream.of(discovery.mayLackGroups() ? Verdict.INCOMPLETE : Verdict.EQUAL)));
-        PrintWriter out = out();
+        Printer out = out();
         if (json) {
             Map<String, Object> all = new LinkedHashMap<>();
             all.put("result", verdict);
             all.put("sentence", verdict.sentence());
             all.put("groups", groups);
             all.put("errors", discovery.errors());
-            out.println(StrictJson.line(all));
+            out.printJson(all);
         } else {
             print(verdict, groups, out);
             discovery.errors().forEach(out::println);
@@ -82,9 +81,9 @@ public final class VerifyCommand extends Subcommand {
     }
 
     /** Prints the verdict. If there are several groups, lists only the groups with a finding. */
-    private static void print(Verdict verdict, List<GroupReport> groups, PrintWriter out) {
-        String colour = verdict == Verdict.EQUAL ? "green" : "red";
-        out.println(Ansi.AUTO.string("@|" + colour + " " + verdict + "|@") + ": " + verdict.sentence());
+    private static void print(Verdict verdict, List<GroupReport> groups, Printer out) {
+        Ansi.Style colour = verdict == Verdict.EQUAL ? Ansi.Style.fg_green : Ansi.Style.fg_red;
+        out.println("", colour, verdict.toString(), ": " + verdict.sentence());
         if (groups.size() > 1) {
             long equal = groups.stream()
                     .filter(group -> group.result() == Verdict.EQUAL)

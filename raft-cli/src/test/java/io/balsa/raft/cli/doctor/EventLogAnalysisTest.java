@@ -37,6 +37,18 @@ class EventLogAnalysisTest {
     }
 
     @Test
+    void printsAnEventsControlCharactersAsText(@TempDir Path directory) throws IOException {
+        String type = "a\\u001b[2J\\n\\u009b";
+        Path file = Files.writeString(directory.resolve("events.log"), EVENT.replace("warning", type));
+
+        Result text = InProcess.run(new CommandLine(new EventsCommand()), List.of(file));
+        Result json = InProcess.run(new CommandLine(new EventsCommand()), List.of("--json", file));
+
+        assertThat(text.out()).contains("a\\x1b[2J\\n\\xc2\\x9b");
+        assertThat(json.out()).containsIgnoringCase(type);
+    }
+
+    @Test
     void summarizesWhatIsReadableAndFailsForTheRest(@TempDir Path directory) throws IOException {
         Path zeros = Files.write(directory.resolve("zeros.gz"), new byte[4096]);
         Path truncated = directory.resolve("truncated.gz");

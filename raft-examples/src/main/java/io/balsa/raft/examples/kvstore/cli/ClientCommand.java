@@ -71,7 +71,7 @@ abstract class ClientCommand extends Subcommand {
 
     final void print(Object json, String text) {
         if (asJson) {
-            out().println(StrictJson.line(json));
+            out().println(ShellText.safeJson(StrictJson.line(json)));
         } else if (!text.isEmpty()) {
             out().println(text);
         }

@@ -25,6 +25,13 @@ final class ShellText {
                 : "'" + text.replace("'", "'\\''") + "'";
     }
 
+    /** Escapes the control characters that JSON allows in a string. The line keeps its meaning. */
+    static String safeJson(String line) {
+        return CONTROL.matcher(line)
+                .replaceAll(match -> Matcher.quoteReplacement(
+                        "\\u" + HexFormat.of().toHexDigits(match.group().charAt(0))));
+    }
+
     /** Replaces control characters with backslash escapes. */
     private static String escaped(String text) {
         return CONTROL.matcher(text).replaceAll(match -> Matcher.quoteReplacement(escape(match.group())));

@@ -246,6 +246,7 @@ class ClientCommandsTest extends FakeServerFixture {
         assertThat(run("keys")).isEqualTo(done(first, "b'c\\", "z"));
         assertThat(run("scan", "--limit", "1"))
                 .isEqualTo(done(first + "\t$'\\xc2\\x9b\\t'", "there may be more: --after " + first));
+        assertThat(run("scan", "--json").out()).contains("\\u009b\\t");
         assertThat(run("scan", "--limit", "2").out()).endsWith(lines("--after 'b'\\''c\\'"));
         assertThat(run("cas", "a'\u001b[2J\n\\", "--expect", "x", "y"))
                 .isEqualTo(failed("nothing was changed: the key holds $'\\xc2\\x9b\\t'"));

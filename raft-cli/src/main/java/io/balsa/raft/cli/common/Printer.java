@@ -1,0 +1,53 @@
+package io.balsa.raft.cli.common;
+
+import io.balsa.raft.remote.admin.json.StrictJson;
+import java.io.PrintWriter;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import picocli.CommandLine.Help.Ansi;
+
+/**
+ * A command's standard output. Almost any line may quote a server, a store or an event log, so every method escapes control
+ * characters, line breaks included.
+ */
+public final class Printer {
+
+    private final PrintWriter out;
+
+    Printer(PrintWriter out) {
+        this.out = out;
+    }
+
+    /** Prints exactly one line. */
+    public void println(String line) {
+        out.println(ShellText.escaped(line));
+    }
+
+    /** Prints one line. On a terminal, its middle part has the colour. */
+    public void println(String before, Ansi.Style colour, String coloured, String after) {
+        String middle = ShellText.escaped(coloured);
+        out.println(ShellText.escaped(before)
+                + (Ansi.AUTO.enabled() ? colour.on() + middle + Ansi.Style.reset.on() : middle)
+                + ShellText.escaped(after));
+    }
+
+    /** Prints the cells on one line, with tabs between them. */
+    public void printRow(Object... cells) {
+        out.println(
+                Stream.of(cells).map(cell -> ShellText.escaped(cell.toString())).collect(Collectors.joining("\t")));
+    }
+
+    /** Prints the value as one line of JSON. */
+    public void printJson(Object value) {
+        out.println(ShellText.escapedJson(StrictJson.line(value)));
+    }
+
+    public void flush() {
+        out.flush();
+    }
+
+    /** Whether a write has failed, for example because the reader closed the pipe. */
+    public boolean checkError() {
+        return out.checkError();
+    }
+}
