@@ -96,6 +96,7 @@ public final class NodeRuntime implements RaftNode, Watchable, Measured {
     private final EventProbe eventProbe;
     private final CommandCheck commandCheck;
     private final LeadershipNotifier leadership;
+    private final FlightRecorderProbe recorder;
     private final ClientDirectory clients;
     private final Placement placement;
     private final AtomicReference<@Nullable Failure> failure = new AtomicReference<>();
@@ -127,11 +128,12 @@ public final class NodeRuntime implements RaftNode, Watchable, Measured {
                         : List.of());
         this.placement = Placement.of(parts, seams.hosting(), clients);
         this.leadership = new LeadershipNotifier(parts.self());
+        this.recorder = new FlightRecorderProbe(parts.self());
         boolean counts = parts.options().counts();
         this.seams = seams.withProbe(new NodeProbe(
                 seams.probe(),
                 counts ? meter : Probe.NONE,
-                counts ? new FlightRecorderProbe(parts.self()) : Probe.NONE,
+                counts ? recorder : Probe.NONE,
                 eventProbe,
                 leadership,
                 seams.hosting().map(Hosting::appliedEntries).orElse(null)));
@@ -159,6 +161,7 @@ public final class NodeRuntime implements RaftNode, Watchable, Measured {
             RunningNode node = null;
             try {
                 requireSupported(lowest);
+                watchForRecordings();
                 // Bind first, so that a failure to listen leaves nothing on disk.
                 parts.transport().bind();
                 long storeId = seams.random().nextLong();
@@ -186,6 +189,7 @@ public final class NodeRuntime implements RaftNode, Watchable, Measured {
             } catch (Throwable e) { // a part written in another JVM language may throw a checked exception
                 state = State.ENDED;
                 stateMeter.close();
+                recorder.close();
                 leadership.stop();
                 eventProbe.onStopped();
                 events.emit(new NodeEvent.Started(events.origin(), phaseDuration(), Optional.of(e.toString())));
@@ -194,6 +198,12 @@ public final class NodeRuntime implements RaftNode, Watchable, Measured {
                 terminated.complete(Optional.of(e));
                 throw e;
             }
+        }
+    }
+
+    private void watchForRecordings() {
+        if (parts.options().counts()) {
+            recorder.open();
         }
     }
 
@@ -286,6 +296,7 @@ public final class NodeRuntime implements RaftNode, Watchable, Measured {
             }
             state = State.ENDED;
             stateMeter.close();
+            recorder.close();
             if (before != State.ENDED) {
                 eventProbe.onStopped();
                 parts.close(before == State.NEW || node == null ? List.of() : node.stopInOrder(), null);

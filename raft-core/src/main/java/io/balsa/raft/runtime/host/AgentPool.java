@@ -3,6 +3,7 @@ package io.balsa.raft.runtime.host;
 import io.balsa.raft.runtime.agent.AbstractAgent;
 import io.balsa.raft.runtime.agent.Agent;
 import io.balsa.raft.runtime.agent.Clock;
+import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -42,8 +43,9 @@ final class AgentPool {
     private final AtomicLong numbers = new AtomicLong();
     private final Set<Batch> allBatches = Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
 
+    /** Weak, so that an application's thread keeps no class of this library loaded. An open batch is on its thread's stack. */
     @SuppressWarnings("ThreadLocalUsage") // a thread has one batch for each pool
-    private final ThreadLocal<@Nullable Batch> batches = new ThreadLocal<>();
+    private final ThreadLocal<@Nullable WeakReference<Batch>> batches = new ThreadLocal<>();
 
     private volatile long firstTimerNanos = Long.MAX_VALUE;
     private volatile long lastSampleNanos; // a coarse clock
@@ -119,7 +121,7 @@ final class AgentPool {
 
     /** Adds a wake-up to the calling thread's batch, and returns false if none is open. */
     boolean collect(PooledAgent agent) {
-        Batch batch = batches.get();
+        Batch batch = ownBatch();
         if (batch == null || !batch.open) {
             return false;
         }
@@ -128,6 +130,11 @@ final class AgentPool {
         }
         batch.agents[batch.size++] = agent;
         return true;
+    }
+
+    private @Nullable Batch ownBatch() {
+        WeakReference<Batch> batch = batches.get();
+        return batch == null ? null : batch.get();
     }
 
     /** Queues the collected agents that are still idle, and returns their number. */
@@ -174,10 +181,10 @@ final class AgentPool {
 
     /** Runs an action, then queues all agents that it woke as one batch. If they are few, this thread may run them. */
     void batch(Runnable action, boolean mayLend) {
-        Batch batch = batches.get();
+        Batch batch = ownBatch();
         if (batch == null) {
             batch = new Batch();
-            batches.set(batch);
+            batches.set(new WeakReference<>(batch));
             allBatches.add(batch);
         } else if (batch.open) {
             action.run();

@@ -25,9 +25,24 @@ public final class FlightRecorderProbe implements Probe {
     private Recordings.@Nullable Commit commit;
     private Recordings.@Nullable Snapshot taking; // snapshot agent only
     private Recordings.@Nullable Snapshot restoring; // apply agent only
+    private boolean open; // guarded by the node's lifecycle lock
 
     public FlightRecorderProbe(NodeId node) {
         this.node = node.value();
+    }
+
+    /** Starts to watch for a recording. {@link #close} must follow. */
+    public void open() {
+        open = true;
+        Recordings.Use.onNodeStarted();
+    }
+
+    /** Does nothing unless the probe is open. */
+    public void close() {
+        if (open) {
+            open = false;
+            Recordings.Use.onNodeStopped();
+        }
     }
 
     private <E extends Recordings.OfNode> E begun(E event) {

@@ -28,16 +28,30 @@ final class Recordings {
         FlightRecorder.register(MembershipChange.class);
     }
 
-    /** Detects the first use of Flight Recorder. Loading the event types earlier would add 200 ms to startup. */
+    /**
+     * Detects the first use of Flight Recorder. Loading the event types earlier would add 200 ms to startup. It listens only
+     * while a node runs, because the JDK's list of listeners would keep an undeployed application's classes loaded.
+     */
     static final class Use implements FlightRecorderListener {
 
-        private static volatile boolean begun;
+        private static final Use LISTENER = new Use();
 
-        static {
-            FlightRecorder.addListener(new Use()); // called at once if the recorder is already in use
-        }
+        private static volatile boolean begun;
+        private static int nodes;
 
         private Use() {}
+
+        static synchronized void onNodeStarted() {
+            if (nodes++ == 0) {
+                FlightRecorder.addListener(LISTENER); // called at once if the recorder is already in use
+            }
+        }
+
+        static synchronized void onNodeStopped() {
+            if (--nodes == 0) {
+                FlightRecorder.removeListener(LISTENER);
+            }
+        }
 
         static boolean hasBegun() {
             return begun;
