@@ -39,6 +39,9 @@ final class NumberService {
             // Balsa installs no shutdown hook, because only the application knows the order in which to stop its parts.
             Runtime.getRuntime().addShutdownHook(new Thread(service::stop, "stop"));
             service.node.terminated().join();
+        } catch (IllegalArgumentException e) {
+            LOG.error("The configuration is invalid: {}", e.getMessage());
+            exitCode = 1;
         } catch (IOException | RuntimeException e) {
             LOG.error("The node failed; exiting so that a supervisor can restart it", e);
             exitCode = 1;

@@ -9,9 +9,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.core.JacksonException;
 import tools.jackson.core.StreamReadFeature;
+import tools.jackson.core.TokenStreamLocation;
 import tools.jackson.core.json.JsonReadFeature;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.annotation.JsonDeserialize;
@@ -64,15 +67,43 @@ record ServiceConfig(
     /**
      * Reads a configuration file.
      *
-     * @throws tools.jackson.core.JacksonException if the file is invalid; the message names the line
+     * @throws IllegalArgumentException if the file is unreadable or invalid; the message names the file and the line
      */
     static ServiceConfig read(Path file) {
-        return JsonMapper.builder()
-                .enable(JsonReadFeature.ALLOW_JAVA_COMMENTS)
+        JsonMapper mapper = JsonMapper.builder()
+                .enable(JsonReadFeature.ALLOW_JAVA_COMMENTS, JsonReadFeature.ALLOW_TRAILING_COMMA)
                 .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
                 .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-                .build()
-                .readValue(file, ServiceConfig.class);
+                .build();
+        try {
+            ServiceConfig config = mapper.readValue(file, ServiceConfig.class);
+            config.requireAll(file);
+            return config;
+        } catch (JacksonException e) {
+            TokenStreamLocation at = e.getLocation();
+            String line = at == null || at.getLineNr() < 1 ? "" : ", line " + at.getLineNr();
+            Throwable cause = e.getCause();
+            String reason = cause instanceof IllegalArgumentException ? cause.getMessage() : e.getOriginalMessage();
+            throw new IllegalArgumentException(file + line + ": " + reason, e);
+        }
+    }
+
+    /** Not in the constructor, where it would hide the name and the line of a misspelled setting. */
+    private void requireAll(Path file) {
+        require(file, "cluster", cluster);
+        require(file, "members", members);
+        require(file, "listen", listen);
+        require(file, "security", security);
+        require(file, "http", http);
+        require(file, "data", data);
+        require(file, "electionTimeout", electionTimeout);
+        require(file, "events", events);
+    }
+
+    private static void require(Path file, String setting, @Nullable Object value) {
+        if (value == null) {
+            throw new IllegalArgumentException(file + ": the setting " + setting + " is missing");
+        }
     }
 
     /** Accepts text such as {@code 1s} or {@code PT1S}, or a number of seconds. */

@@ -36,6 +36,27 @@ class ServiceConfigTest {
                 .hasMessageContaining(error);
     }
 
+    @ParameterizedTest(name = "{2}")
+    @CsvSource(delimiter = '|', textBlock = """
+            "id": 1,    | "id": 1    | config, line 10: Unexpected character
+            "id": 1,    | "id": one, | config, line 7: Unrecognized token
+            "1s"        | "soon"     | config, line 34:
+            "cluster":  | //         | the setting cluster is missing
+            """)
+    @DisplayName("names the file and the line of a mistake")
+    void locatesMistakes(String text, String replacement, String error) {
+        assertThatThrownBy(() -> readWith(text, replacement))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageStartingWith(directory.resolve("config").toString())
+                .hasMessageContaining(error);
+    }
+
+    @Test
+    @DisplayName("accepts a comma after the last entry")
+    void acceptsATrailingComma() throws IOException {
+        assertThat(readWith("7003\"", "7003\",").members()).hasSize(3);
+    }
+
     @Test
     @DisplayName("accepts a secret beside certificate paths, with a warning")
     void warnsOfSecretAndCertificates() throws IOException {
