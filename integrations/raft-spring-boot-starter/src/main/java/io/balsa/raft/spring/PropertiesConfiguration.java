@@ -18,6 +18,7 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyN
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Role;
+import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.Environment;
 
 /** Binds the {@code balsa.*} properties to their records. */
@@ -31,7 +32,8 @@ final class PropertiesConfiguration {
 
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-    static ConfigurationPropertiesBindHandlerAdvisor raftBindAdvisor(Environment environment) {
+    static ConfigurationPropertiesBindHandlerAdvisor raftBindAdvisor(ConfigurableEnvironment environment) {
+        MixedSpellings.addTo(environment); // Spring creates this bean before it binds any properties
         return parent -> new Handler(parent, environment);
     }
 

@@ -124,6 +124,23 @@ class SelfManagedStarterTest {
                         assertThat(policy(context).orElseThrow().voters()).isEqualTo(5));
     }
 
+    @ParameterizedTest(name = "{0}")
+    @ValueSource(strings = {"BALSA_NODE_SELFMANAGED_REPLACE_AFTER", "BALSA_NODE_SELF_MANAGED_REPLACEAFTER"})
+    @DisplayName("reads a variable that joins only some words, with the precedence of the environment")
+    void readsMixedSpellings(String variable) {
+        var variables = new SystemEnvironmentPropertySource("systemEnvironment", Map.of(variable, "90s"));
+        ApplicationContextRunner runner = node(1).withPropertyValues(PREFIX + "voters=3", PREFIX + "replace-after=2m");
+
+        runner.withInitializer(
+                        context -> context.getEnvironment().getPropertySources().addFirst(variables))
+                .run(context ->
+                        assertThat(policy(context).orElseThrow().replaceAfter()).hasSeconds(90));
+        runner.withInitializer(
+                        context -> context.getEnvironment().getPropertySources().addLast(variables))
+                .run(context ->
+                        assertThat(policy(context).orElseThrow().replaceAfter()).hasMinutes(2));
+    }
+
     @Test
     @DisplayName("uses a policy bean, unless properties describe a policy too")
     void usesABean() {
