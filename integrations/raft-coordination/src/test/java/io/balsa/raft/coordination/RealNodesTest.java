@@ -200,7 +200,8 @@ class RealNodesTest {
         long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
         for (long first = 1; first <= 100_000; first += 500) {
             List<CompletableFuture<Applied>> batch = new ArrayList<>();
-            long timeToLive = (endNanos - System.nanoTime()) / 1_000_000;
+            // On a slow machine, the last leases are granted after the common end and expire later.
+            long timeToLive = Math.max(5000, (endNanos - System.nanoTime()) / 1_000_000);
             for (long id = first; id < first + 500; id++) {
                 batch.add(leader.propose(new Operation.Grant(id, timeToLive).encode()));
                 batch.add(leader.propose(new Operation.Put("key/" + id, "", id, 0).encode()));

@@ -1,6 +1,7 @@
 package io.balsa.raft.drills.kvstore;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.balsa.raft.examples.kvstore.demo.LocalCluster;
 import io.balsa.raft.examples.kvstore.demo.WriteLoad;
@@ -55,30 +56,43 @@ class KvLeadershipIT extends ProcessClusterFixture {
     }
 
     /**
-     * A server with a lower priority waits longer before an election. It can still win if the preferred server is slow,
-     * so the test requires three wins out of four.
+     * A priority only delays the other servers' campaigns, so a slow favourite can still lose. The test therefore checks what holds at
+     * any speed: another server never wins before its delay has passed.
      */
     @Test
-    @DisplayName("is succeeded by the server with the highest priority when it dies")
+    @DisplayName("is succeeded by the server with the highest priority, unless that server is too slow")
     void isSucceededByPriority() throws Exception {
         long favourite = operator.awaitLeader() % 3 + 1;
-        operator.prioritize(favourite, 10);
+        operator.prioritize(favourite, 100);
         int wins = 0;
-        for (int round = 0; round < 4 && wins < 3; round++) {
-            long leader = operator.awaitLeader();
-            if (leader == favourite) {
+        for (int round = 1; round <= 20 && wins < 3; round++) {
+            if (operator.awaitLeader() == favourite) {
                 operator.transfer(favourite % 3 + 1);
-                leader = operator.awaitLeaderOtherThan(favourite);
             }
-            for (long id : ALL) {
-                operator.awaitCaughtUp(id);
+            long leader = operator.awaitLeaderOtherThan(favourite);
+            long sinceNanos = System.nanoTime();
+            operator.prioritize(
+                    leader, round); // the third server hears of this change, and then has two priorities above its own
+            ALL.forEach(operator::awaitCaughtUp);
+
+            cluster.pause(leader);
+            long successor = awaitSuccessor(leader, favourite);
+
+            if (successor == favourite) {
+                wins++;
+            } else {
+                assertThat(Duration.ofNanos(System.nanoTime() - sinceNanos))
+                        .isGreaterThanOrEqualTo(ELECTION_TIMEOUT.multipliedBy(3));
             }
-            cluster.kill(leader);
-            wins += operator.awaitLeaderOtherThan(leader) == favourite ? 1 : 0;
-            cluster.start(leader);
-            cluster.awaitUp(leader);
+            cluster.resume(leader);
+            awaitSuccessor(leader, leader);
         }
         assertThat(wins).isEqualTo(3);
+    }
+
+    /** Asks only one server, because a request to a paused one would wait for its timeout. */
+    private long awaitSuccessor(long former, long witness) {
+        return await().atMost(PATIENCE).until(() -> operator.stat(witness, "leaderId"), id -> id > 0 && id != former);
     }
 
     @Test
