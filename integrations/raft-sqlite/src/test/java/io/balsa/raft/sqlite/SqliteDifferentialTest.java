@@ -80,7 +80,7 @@ final class SqliteDifferentialTest {
     @Test
     @Tag("soak")
     void equalsPlainSqliteForManySeeds() throws Exception {
-        for (long seed = FIRST_SEED; seed < FIRST_SEED + 40; seed++) {
+        for (long seed = FIRST_SEED; seed < FIRST_SEED + Integer.getInteger("sqlite.seeds", 40); seed++) {
             compare(seed, EnumSet.allOf(Feature.class), seed % 2 == 0 ? 3 : -1);
         }
     }

@@ -48,7 +48,7 @@ class RemoteSimulationTest {
     @Test
     @Tag("soak")
     void theSameHoldsForManySeeds() {
-        sweep(5000);
+        sweep(Integer.getInteger("remote.soakSeeds", 5000));
     }
 
     /** Clients must back off. With a fixed delay, their retries would arrive faster than this seed's cluster commits them. */

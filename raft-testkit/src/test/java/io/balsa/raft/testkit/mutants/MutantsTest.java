@@ -3,6 +3,7 @@ package io.balsa.raft.testkit.mutants;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.balsa.raft.fixtures.Sample;
 import io.balsa.raft.testkit.plan.Plan;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -14,6 +15,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.DisplayName;
@@ -40,7 +42,16 @@ class MutantsTest {
     @Test
     @DisplayName("kills every mutant")
     void killsAll() throws IOException, InterruptedException {
-        assertThat(survivors(Mutant.allIn(MutantRunner.PATCHES))).isEmpty();
+        assertThat(survivors(sampled())).isEmpty();
+    }
+
+    /** All mutants, except in the short soak. */
+    private static List<Mutant> sampled() throws IOException {
+        List<Mutant> all = Mutant.allIn(MutantRunner.PATCHES);
+        return IntStream.range(0, all.size())
+                .filter(i -> Sample.includes(i + 1))
+                .mapToObj(all::get)
+                .toList();
     }
 
     private static List<String> survivors(Collection<Mutant> mutants) throws IOException, InterruptedException {
