@@ -15,7 +15,8 @@ import picocli.CommandLine.Spec;
 /** The program {@code raft-testkit.jar}: reads the command line and runs a command. */
 @Command(
         name = "raft-testkit",
-        description = "Simulates Raft clusters, injects faults, and checks the invariants in docs/internals/invariants.md.",
+        description =
+                "Simulates Raft clusters, injects faults, and checks the invariants in docs/internals/invariants.md.",
         mixinStandardHelpOptions = true,
         versionProvider = VersionInfo.class,
         scope = ScopeType.INHERIT,
