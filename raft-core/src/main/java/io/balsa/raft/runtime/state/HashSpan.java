@@ -5,7 +5,7 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * The rolling hashes of consecutive entries, copied from a {@link HashWindow}. Immutable.
+ * The rolling hashes of consecutive entries, taken from a {@link HashWindow}. Immutable.
  *
  * <p>The encoding is big-endian: the first index (u64), then the hashes (u64 each) up to the end of the data.
  */
@@ -14,26 +14,30 @@ public final class HashSpan {
     /** The most hashes that a span may have: a bound for decoders. */
     public static final int MAX_COUNT = 1 << 17;
 
-    private final long firstIndex;
-    private final long[] hashes;
+    private static final long[] NONE = {};
 
-    private HashSpan(long firstIndex, long[] hashes) {
-        if (firstIndex < 1 || firstIndex > Long.MAX_VALUE - hashes.length || hashes.length > MAX_COUNT) {
-            throw new IllegalArgumentException(
-                    "invalid span of " + hashes.length + " hashes from " + firstIndex + " on");
+    private final long firstIndex;
+    private final long[] head;
+    private final long[] tail; // follows the head
+
+    private HashSpan(long firstIndex, long[] head, long[] tail) {
+        long count = (long) head.length + tail.length;
+        if (firstIndex < 1 || firstIndex > Long.MAX_VALUE - count || count > MAX_COUNT) {
+            throw new IllegalArgumentException("invalid span of " + count + " hashes from " + firstIndex + " on");
         }
         this.firstIndex = firstIndex;
-        this.hashes = hashes;
+        this.head = head;
+        this.tail = tail;
     }
 
     /** The hashes of the entries from {@code firstIndex} on; they are copied. */
     public static HashSpan of(long firstIndex, long... hashes) {
-        return new HashSpan(firstIndex, hashes.clone());
+        return new HashSpan(firstIndex, NONE, hashes.clone());
     }
 
-    /** Like {@link #of}, but takes ownership of the array. */
-    static HashSpan owning(long firstIndex, long[] hashes) {
-        return new HashSpan(firstIndex, hashes);
+    /** The hashes of both arrays, in order. The arrays are not copied, and must never change. */
+    static HashSpan sharing(long firstIndex, long[] head, long[] tail) {
+        return new HashSpan(firstIndex, head, tail);
     }
 
     /**
@@ -49,13 +53,14 @@ public final class HashSpan {
         long firstIndex = in.getLong();
         long[] hashes = new long[in.remaining() / Long.BYTES];
         in.asLongBuffer().get(hashes);
-        return new HashSpan(firstIndex, hashes);
+        return new HashSpan(firstIndex, NONE, hashes);
     }
 
     /** The span as bytes. */
     public byte[] encode() {
-        ByteBuffer out = ByteBuffer.allocate((1 + hashes.length) * Long.BYTES).putLong(firstIndex);
-        out.asLongBuffer().put(hashes);
+        ByteBuffer out = ByteBuffer.allocate((1 + head.length + tail.length) * Long.BYTES)
+                .putLong(firstIndex);
+        out.asLongBuffer().put(head).put(tail);
         return out.array();
     }
 
@@ -66,12 +71,13 @@ public final class HashSpan {
 
     /** Index of the last hash; {@code firstIndex - 1} if the span is empty. */
     public long lastIndex() {
-        return firstIndex + hashes.length - 1;
+        return firstIndex + head.length + tail.length - 1;
     }
 
     /** The hash up to and including the entry at {@code index}, which must be within the span. */
     public long hashAt(long index) {
-        return hashes[Math.toIntExact(index - firstIndex)];
+        int at = Math.toIntExact(index - firstIndex);
+        return at < head.length ? head[at] : tail[at - head.length];
     }
 
     /**
@@ -98,12 +104,12 @@ public final class HashSpan {
 
     @Override
     public boolean equals(Object other) {
-        return other instanceof HashSpan that && firstIndex == that.firstIndex && Arrays.equals(hashes, that.hashes);
+        return other instanceof HashSpan that && Arrays.equals(encode(), that.encode());
     }
 
     @Override
     public int hashCode() {
-        return Long.hashCode(firstIndex) * 31 + Arrays.hashCode(hashes);
+        return Arrays.hashCode(encode());
     }
 
     @Override

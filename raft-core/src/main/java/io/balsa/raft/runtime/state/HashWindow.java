@@ -4,13 +4,13 @@ import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.LongBuffer;
+import java.util.Arrays;
 import java.util.OptionalLong;
 
 /**
  * The rolling hashes of the entries that a server applied in the last two checkpoint intervals. When reports for a
- * checkpoint disagree, the server can thus supply every hash since the previous checkpoint. The window grows to at most
- * two intervals of 8-byte hashes.
+ * checkpoint disagree, the server can thus supply every hash since the previous checkpoint. Each interval has an array of
+ * 8-byte hashes. A complete interval's array never changes, so the spans of checkpoints share it.
  *
  * <p>Its snapshot section is big-endian: version {@value #VERSION} (u8), the last entry's index (u64) and hash (u64),
  * the number of hashes (u32), and the hashes (u64 each), oldest first.
@@ -24,34 +24,35 @@ public final class HashWindow {
     static final int VERSION = 1;
 
     private static final int INITIAL_CAPACITY = 16;
+    private static final long[] NONE = {};
 
     private final int interval;
-    private long[] ring; // indexed by log index modulo length; grows to two intervals
+    private long[] older = NONE; // the interval before the previous one
+    private long[] previous = NONE; // the interval that ends at the last checkpoint
+    private long[] current = NONE; // the entries since the last checkpoint; grows on demand
     private final boolean isKnown;
     private long lastIndex;
     private long lastHash;
-    private int lastSlot; // the last index's slot, cached to avoid a division per entry
     private int sinceCheckpoint; // the last index modulo the interval
     private int count;
 
     private HashWindow(int interval, long lastIndex, long lastHash, boolean isKnown) {
         checkInterval(interval);
         this.interval = interval;
-        this.ring = new long[Math.min(INITIAL_CAPACITY, 2 * interval)];
         this.sinceCheckpoint = (int) (lastIndex % interval);
         this.lastIndex = lastIndex;
         this.lastHash = lastHash;
-        this.lastSlot = slotOf(lastIndex);
         this.isKnown = isKnown;
     }
 
     private HashWindow(HashWindow other) {
         this.interval = other.interval;
-        this.ring = other.ring.clone();
+        this.older = other.older;
+        this.previous = other.previous;
+        this.current = other.current.clone();
         this.isKnown = other.isKnown;
         this.lastIndex = other.lastIndex;
         this.lastHash = other.lastHash;
-        this.lastSlot = other.lastSlot;
         this.sinceCheckpoint = other.sinceCheckpoint;
         this.count = other.count;
     }
@@ -75,9 +76,10 @@ public final class HashWindow {
 
     /** The window of a server that resumes after the entry at {@code index}, and knows only that entry's hash. */
     public static HashWindow resumedAfter(long index, long hash, int interval) {
-        HashWindow window = new HashWindow(interval, index, hash, /* isKnown= */ true);
-        window.ring[window.lastSlot] = hash;
-        window.count = 1;
+        HashWindow window = new HashWindow(interval, Math.max(0, index - 1), hash, /* isKnown= */ true);
+        if (index > 0) {
+            window.append(hash);
+        }
         return window;
     }
 
@@ -86,34 +88,40 @@ public final class HashWindow {
         if (index != lastIndex + 1) {
             throw new IllegalArgumentException("entry " + index + " does not follow entry " + lastIndex);
         }
-        if (count == ring.length) {
-            growTo(2 * count);
-        }
-        lastIndex = index;
-        sinceCheckpoint = sinceCheckpoint + 1 == interval ? 0 : sinceCheckpoint + 1;
-        lastSlot = lastSlot + 1 == ring.length ? 0 : lastSlot + 1;
         if (isKnown) {
-            lastHash = RollingHash.next(lastHash, index, kind, payload, result);
-            ring[lastSlot] = lastHash;
-            count = Math.min(count + 1, ring.length);
+            append(RollingHash.next(lastHash, index, kind, payload, result));
+        } else {
+            advance();
         }
     }
 
-    private void growTo(int wanted) {
-        int capacity = Math.min(wanted, 2 * interval);
-        if (capacity <= ring.length) {
-            return;
+    private void append(long hash) {
+        if (sinceCheckpoint >= current.length) {
+            current = Arrays.copyOf(current, Math.min(Math.max(INITIAL_CAPACITY, 2 * sinceCheckpoint), interval));
         }
-        long[] grown = new long[capacity];
-        for (long index = lastIndex - count + 1; index <= lastIndex; index++) {
-            grown[(int) (index % capacity)] = ring[slotOf(index)];
-        }
-        ring = grown;
-        lastSlot = slotOf(lastIndex);
+        current[sinceCheckpoint] = hash;
+        lastHash = hash;
+        count = Math.min(count + 1, 2 * interval);
+        advance();
     }
 
-    private int slotOf(long index) {
-        return (int) (index % ring.length);
+    private void advance() {
+        lastIndex++;
+        if (++sinceCheckpoint == interval) {
+            sinceCheckpoint = 0;
+            older = previous;
+            previous = current;
+            current = NONE;
+        }
+    }
+
+    /** The hash at an index within the window. */
+    private long get(long index) {
+        int slot = (int) (index - lastIndex) + sinceCheckpoint - 1;
+        if (slot >= 0) {
+            return current[slot];
+        }
+        return slot >= -interval ? previous[slot + interval] : older[slot + 2 * interval];
     }
 
     /** Whether the last index is a checkpoint. */
@@ -134,17 +142,18 @@ public final class HashWindow {
     /** The hash up to and including the entry at {@code index}; empty if unknown or outside the window. */
     public OptionalLong hashAt(long index) {
         boolean inWindow = index <= lastIndex && index > lastIndex - count;
-        return inWindow ? OptionalLong.of(ring[slotOf(index)]) : OptionalLong.empty();
+        return inWindow ? OptionalLong.of(get(index)) : OptionalLong.empty();
     }
 
-    /** A copy of the window's hashes, which cover at most two intervals. */
+    /** The window's hashes, which cover at most two intervals. */
     public HashSpan span() {
         long first = lastIndex - count + 1;
+        if (sinceCheckpoint == 0 && count == older.length + previous.length) {
+            return HashSpan.sharing(first, older, previous);
+        }
         long[] hashes = new long[count];
-        int slot = slotOf(first);
-        int beforeWrap = Math.min(count, ring.length - slot);
-        LongBuffer.wrap(hashes).put(ring, slot, beforeWrap).put(ring, 0, count - beforeWrap);
-        return HashSpan.owning(first, hashes);
+        Arrays.setAll(hashes, i -> get(first + i));
+        return HashSpan.sharing(first, NONE, hashes);
     }
 
     /** A copy that another thread can write while this window advances. */
@@ -166,7 +175,7 @@ public final class HashWindow {
         out.writeLong(lastHash);
         out.writeInt(count);
         for (long index = lastIndex - count + 1; index <= lastIndex; index++) {
-            out.writeLong(ring[slotOf(index)]);
+            out.writeLong(get(index));
         }
     }
 
@@ -188,15 +197,11 @@ public final class HashWindow {
                         && count >= 0
                         && count <= Math.min(lastIndex, HashSpan.MAX_COUNT),
                 "there are " + count + " hashes up to index " + lastIndex);
-        HashWindow window = new HashWindow(interval, lastIndex, lastHash, /* isKnown= */ true);
-        window.growTo(count);
-        for (long index = lastIndex - count + 1; index <= lastIndex; index++) {
-            window.ring[window.slotOf(index)] = in.readLong(); // newer hashes overwrite older ones
+        HashWindow window = new HashWindow(interval, lastIndex - count, lastHash, /* isKnown= */ true);
+        for (int i = 0; i < count; i++) {
+            window.append(in.readLong()); // newer hashes push out older ones
         }
-        window.count = Math.min(count, window.ring.length);
-        check(
-                count == 0 || window.ring[window.slotOf(lastIndex)] == lastHash,
-                "the two copies of the last hash differ");
+        check(window.lastHash == lastHash, "the two copies of the last hash differ");
         return window;
     }
 

@@ -11,8 +11,10 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.OptionalLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.DisplayName;
@@ -177,6 +179,31 @@ class HashWindowTest {
             add(window, index);
         }
         return window;
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 5, 16, 40})
+    @DisplayName("gives spans that later entries do not change, wherever it was resumed")
+    void spansKeepTheirHashes(int interval) {
+        for (int start = 1; start <= interval + 1; start++) {
+            HashWindow window = HashWindow.resumedAfter(start, 7, interval);
+            List<Long> hashes = new ArrayList<>(List.of(7L));
+            List<HashSpan> spans = new ArrayList<>(List.of(window.span()));
+
+            for (int index = start + 1; index <= start + 4 * interval; index++) {
+                add(window, index);
+                hashes.add(window.lastHash().orElseThrow());
+                spans.add(window.span());
+            }
+
+            for (int last = 0; last < spans.size(); last++) {
+                int first = Math.max(0, last + 1 - 2 * interval);
+                long[] expected = hashes.subList(first, last + 1).stream()
+                        .mapToLong(Long::longValue)
+                        .toArray();
+                assertThat(spans.get(last)).isEqualTo(HashSpan.of((long) start + first, expected));
+            }
+        }
     }
 
     private static void add(HashWindow window, long index) {
