@@ -42,6 +42,9 @@ public interface RaftHost extends AutoCloseable {
     /**
      * Bootstraps a group. Call it once on each initial member, with the same membership. Never reuse an id for another group.
      *
+     * <p>To create many groups, make all the calls before waiting for any. Queued creations share their syncs, so a group's factory may
+     * run before the futures of earlier creations complete, and must not wait for them. It can use {@link #group} instead.
+     *
      * @param group not negative
      * @return the started replica; or an {@link IllegalArgumentException} if other groups know a member at a different address
      */
@@ -289,7 +292,7 @@ public interface RaftHost extends AutoCloseable {
             return this;
         }
 
-        /** How many replicas campaign at once. Default 256, at least 1. */
+        /** How many replicas campaign at once. The first elections of new groups get an eighth of that. Default 256, at least 1. */
         public Builder maxElections(int count) {
             maxElections = count;
             return this;
@@ -346,7 +349,7 @@ public interface RaftHost extends AutoCloseable {
                 List<GroupSetup> setups,
                 List<ObjIntConsumer<RaftNode>> hooks) {
             return (group, initial, storage, transport, seams) -> {
-                RaftNode.Builder replica = RaftNode.builder();
+                RaftNode.Builder replica = new RaftNode.Builder(config);
                 NodeRuntime node = null;
                 try {
                     setups.forEach(setup -> setup.configure(group, replica));

@@ -29,7 +29,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -329,7 +328,8 @@ public interface RaftNode extends AutoCloseable {
 
     /** A builder for a node; everything that has no default must be set. */
     static Builder builder() {
-        return new Builder();
+        LibraryVersions.requireSame(Builder.class);
+        return new Builder(RaftConfig.defaults());
     }
 
     /** Builds a node. Not thread-safe. */
@@ -346,7 +346,7 @@ public interface RaftNode extends AutoCloseable {
         private @Nullable StateMachine stateMachine;
         private @Nullable Storage storage;
         private @Nullable Transport transport;
-        private RaftConfig config = RaftConfig.defaults();
+        private RaftConfig config;
         private Executor callbackExecutor = Completer.DIRECT;
         private final List<EventLogger> eventLoggers = new ArrayList<>();
         private int subscribedLoggers; // their emitter closes these
@@ -358,8 +358,8 @@ public interface RaftNode extends AutoCloseable {
         private final List<CommandValidator> validators = new ArrayList<>();
         private SupportedLevels levels = SupportedLevels.DEFAULT;
 
-        private Builder() {
-            LibraryVersions.requireSame(Builder.class);
+        Builder(RaftConfig config) {
+            this.config = config;
         }
 
         /** Name of the cluster, which all its servers must share: see {@link NodeIdentity#cluster}. Required. */
@@ -614,8 +614,7 @@ public interface RaftNode extends AutoCloseable {
 
         private RaftConfig fitToTransport(List<String> problems, Transport transport) {
             TransportChecks checks = new TransportChecks(transport, config);
-            List<Member> members =
-                    Stream.concat(voters.stream(), learners.stream()).toList();
+            List<Member> members = members();
             addressOverrides.forEach((node, address) ->
                     checks.addressProblem(new Member(node, address)).ifPresent(problems::add));
             RaftConfig fitted = DefaultSizes.fit(config, checks.entryLimit(), checks.chunkLimit(members));
@@ -623,10 +622,17 @@ public interface RaftNode extends AutoCloseable {
             return fitted;
         }
 
+        private List<Member> members() {
+            List<Member> members = new ArrayList<>(voters);
+            members.addAll(learners);
+            return members;
+        }
+
         private void checkMembers(List<String> problems) {
-            List<NodeId> members = Stream.concat(voters.stream(), learners.stream())
-                    .map(Member::id)
-                    .toList();
+            List<NodeId> members = new ArrayList<>();
+            for (Member member : members()) {
+                members.add(member.id());
+            }
             if (members.isEmpty()) {
                 problems.add("members are missing");
             } else if (id != null && selfManaged.isEmpty() && joins == members.contains(id)) {
@@ -655,7 +661,7 @@ public interface RaftNode extends AutoCloseable {
             if (transport != null) {
                 new TransportChecks(transport, config).addressProblem(own).ifPresent(problems::add);
             }
-            Stream.concat(voters.stream(), learners.stream())
+            members().stream()
                     .filter(member ->
                             member.id().equals(own.id()) != AddressReport.isSame(member.address(), own.address()))
                     .forEach(member -> problems.add("node " + own.id().value() + " has the own address " + own.address()

@@ -76,7 +76,11 @@ final class RaftSettings implements Cloneable {
     }
 
     private Duration patience() {
-        return longest(electionTimeout, MIN_TIMEOUT).multipliedBy(TIMEOUTS_OF_PATIENCE);
+        // Duration.multipliedBy computes with BigDecimal, and each replica of a host asks several times.
+        Duration timeout = longest(electionTimeout, MIN_TIMEOUT);
+        return Duration.ofSeconds(
+                Math.multiplyExact(timeout.getSeconds(), TIMEOUTS_OF_PATIENCE),
+                (long) timeout.getNano() * TIMEOUTS_OF_PATIENCE);
     }
 
     /** Derives the memory budget and the sizes within it, except for those that were set explicitly. */

@@ -58,6 +58,20 @@ public record Member(NodeId id, String address, int priority, long storeId) {
     }
 
     @Override
+    public boolean equals(Object other) { // the generated method is slow to link, which delays startup
+        return other instanceof Member that
+                && id.equals(that.id)
+                && address.equals(that.address)
+                && priority == that.priority
+                && storeId == that.storeId;
+    }
+
+    @Override
+    public int hashCode() {
+        return ((id.hashCode() * 31 + address.hashCode()) * 31 + priority) * 31 + Long.hashCode(storeId);
+    }
+
+    @Override
     public String toString() {
         return id + "=" + address;
     }

@@ -14,6 +14,8 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The voters, learners and their addresses: the Raft paper's <em>configuration</em>.
@@ -43,14 +45,23 @@ public record Membership(
     private static final int OUTGOING_VOTER = 2;
     private static final int LEARNER = 4;
 
+    /** Several parts of a replica decode the same entry in turn. They then share the work and the result. */
+    private static final AtomicReference<@Nullable Decoded> LAST_DECODED = new AtomicReference<>();
+
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    private record Decoded(byte[] bytes, Membership membership) {}
+
     public Membership {
-        members = sortedById(members);
-        voters = sortedById(voters);
-        outgoingVoters = sortedById(outgoingVoters);
-        learners = sortedById(learners);
-        SortedSet<NodeId> withRole = new TreeSet<>(voters);
-        withRole.addAll(outgoingVoters);
-        withRole.addAll(learners);
+        members = SharedCollections.sortedById(members);
+        voters = SharedCollections.sortedById(voters);
+        outgoingVoters = SharedCollections.sortedById(outgoingVoters);
+        learners = SharedCollections.sortedById(learners);
+        SortedSet<NodeId> withRole = voters;
+        if (!outgoingVoters.isEmpty() || !learners.isEmpty()) {
+            withRole = new TreeSet<>(voters);
+            withRole.addAll(outgoingVoters);
+            withRole.addAll(learners);
+        }
         if (voters.isEmpty()) {
             throw new IllegalArgumentException("a membership needs at least one voter");
         }
@@ -103,19 +114,6 @@ public record Membership(
             ids.add(member.id());
         }
         return ids;
-    }
-
-    /** Copies in id order. TreeMap's copy constructor would keep the caller's comparator. */
-    private static SortedMap<NodeId, Member> sortedById(SortedMap<NodeId, Member> members) {
-        SortedMap<NodeId, Member> sorted = new TreeMap<>();
-        sorted.putAll(members);
-        return SharedCollections.share(Collections.unmodifiableSortedMap(sorted));
-    }
-
-    private static SortedSet<NodeId> sortedById(SortedSet<NodeId> ids) {
-        SortedSet<NodeId> sorted = new TreeSet<>();
-        sorted.addAll(ids);
-        return SharedCollections.share(Collections.unmodifiableSortedSet(sorted));
     }
 
     /** Whether two sets of voters decide together (C_old,new). */
@@ -195,6 +193,10 @@ public record Membership(
      */
     public static Membership decode(byte[] bytes) {
         Objects.requireNonNull(bytes, "bytes");
+        Decoded last = LAST_DECODED.get();
+        if (last != null && Arrays.equals(last.bytes, bytes)) {
+            return last.membership;
+        }
         Membership decoded;
         try {
             decoded = decode(ByteBuffer.wrap(bytes));
@@ -202,9 +204,11 @@ public record Membership(
             throw new IllegalArgumentException("truncated membership", e);
         }
         // Accept only the canonical encoding: no duplicate or unordered members, unknown roles or invalid UTF-8.
-        if (!Arrays.equals(decoded.encode(), bytes)) {
+        byte[] canonical = decoded.encode();
+        if (!Arrays.equals(canonical, bytes)) {
             throw new IllegalArgumentException("non-canonical encoding of membership " + decoded);
         }
+        LAST_DECODED.set(new Decoded(canonical, decoded));
         return decoded;
     }
 

@@ -17,10 +17,19 @@ public record NodeIdentity(String cluster, NodeId node, long storeId) {
 
     public NodeIdentity {
         Objects.requireNonNull(node, "node");
-        if (!cluster.matches("[A-Za-z0-9._-]{1," + MAX_CLUSTER_LENGTH + "}")) {
+        if (!isValidName(cluster)) {
             throw new IllegalArgumentException("the name of a cluster has 1 to " + MAX_CLUSTER_LENGTH
                     + " characters out of A-Z a-z 0-9 . _ -, unlike '" + cluster + "'");
         }
+    }
+
+    private static boolean isValidName(String name) {
+        boolean valid = !name.isEmpty() && name.length() <= MAX_CLUSTER_LENGTH;
+        for (int i = 0; valid && i < name.length(); i++) {
+            char c = name.charAt(i);
+            valid = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || "._-".indexOf(c) >= 0;
+        }
+        return valid;
     }
 
     /** The cluster name under which one group of a multi-group cluster appears in files, status and log lines. */

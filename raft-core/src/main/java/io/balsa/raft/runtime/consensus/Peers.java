@@ -10,6 +10,7 @@ import io.balsa.raft.storage.LogEntry;
 import io.balsa.raft.storage.SnapshotInfo;
 import io.balsa.raft.storage.StoredState;
 import io.balsa.raft.transport.Transport;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -84,7 +85,9 @@ public final class Peers {
         if (same) {
             return;
         }
-        followers = latest.stream().map(PeerProgress::id).toList();
+        followers = latest.isEmpty()
+                ? List.of()
+                : latest.stream().map(PeerProgress::id).toList();
         adopt(core.membership());
         leader = core.leader();
         known.putAll(membership.members());
@@ -149,10 +152,11 @@ public final class Peers {
         named.putAll(membership.members());
         named.remove(self);
         known.keySet().removeIf(id -> !named.containsKey(id) && !given.members().containsKey(id));
-        List<Member> others = named.values().stream().map(overrides).toList();
+        List<Member> others = new ArrayList<>(named.values());
+        others.replaceAll(overrides);
         if (announced.isEmpty() || !others.equals(announced.get())) {
-            announced = Optional.of(others);
-            transport.members(others);
+            announced = Optional.of(List.copyOf(others));
+            transport.members(announced.get());
         }
     }
 

@@ -33,10 +33,11 @@ public final class AddressReport {
             return List.of(); // no peer dials a sole member, so a placeholder such as port 0 works
         }
         TransportChecks checks = new TransportChecks(parts.transport(), parts.config());
-        return members.stream()
-                .map(overrides)
-                .flatMap(member -> checks.addressProblem(member).stream())
-                .toList();
+        List<String> problems = new ArrayList<>();
+        for (Member member : members) {
+            checks.addressProblem(overrides.apply(member)).ifPresent(problems::add);
+        }
+        return problems;
     }
 
     /** An ignored address counts only while no leader is known: outdated bootstrap addresses are normal after a move. */
@@ -75,7 +76,7 @@ public final class AddressReport {
      * transport without TLS refuses it.
      */
     public static boolean isSame(String one, String other) {
-        return withoutHttp(one).equals(withoutHttp(other));
+        return one.equals(other) || withoutHttp(one).equals(withoutHttp(other));
     }
 
     private static String withoutHttp(String address) {

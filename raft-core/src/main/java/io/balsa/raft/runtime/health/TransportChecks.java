@@ -7,6 +7,7 @@ import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.runtime.agent.NodeParts;
 import io.balsa.raft.transport.Lane;
 import io.balsa.raft.transport.Transport;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -20,6 +21,10 @@ public record TransportChecks(Transport transport, RaftConfig config) {
 
     /** An upper bound on the frame, message, run and session headers around a payload. */
     private static final int HEADER_BYTES = 1024;
+
+    /** The encoded size of a membership with one member, less that member's address. */
+    private static final int BYTES_WITHOUT_ADDRESS =
+            Membership.ofVoters(List.of(Member.of(1, "a"))).encode().length - 1;
 
     /** Why the transport cannot use a member's address; empty if it can. */
     public Optional<String> addressProblem(Member member) {
@@ -57,11 +62,13 @@ public record TransportChecks(Transport transport, RaftConfig config) {
         return transport.maxFrameBytes(Lane.BULK) - encodedBytes(members) - HEADER_BYTES;
     }
 
-    /** An upper bound on the members' encoded size. Each is encoded alone, because together they may not be a valid membership. */
+    /** An upper bound on the members' encoded size. Each counts as a membership, because together they may not form a valid one. */
     private static long encodedBytes(Collection<Member> members) {
-        return members.stream()
-                .mapToLong(member -> Membership.ofVoters(List.of(member)).encode().length)
-                .sum();
+        long bytes = 0;
+        for (Member member : members) {
+            bytes += BYTES_WITHOUT_ADDRESS + member.address().getBytes(StandardCharsets.UTF_8).length;
+        }
+        return bytes;
     }
 
     /** Logs each size that the node uses in place of the configured one. */

@@ -6,6 +6,7 @@ import io.balsa.raft.core.PeerProgress;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.runtime.agent.NodeLog;
 import io.balsa.raft.runtime.state.GroupState;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -32,9 +33,13 @@ final class BootstrapWindow {
 
     /** The voters whose store this node's log does not name. */
     List<NodeId> emptySeats() {
-        return core.membership().voters().stream()
-                .filter(id -> core.storeOf(id) == 0)
-                .toList();
+        List<NodeId> seats = new ArrayList<>();
+        for (NodeId voter : core.membership().voters()) {
+            if (core.storeOf(voter) == 0) {
+                seats.add(voter);
+            }
+        }
+        return seats;
     }
 
     /** Whether this node leads, and must check its followers even if its own log names every store. */
@@ -61,10 +66,12 @@ final class BootstrapWindow {
                         id.value());
             }
         }
-        silent = behind.stream()
-                .filter(peer -> peer.silentNanos() >= quietNanos)
-                .map(PeerProgress::id)
-                .toList();
+        silent = behind.isEmpty()
+                ? List.of()
+                : behind.stream()
+                        .filter(peer -> peer.silentNanos() >= quietNanos)
+                        .map(PeerProgress::id)
+                        .toList();
         isOpen = hasEmptySeats || !behind.isEmpty();
     }
 

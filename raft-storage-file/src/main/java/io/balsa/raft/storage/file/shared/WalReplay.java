@@ -195,6 +195,10 @@ final class WalReplay {
     }
 
     private static void truncate(NavigableMap<Long, WalRun> log, long index) {
+        Map.Entry<Long, WalRun> last = log.lastEntry();
+        if (last == null || last.getValue().last() < index) {
+            return; // nearly every run only appends
+        }
         while (!log.isEmpty() && log.lastKey() >= index) {
             log.pollLastEntry();
         }

@@ -48,6 +48,9 @@ public final class SnapshotRecovery {
      * the rest.
      */
     public void find(List<String> files, long resumeIndex) throws IOException {
+        if (files.isEmpty()) {
+            return; // most of a host's groups have no snapshot
+        }
         hasPooledFiles = files.stream().anyMatch(FileNames::isPooled);
         boolean verifyFully = files.contains(FileNames.VERIFY) || files.contains(FileNames.REPAIR_MARKER);
         files.stream().filter(FileNames::isSnapshot).map(FileNames::lastOf).forEach(published::add);
