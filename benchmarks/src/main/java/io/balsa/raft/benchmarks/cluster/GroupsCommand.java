@@ -33,6 +33,7 @@ import picocli.CommandLine.Spec;
 public final class GroupsCommand implements Callable<Integer> {
 
     private static final String GROUPS = "groups";
+    private static final String CREATION = "creation"; // the startup part reports it too
     private static final List<String> COMPARED = ClusterUsage.comparedWithoutRoles();
 
     private enum Part {
@@ -149,12 +150,16 @@ public final class GroupsCommand implements Callable<Integer> {
     }
 
     private void measureIdleAndStartup(List<Contender> hosts) throws IOException, InterruptedException {
-        Rounds idle = reported(Part.IDLE, hosts, HostCluster.CPU, HostCluster.HEAP);
-        Rounds startup = reported(Part.STARTUP, hosts, HostCluster.ELECTED, HostCluster.HEAP);
+        Rounds creation = reported(CREATION, hosts, HostCluster.ELECTED);
+        Rounds idle = reported(Part.IDLE.toString(), hosts, HostCluster.CPU, HostCluster.HEAP);
+        Rounds startup = reported(Part.STARTUP.toString(), hosts, HostCluster.ELECTED, HostCluster.HEAP);
         for (int count : groups) {
             for (Contender build : hosts) {
                 try (Workplace workplace = new Workplace(processes)) {
                     HostCluster cluster = open(workplace, build);
+                    if (parts.contains(Part.STARTUP)) {
+                        creation.add(1, build.label(), Setting.of(GROUPS, count), () -> cluster.create(count));
+                    }
                     Setting setting = prepareIdle(cluster, count);
                     if (parts.contains(Part.IDLE)) {
                         idle.add(1, build.label(), setting, () -> cluster.idle(settleSeconds, idleSeconds));
@@ -168,7 +173,7 @@ public final class GroupsCommand implements Callable<Integer> {
     }
 
     private void measureFailover(List<Contender> hosts) throws IOException, InterruptedException {
-        Rounds rounds = reported(Part.FAILOVER, hosts, HostCluster.ELECTED);
+        Rounds rounds = reported(Part.FAILOVER.toString(), hosts, HostCluster.ELECTED);
         for (Contender build : hosts) {
             try (Workplace workplace = new Workplace(processes)) {
                 HostCluster cluster = open(workplace, build);
@@ -278,10 +283,10 @@ public final class GroupsCommand implements Callable<Integer> {
                 .and("load", load.toString());
     }
 
-    private Rounds reported(Part part, List<Contender> hosts, String... shown) {
+    private Rounds reported(String name, List<Contender> hosts, String... shown) {
         Rounds rounds = new Rounds(List.of(shown), times.maxTries(), processes.calibrator());
         reports.put(
-                part.toString(),
+                name,
                 () -> new Report(labels(hosts, List.of()), Optional.empty(), List.of(shown), rounds.measurements()));
         return rounds;
     }
@@ -328,7 +333,7 @@ public final class GroupsCommand implements Callable<Integer> {
     private String work(Part part) {
         return switch (part) {
             case IDLE -> "the worst host, over " + idleSeconds + " s from " + settleSeconds + " s after the load";
-            case STARTUP -> "one restart with a warm page cache";
+            case STARTUP -> "one creation of all groups, and one restart with a warm page cache";
             case FAILOVER -> times.rounds() + " failures for each signal, without client traffic";
             case THROUGHPUT -> times.toString();
         };

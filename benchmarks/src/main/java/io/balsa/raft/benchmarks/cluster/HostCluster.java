@@ -59,6 +59,24 @@ final class HostCluster {
                 "%s: %d created after %.0f ms, balanced after %.0f ms%n", label(), count, created, millisSince(start));
     }
 
+    /** Creates the groups on empty hosts. All creations are requested at once. */
+    Map<String, Double> create(int count) throws IOException, InterruptedException {
+        if (groups > 1) {
+            hosts.startAfresh(); // a disturbed measurement is being repeated
+        }
+        askAll("leads"); // a host replies once it has started
+        Map<String, Double> values = new LinkedHashMap<>();
+        long start = System.nanoTime();
+        askAll("grow " + count);
+        groups = count;
+        values.put("all created ms", millisSince(start));
+        awaitLeaders(hosts.processes());
+        values.put(ELECTED, millisSince(start));
+        awaitQuiescence();
+        values.put("all quiescent ms", millisSince(start));
+        return values;
+    }
+
     private void balance() throws IOException, InterruptedException {
         for (int tries = 0; ; tries++) {
             List<Status> all = awaitLeaders(hosts.processes());
@@ -214,7 +232,8 @@ final class HostCluster {
                 throw new IllegalStateException(
                         "not all %d groups %s after %d s: %s".formatted(groups, goal, Polling.TIMEOUT_SECONDS, all));
             }
-            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+            // A status visits every group, so long waits poll less often. That adds at most 2% to the measured time.
+            TimeUnit.MILLISECONDS.sleep(Math.max(POLL_MILLIS, (long) millisSince(start) / 50));
         }
     }
 

@@ -13,6 +13,7 @@ import io.balsa.raft.benchmarks.support.Seconds;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -79,6 +80,17 @@ final class ProcessGroup implements AutoCloseable {
         for (int id = 1; id <= subject.processes(); id++) {
             start(id, nodeOptions);
         }
+    }
+
+    /** Kills all processes, sets their files aside, and starts them on empty directories. */
+    void startAfresh() throws IOException, InterruptedException {
+        Path aside = Files.createTempDirectory(dir, "discarded");
+        for (Map.Entry<Integer, ChildProcess> process : processes.entrySet()) {
+            process.getValue().kill();
+            String name = label + "-" + process.getKey();
+            Files.move(dir.resolve(name), aside.resolve(name));
+        }
+        start();
     }
 
     private void start(int id, Set<NodeOption> nodeOptions) throws IOException {

@@ -63,6 +63,7 @@ record Run(String command, String machine, String work, String baseline, List<Ro
     private static final List<String> PARTS = List.of(
             "throughput against a one-group host",
             "idle",
+            "creation",
             "startup",
             "failover",
             "locks",

@@ -16,6 +16,7 @@ enum Scenario {
     FAILOVER("failover", "`kill -9` of the leader", List.of("first commit ms")),
     RESTART("restart", "Restart of all nodes", List.of("first commit ms")),
     IDLE_HOSTS("groups idle", "Idle host", List.of("heap KiB/replica", "live heap MiB", "% of a core", "Java threads")),
+    GROUP_CREATION("groups creation", "Creation of all groups", List.of("all have leaders ms", "all created ms")),
     HOST_STARTUP("groups startup", "Restart of all hosts", List.of("all have leaders ms")),
     HOST_FAILOVER("groups failover", "Failure of a host", List.of("all have leaders ms", "leaders lost")),
     LOCKS("coordination locks", "Lock handovers", List.of("handovers/s", Run.P50, Run.P99, "CPU s/million handovers")),

@@ -51,7 +51,9 @@ final class PageTest {
             + "{\"subject\": \"balsa\", \"load\": \"async\", \"concurrency\": 1, \"live heap MiB\": 9}]}";
 
     private static final String GROUPS = """
-            {"command": "groups", "machine": "2 cores", "work": "3 rounds", "failover": {
+            {"command": "groups", "machine": "2 cores", "work": "3 rounds", "creation": {
+              "medians": [{"subject": "groups", "groups": 3000, "all have leaders ms": 9500, "all created ms": 4100}],
+              "rounds": [{"subject": "groups", "groups": 3000, "all have leaders ms": 9500, "CPU calibration ms": 20}]}, "failover": {
               "medians": [{"subject": "groups", "groups": 3000, "signal": "KILL", "all have leaders ms": 1200, "leaders lost": 1000}],
               "rounds": [
                 {"subject": "groups", "groups": 3000, "signal": "KILL", "all have leaders ms": 1100, "CPU calibration ms": 20},
@@ -126,6 +128,7 @@ final class PageTest {
                         "| `balsa-growing` / `ratis` | 3.00 |  |",
                         "| `balsa` | 1.23 / 9 | 1 / 2 |",
                         "| `balsa` | 2.5 / 2,000 |",
+                        "| Creation of all groups | groups 3,000 | all have leaders ms: 9,500; all created ms: 4,100 |",
                         "| Failure of a host | groups 3,000, signal KILL | all have leaders ms: 1,200; leaders lost: 1,000"
                                 + " | 1,100–1,300 |",
                         "- Failure of a host: 3 rounds.")
