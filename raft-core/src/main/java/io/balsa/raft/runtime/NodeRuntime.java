@@ -4,6 +4,7 @@ import io.balsa.raft.Applied;
 import io.balsa.raft.BatchConfig;
 import io.balsa.raft.ClientAddresses;
 import io.balsa.raft.Divergence;
+import io.balsa.raft.DurableStateMachine;
 import io.balsa.raft.FeatureAdmin;
 import io.balsa.raft.FeatureStatus;
 import io.balsa.raft.LeadershipListener;
@@ -25,6 +26,7 @@ import io.balsa.raft.StateContents;
 import io.balsa.raft.SupportedLevels;
 import io.balsa.raft.async.PollingWatch;
 import io.balsa.raft.cluster.Member;
+import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.NodeIdentity;
 import io.balsa.raft.cluster.RaftRole;
@@ -71,6 +73,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
@@ -149,6 +152,22 @@ public final class NodeRuntime implements RaftNode, Watchable, Measured {
     /** Starts the node. If it appends the first entry of its group, the group starts at these levels or above. */
     public void start(Levels lowest) {
         startup.run(() -> open(lowest), this::close);
+    }
+
+    /**
+     * Offers the identity and initial membership of a new store to {@code stage}, ahead of {@link #start}, and returns its result.
+     * Returns false if the start could fail before it opens the store, because such a failure must leave nothing on disk. A database
+     * is opened first, and can fail in that way.
+     */
+    public boolean stageStore(Levels lowest, BiPredicate<NodeIdentity, Membership> stage) {
+        if (state != State.NEW
+                || !levels.highest().isAtLeast(lowest)
+                || parts.stateMachine() instanceof DurableStateMachine) {
+            return false;
+        }
+        NodeIdentity identity =
+                new NodeIdentity(parts.cluster(), parts.self(), seams.random().nextLong());
+        return stage.test(identity, Bootstrap.forNewStore(parts, identity, levels));
     }
 
     private void open(Levels lowest) {

@@ -1,22 +1,54 @@
 package io.balsa.raft.runtime.host;
 
+import io.balsa.raft.cluster.Membership;
+import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.runtime.agent.Clock;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
 /**
  * Limits how many of a host's replicas campaign at once. A turn ends with a leader or after a timeout. First attempts and retries
  * alternate, so that groups without a quorum cannot hold up the others. Thread-safe.
+ *
+ * <p>New groups come last, and get only a share of the turns. Each commits several entries after its election, and with more of them
+ * under way, replies would be so late that elections are repeated.
  */
 final class ElectionTurns {
+
+    private static final int NEW_GROUPS_SHARE = 8; // the limit is divided by this
+
+    /** Waiting replicas. Each host begins with the groups in which it is the first choice, so that its elections meet no rival. */
+    private static final class Line {
+        private final Set<HostedGroup> chosen = new LinkedHashSet<>();
+        private final Set<HostedGroup> others = new LinkedHashSet<>();
+
+        void add(HostedGroup group) {
+            (group.isFirstChoice() ? chosen : others).add(group);
+        }
+
+        void remove(HostedGroup group) {
+            chosen.remove(group);
+            others.remove(group);
+        }
+
+        Set<HostedGroup> front() {
+            return chosen.isEmpty() ? others : chosen;
+        }
+    }
 
     private final int limit;
     private final long turnNanos;
     private final Clock clock;
     private final Map<HostedGroup, Long> turns = new LinkedHashMap<>(); // oldest first
-    private final Set<HostedGroup> first = new LinkedHashSet<>();
+    private final Set<HostedGroup> newTurns = new HashSet<>(); // the new groups among those that hold a turn
+    private final Set<HostedGroup> waiting = new HashSet<>(); // each is in one of the next three
+    private final Line established = new Line();
+    private final Line created = new Line();
     private final Set<HostedGroup> retries = new LinkedHashSet<>();
     private boolean started;
     private boolean retryNext;
@@ -28,17 +60,37 @@ final class ElectionTurns {
         this.clock = clock;
     }
 
-    synchronized void request(HostedGroup group) {
-        if (!turns.containsKey(group) && !retries.contains(group) && !first.contains(group)) {
-            (group.missedTurn ? retries : first).add(group);
-            grant();
+    /** The voter that campaigns first. The voters of the highest priority share the groups evenly, and every host gets the same result. */
+    static NodeId firstChoice(int group, Membership membership) {
+        List<NodeId> best = new ArrayList<>();
+        for (NodeId voter : membership.voters()) {
+            if (membership.prioritiesAbove(voter, 1) == 0) {
+                best.add(voter);
+            }
         }
+        return best.get(group % best.size());
+    }
+
+    synchronized void request(HostedGroup group) {
+        if (turns.containsKey(group) || !waiting.add(group)) {
+            return;
+        }
+        if (group.missedTurn) {
+            retries.add(group);
+        } else {
+            (group.isNew() ? created : established).add(group);
+        }
+        grant();
     }
 
     synchronized void release(HostedGroup group) {
-        first.remove(group);
-        retries.remove(group);
+        if (waiting.remove(group)) {
+            established.remove(group);
+            created.remove(group);
+            retries.remove(group);
+        }
         if (turns.remove(group) != null) {
+            newTurns.remove(group);
             retrying -= group.missedTurn ? 1 : 0;
             group.missedTurn = false;
             group.setTurn(false);
@@ -53,6 +105,7 @@ final class ElectionTurns {
         turns.entrySet().removeIf(turn -> {
             boolean over = nowNanos - turn.getValue() >= turnNanos;
             if (over) {
+                newTurns.remove(turn.getKey());
                 retrying -= turn.getKey().missedTurn ? 1 : 0;
                 turn.getKey().missedTurn = true;
                 turn.getKey().setTurn(false);
@@ -64,11 +117,19 @@ final class ElectionTurns {
 
     private void grant() {
         while (started && turns.size() < limit && waiting() > 0) {
-
+            boolean admitsNew = established.front().isEmpty() && newTurns.size() <= (limit - 1) / NEW_GROUPS_SHARE;
+            Set<HostedGroup> first = (admitsNew ? created : established).front();
+            if (first.isEmpty() && retries.isEmpty()) {
+                return;
+            }
             retryNext = !retryNext && (first.isEmpty() || retries.isEmpty() || 2 * retrying < limit);
             Set<HostedGroup> queue = first.isEmpty() || (retryNext && !retries.isEmpty()) ? retries : first;
             HostedGroup next = queue.iterator().next();
             queue.remove(next);
+            waiting.remove(next);
+            if (admitsNew && !next.missedTurn) {
+                newTurns.add(next);
+            }
             retrying += next.missedTurn ? 1 : 0;
             turns.put(next, clock.nanoTime());
             next.setTurn(true);
@@ -76,6 +137,6 @@ final class ElectionTurns {
     }
 
     synchronized int waiting() {
-        return first.size() + retries.size();
+        return waiting.size();
     }
 }

@@ -11,6 +11,7 @@ import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.runtime.agent.AbstractAgent;
 import io.balsa.raft.runtime.agent.Inbox;
 import io.balsa.raft.runtime.agent.StoreMark;
+import io.balsa.raft.runtime.host.CreationBatch.Creation;
 import io.balsa.raft.storage.HostStorage;
 import java.util.Collection;
 import java.util.Map;
@@ -33,7 +34,13 @@ final class GroupRegistry extends AbstractAgent {
 
     private static final int MAX_REQUESTS = 1 << 16;
 
-    private record Request(int group, Runnable action, CompletableFuture<?> future) {}
+    /** @param creates whether the action adds a replica to the {@link CreationBatch} */
+    private record Request(int group, Runnable action, CompletableFuture<?> future, boolean creates) {
+
+        Request(int group, Runnable action, CompletableFuture<?> future) {
+            this(group, action, future, /* creates= */ false);
+        }
+    }
 
     /**
      * A replica that is being stopped, and the request that waits for that.
@@ -46,6 +53,7 @@ final class GroupRegistry extends AbstractAgent {
     final StateMachineUsers machines = new StateMachineUsers();
     private final HostResources host;
     private final HostStorage storage;
+    private final CreationBatch batch;
     private final Map<Integer, HostedGroup> groups = new ConcurrentHashMap<>();
     private final Map<Integer, Throwable> unopened = new ConcurrentHashMap<>();
     private final Map<Integer, Throwable> undeleted = new ConcurrentHashMap<>();
@@ -53,12 +61,14 @@ final class GroupRegistry extends AbstractAgent {
     private final Inbox<HostedGroup> failed = new Inbox<>();
     private final Map<Integer, Stopping> stopping = new ConcurrentSkipListMap<>();
     private volatile @Nullable Request runningRequest;
+    private volatile @Nullable Thread factoryThread; // set while the application's factory builds a replica
     private volatile @Nullable NodeStoppedException refusal = new NodeStoppedException("the host was not started");
 
     GroupRegistry(HostResources host) {
         super("groups");
         this.host = host;
         storage = host.parts().storage();
+        batch = new CreationBatch(host.seams().clock());
     }
 
     /** Runs before this agent starts. A group that cannot be opened does not keep the others from running. */
@@ -119,6 +129,14 @@ final class GroupRegistry extends AbstractAgent {
         return Optional.ofNullable(refusal);
     }
 
+    /** A factory may use the groups that were created before its own, so a look-up from a factory starts them. */
+    void startBatchForFactory() {
+        if (Thread.currentThread().equals(factoryThread)) {
+            factoryThread = null;
+            startBatch();
+        }
+    }
+
     HostedGroup require(int id) {
         HostedGroup group = groups.get(id);
         if (group != null) {
@@ -157,11 +175,11 @@ final class GroupRegistry extends AbstractAgent {
     /** Bootstraps the group if the membership contains this host, and joins it otherwise. */
     CompletableFuture<RaftNode> add(int id, Membership initial, Levels levels) {
         CompletableFuture<RaftNode> future = new CompletableFuture<>();
-        submit(new Request(id, () -> future.complete(openNew(id, initial, levels)), future));
+        submit(new Request(id, () -> create(id, initial, levels, future), future, /* creates= */ true));
         return future;
     }
 
-    private RaftNode openNew(int id, Membership initial, Levels levels) {
+    private void create(int id, Membership initial, Levels levels, CompletableFuture<RaftNode> future) {
         if (storage.initialMembership(id).isPresent()) {
             throw new GroupException(id, Reason.EXISTS, "already has a replica on " + hostName());
         }
@@ -172,28 +190,56 @@ final class GroupRegistry extends AbstractAgent {
         if (storage.unfinishedDeletions().contains(id)) {
             finishDeletion(id);
         }
-        return open(id, initial, levels);
+        Creation creation = new Creation(build(id, initial), levels, future);
+        if (host.network().directory.knowsAll(initial.members().keySet())) {
+            batch.add(creation);
+        } else {
+            batch.addLast(creation); // its start announces the addresses that the next creation is checked against
+        }
+    }
+
+    private void startBatch() {
+        for (Creation next = batch.poll(); next != null; next = batch.poll()) {
+            Creation creation = next;
+            Runnable start = () -> creation.future().complete(start(creation.group(), creation.levels()));
+            attempt(new Request(creation.group().id, start, creation.future()));
+        }
     }
 
     private RaftNode reopen(int id) {
         Membership stored = storage.initialMembership(id).orElseThrow();
-        return open(id, StoreMark.with(stored, host.parts().self(), 0), Levels.BASELINE);
+        return start(build(id, StoreMark.with(stored, host.parts().self(), 0)), Levels.BASELINE);
     }
 
-    private RaftNode open(int id, Membership initial, Levels levels) {
+    private HostedGroup build(int id, Membership initial) {
+        factoryThread = Thread.currentThread();
         try {
-            HostedGroup group = new HostedGroup(id, initial, host, this);
+            return new HostedGroup(id, initial, host, this);
+        } catch (Throwable e) {
+            onOpenFailed(id, e);
+            throw e;
+        } finally {
+            factoryThread = null;
+        }
+    }
+
+    private RaftNode start(HostedGroup group, Levels levels) {
+        try {
             group.node.start(levels);
-            groups.put(id, group);
-            unopened.remove(id);
+            groups.put(group.id, group);
+            unopened.remove(group.id);
             return group.node;
         } catch (Throwable e) {
-            machines.release(id);
-            if (storage.initialMembership(id).isPresent()) {
-                unopened.put(id, e);
-                groups.remove(id);
-            }
+            onOpenFailed(group.id, e);
             throw e;
+        }
+    }
+
+    private void onOpenFailed(int id, Throwable cause) {
+        machines.release(id);
+        if (storage.initialMembership(id).isPresent()) {
+            unopened.put(id, cause);
+            groups.remove(id);
         }
     }
 
@@ -319,8 +365,17 @@ final class GroupRegistry extends AbstractAgent {
         if (next == null) {
             return 0;
         }
-        run(next);
+        while (next != null) {
+            run(next);
+            next = batch.hasRoom() && isCreationNext() ? requests.poll() : null;
+        }
+        startBatch();
         return 1;
+    }
+
+    private boolean isCreationNext() {
+        Request next = requests.peek();
+        return next != null && next.creates;
     }
 
     private boolean isOver(Stopping stop) {
@@ -353,10 +408,14 @@ final class GroupRegistry extends AbstractAgent {
     }
 
     private void run(Request request) {
+        refusal().ifPresentOrElse(request.future::completeExceptionally, () -> attempt(request));
+    }
+
+    private void attempt(Request request) {
+        Request outer = runningRequest;
         runningRequest = request;
         try {
             Thread.interrupted(); // a callback's interrupt would close shared files
-            requireRunning();
             request.action.run();
             if (refusal != null) {
                 running(request.group).ifPresent(late -> stop(late, Optional.empty()));
@@ -364,12 +423,13 @@ final class GroupRegistry extends AbstractAgent {
         } catch (Throwable e) {
             request.future.completeExceptionally(e);
         } finally {
-            runningRequest = null;
+            runningRequest = outer;
         }
     }
 
     /** Fails a request that is still blocked when the host stops waiting for this agent. It may yet take effect. */
     void failRunningRequest() {
+        batch.fail(new NodeStoppedException("the host was closed during a creation, which may still take effect"));
         Request request = runningRequest;
         if (request != null) {
             request.future.completeExceptionally(

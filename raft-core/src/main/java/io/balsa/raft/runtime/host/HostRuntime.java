@@ -261,11 +261,13 @@ public final class HostRuntime implements RaftHost {
 
     @Override
     public RaftNode group(int group) {
+        groups.startBatchForFactory();
         return groups.require(group).node;
     }
 
     @Override
     public SortedSet<Integer> groups() {
+        groups.startBatchForFactory();
         SortedSet<Integer> ids = new TreeSet<>(groups.unopened().keySet());
         groups.opened().forEach(group -> ids.add(group.id));
         return Collections.unmodifiableSortedSet(ids);

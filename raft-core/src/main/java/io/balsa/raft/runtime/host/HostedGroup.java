@@ -1,6 +1,7 @@
 package io.balsa.raft.runtime.host;
 
 import io.balsa.raft.ClientAddresses;
+import io.balsa.raft.Levels;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
@@ -42,6 +43,9 @@ final class HostedGroup implements Hosting {
     private volatile @Nullable Map<NodeId, Signal> signals;
     private volatile Optional<Set<NodeId>> quiescentWith = Optional.empty();
     private volatile boolean turn;
+    /** Without a leader no peer's signal is urgent, so it waits for the turn. That saves thousands of cycles when a peer starts. */
+    private volatile boolean awaitsTurn;
+
     private volatile boolean halted;
     private volatile boolean closedByHost;
 
@@ -77,6 +81,11 @@ final class HostedGroup implements Hosting {
     @Override
     public boolean sharesStateMachine() {
         return registry.machines.isShared(id);
+    }
+
+    /** Stages the store of a new replica, and returns whether that was possible. */
+    boolean stageStore(Levels levels) {
+        return storage instanceof StagedCreation staging && node.stageStore(levels, staging::stage);
     }
 
     // --- threads ---
@@ -207,7 +216,9 @@ final class HostedGroup implements Hosting {
             queued.merge(peer, signal, HostedGroup::latest);
             signals = queued;
         }
-        wake.run();
+        if (!awaitsTurn || peer.equals(host.parts().self())) {
+            wake.run();
+        }
     }
 
     /** A follower may wake right after it has agreed to quiesce. If the two signals swap places, the leader must still wake. */
@@ -315,11 +326,26 @@ final class HostedGroup implements Hosting {
 
     @Override
     public void wantsElection(boolean wanted) {
+        awaitsTurn = wanted;
         if (wanted) {
             host.elections().request(this);
         } else {
             host.elections().release(this);
+            if (hasSignals()) {
+                wake.run();
+            }
         }
+    }
+
+    /** Whether this host should campaign before the other voters. */
+    boolean isFirstChoice() {
+        return ElectionTurns.firstChoice(id, node.status().membership())
+                .equals(host.parts().self());
+    }
+
+    /** Whether the replica has yet to take part in an election. */
+    boolean isNew() {
+        return node.status().term() == 0;
     }
 
     @Override

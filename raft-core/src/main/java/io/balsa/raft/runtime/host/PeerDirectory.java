@@ -61,8 +61,12 @@ final class PeerDirectory {
 
     /** One group has replaced these members, which may include this host. */
     void replace(Collection<Member> before, Collection<Member> after) {
-        List<Member> unreached =
-                after.stream().filter(member -> !isLive.test(member.id())).toList();
+        List<Member> unreached = new ArrayList<>();
+        for (Member member : after) {
+            if (!isLive.test(member.id())) {
+                unreached.add(member);
+            }
+        }
         replace(before, after, unreached);
     }
 
@@ -73,8 +77,19 @@ final class PeerDirectory {
                 known.correction = member.address();
             }
         }
-        after.forEach(member -> count(member, 1));
-        before.forEach(member -> count(member, -1));
+        boolean mayChange = false;
+        for (Member member : after) {
+            mayChange |= count(member, 1);
+        }
+        for (Member member : before) {
+            mayChange |= count(member, -1);
+        }
+        if (mayChange) {
+            announce();
+        }
+    }
+
+    private void announce() {
         List<Member> chosen = new ArrayList<>();
         uses.forEach((id, addresses) -> chosen.add(new Member(id, addresses.choose())));
         if (closed || chosen.equals(announced)) {
@@ -90,12 +105,20 @@ final class PeerDirectory {
         transport.members(others);
     }
 
-    private void count(Member member, int change) {
+    /** Returns whether the host's address may have changed. It has not if all groups agree on it, before and after. */
+    private boolean count(Member member, int change) {
         Addresses addresses = uses.computeIfAbsent(member.id(), id -> new Addresses());
+        int before = addresses.all.size();
         addresses.count(member, change);
         if (addresses.all.isEmpty()) {
             uses.remove(member.id());
         }
+        return before != 1 || addresses.all.size() != 1;
+    }
+
+    /** Whether a running group names each of these hosts. */
+    synchronized boolean knowsAll(Collection<NodeId> hosts) {
+        return uses.keySet().containsAll(hosts);
     }
 
     List<NodeId> peers() {

@@ -93,13 +93,13 @@ final class ShardedStore implements Callable<Integer> {
                     id, SharedFileStorage.open(directory.resolve("host-" + id)), RaftConfig.defaults()));
         }
         List<Member> voters = servers.stream().map(ShardServer::member).toList();
+        List<CompletableFuture<RaftNode>> replicas = new ArrayList<>();
         for (int group = 0; group < shards; group++) {
-            List<CompletableFuture<RaftNode>> replicas = new ArrayList<>();
             for (ShardServer server : servers) {
                 replicas.add(server.host().create(group, voters));
             }
-            replicas.forEach(CompletableFuture::join);
         }
+        replicas.forEach(CompletableFuture::join); // only now, so that the queued creations share their syncs
     }
 
     /** The hash and the number of shards must be the same in every client, for as long as the data lives. */

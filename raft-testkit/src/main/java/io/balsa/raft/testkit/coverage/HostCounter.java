@@ -47,6 +47,10 @@ public enum HostCounter implements Floor {
     APPLY_STALLS("state machines blocked", 300),
     /** A host lost power in a disk operation. */
     POWER_CUTS("power cuts", 500),
+    /** A new replica's sync also made a later one durable. */
+    BATCHED_CREATIONS("creations that shared a sync", 500),
+    /** A host lost power while several new replicas waited for one sync. */
+    INTERRUPTED_CREATIONS("batched creations cut by a power loss", 50),
     /** A restart finished the interrupted deletion of a replica. */
     DELETIONS_RESUMED("deletions finished after a crash", 50),
     /** A deleted replica came back with a new store. */

@@ -67,11 +67,7 @@ final class HostCluster {
     void bootstrap() {
         hosts.forEach(SimulatedHost::start);
         for (SimulatedHost host : hosts) {
-            for (SimulatedGroup group : groups) {
-                if (group.hosts.contains(host)) {
-                    awaitResult("the creation of " + group, host.runtime().create(group.id, group.voters()));
-                }
-            }
+            new Creations(this, host).run();
             advance(draws.chance(0.1) ? 4 * ELECTION_TIMEOUT : 0);
         }
     }

@@ -109,6 +109,13 @@ final class SimulatedHost extends SimulatedProcess {
         return Optional.ofNullable(replicas.get(group.id)).filter(SimulatedReplica::isRunning);
     }
 
+    /** The replicas that are built but not running. */
+    long unstartedReplicas() {
+        return replicas.values().stream()
+                .filter(replica -> !replica.isRunning())
+                .count();
+    }
+
     int crashes() {
         return crashes;
     }

@@ -19,6 +19,7 @@ final class HostRunTest {
 
         assertThat(result.failures()).extracting(Failure::violation).isEmpty();
         assertThat(result.coverage().of(HostCounter.IDLE_FAILOVERS)).isPositive();
+        assertThat(result.coverage().of(HostCounter.BATCHED_CREATIONS)).isPositive();
     }
 
     @Tag("soak")

@@ -38,6 +38,7 @@ public final class Catalog implements Closeable {
     private long nextVersion;
     private long imageBytes; // an upper bound on the size of all entries
     private int reservedBytes; // for the group that is being added
+    private long stableCapacity; // the files' capacity, readable without the I/O lock; 0 while they are being replaced
     private WalMark logStart;
     private volatile WalMark logSynced;
     private volatile long durableVersion;
@@ -109,12 +110,26 @@ public final class Catalog implements Closeable {
 
     /** Grows the files before a group is added, so that its later changes need no more disk space. */
     void reserve(CatalogEntry entry) {
-        int bytes = entry.encode().length + WalHeader.ALIGNMENT;
+        int bytes = bytesToReserve(entry);
         write(() -> {
             setReservedBytes(0);
             growFor(entry.id(), bytes);
             setReservedBytes(bytes);
         });
+    }
+
+    /** Like {@link #reserve}, but returns false instead of growing the files. It never waits for a commit. */
+    synchronized boolean tryReserve(CatalogEntry entry) {
+        int bytes = bytesToReserve(entry);
+        if (imageBytes + bytes > stableCapacity) {
+            return false;
+        }
+        reservedBytes = bytes;
+        return true;
+    }
+
+    private static int bytesToReserve(CatalogEntry entry) {
+        return entry.encode().length + WalHeader.ALIGNMENT;
     }
 
     private synchronized void setReservedBytes(int bytes) {
@@ -206,7 +221,13 @@ public final class Catalog implements Closeable {
         ByteBuffer image = encode(new TreeMap<>(entries).values().stream().map(CatalogEntry::encode), 0);
         imageBytes = image.limit();
         files.planReplace(image, 2 * (imageBytes + reservedBytes + extraBytes) + slackBytes);
+        stableCapacity = 0;
+        files.plan(this::recordCapacity);
         endVersion();
+    }
+
+    private synchronized void recordCapacity() {
+        stableCapacity = files.capacity();
     }
 
     private ByteBuffer encode(Stream<byte[]> encoded, int position) {

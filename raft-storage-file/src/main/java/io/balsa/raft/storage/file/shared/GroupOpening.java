@@ -29,12 +29,12 @@ final class GroupOpening {
     private final OpenRequest request;
     private SnapshotRecovery snapshots;
 
-    GroupOpening(SharedStore store, GroupIndex index, OpenRequest request) throws IOException {
+    GroupOpening(SharedStore store, GroupIndex index, Disk directory, OpenRequest request) throws IOException {
         this.store = store;
         this.index = index;
         this.request = request;
         id = index.id();
-        directory = store.directories.of(id);
+        this.directory = directory;
         // Reads the membership entries only to mark those that are corrupt.
         index.log().memberships(store.segments, index::markCorrupt);
         // A durable state machine resumes from its own data at resumeIndex, so it may not need the snapshot.

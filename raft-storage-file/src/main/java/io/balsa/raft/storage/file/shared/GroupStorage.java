@@ -2,6 +2,7 @@ package io.balsa.raft.storage.file.shared;
 
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeIdentity;
+import io.balsa.raft.runtime.host.StagedCreation;
 import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.HardState;
 import io.balsa.raft.storage.LogPosition;
@@ -28,7 +29,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /** One group's view of a shared store. It holds a file or buffer of its own only while a snapshot is open. */
-public final class GroupStorage implements Storage, Snapshots.Owner {
+public final class GroupStorage implements Storage, StagedCreation, Snapshots.Owner {
 
     private static final long REPORT_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -46,6 +47,11 @@ public final class GroupStorage implements Storage, Snapshots.Owner {
     public GroupStorage(SharedStore store, int id) {
         this.store = store;
         this.id = id;
+    }
+
+    @Override
+    public boolean stage(NodeIdentity identity, Membership initialMembership) {
+        return store.stage(id, new IdentityFile(identity, initialMembership));
     }
 
     @Override
@@ -67,8 +73,8 @@ public final class GroupStorage implements Storage, Snapshots.Owner {
             }
             Disk directory = store.directories.of(id);
             store.catalog.entry(id).identityFile().requireOwner(directory, identity);
-            GroupOpening opening = new GroupOpening(store, index, request);
-            StoredState state = opening.recover();
+            GroupOpening opening = new GroupOpening(store, index, directory, request);
+            StoredState state = opening.recover(); // also commits a creation
             opened = new Opened(
                     index,
                     new Snapshots(

@@ -77,10 +77,23 @@ public final class SharedStore implements Closeable {
         catalog.reserve(catalog.entry(group).created(owner));
     }
 
-    /** Durably adds a prepared group whose log begins after {@code base}. */
+    /** Adds an empty group if that needs no I/O, and returns whether it did. The next commit of the catalog makes the group durable. */
+    boolean stage(int group, IdentityFile owner) {
+        boolean prepared = !indexes.containsKey(group)
+                && !directories.exists(group)
+                && !context.latch().hasFailed()
+                && owner.identity().node().equals(context.host().node())
+                && catalog.tryReserve(catalog.entry(group).created(owner));
+        if (prepared) {
+            create(group, owner, LogPosition.ZERO);
+        }
+        return prepared;
+    }
+
+    /** Adds a prepared group whose log begins after {@code base}. It is durable once the index's catalog version is committed. */
     GroupIndex create(int group, IdentityFile owner, LogPosition base) {
         GroupIndex index = addIndex(group, new ReplayedLog(LogPosition.ZERO, List.of()));
-        catalog.commit(index.update(entry -> entry.created(owner).withBase(base).withTermAtLeast(base.term())));
+        index.update(entry -> entry.created(owner).withBase(base).withTermAtLeast(base.term()));
         return index;
     }
 
@@ -92,7 +105,7 @@ public final class SharedStore implements Closeable {
         prepare(group, owner);
         directories.create(group);
         new SnapshotImport(directories.of(group), replica, snapshot).publish(contents);
-        create(group, owner, snapshot.last());
+        catalog.commit(create(group, owner, snapshot.last()).catalogVersion());
     }
 
     public void delete(int group) {
