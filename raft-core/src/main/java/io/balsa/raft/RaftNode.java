@@ -328,7 +328,6 @@ public interface RaftNode extends AutoCloseable {
 
     /** A builder for a node; everything that has no default must be set. */
     static Builder builder() {
-        LibraryVersions.requireSame(Builder.class);
         return new Builder(RaftConfig.defaults());
     }
 
@@ -359,6 +358,7 @@ public interface RaftNode extends AutoCloseable {
         private SupportedLevels levels = SupportedLevels.DEFAULT;
 
         Builder(RaftConfig config) {
+            LibraryVersions.requireSame(Builder.class);
             this.config = config;
         }
 
