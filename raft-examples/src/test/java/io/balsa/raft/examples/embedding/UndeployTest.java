@@ -50,7 +50,8 @@ class UndeployTest {
             // On JDK 17, the JDK's timer thread keeps the class loader of its first user.
             var unused = new CompletableFuture<>().orTimeout(1, TimeUnit.MILLISECONDS);
             WeakReference<ClassLoader> loader = deployAndUndeploy("first");
-            // JDK 17 also caches the types of the latest record whose methods it linked, until a redeployment replaces them.
+            // JDK 17 also caches the types of the latest record whose methods it linked, until a redeployment replaces
+            // them.
             deployAndUndeploy("second");
             await().atMost(Duration.ofSeconds(40))
                     .pollInterval(Duration.ofMillis(500))
