@@ -464,15 +464,28 @@ public final class NodeRuntime implements RaftNode, Watchable, Measured {
         return watch(new Watch.Request<>(watched, knownDigest, deadlineAfter(maxWait), Optional::of, Optional.empty()));
     }
 
+    @Override
+    public CompletableFuture<Optional<byte[]>> awaitDigestChangeFrom(
+            long index, Optional<QueryHandler> handler, byte[] query, byte[] knownDigest, Duration maxWait) {
+        WatchedQuery watched = new WatchedQuery(handler.orElseGet(this::queryHandler), query);
+        Watch.Request<Optional<byte[]>> request =
+                new Watch.Request<>(watched, knownDigest, deadlineAfter(maxWait), Optional::of, Optional.empty());
+        return watch(ReadPolicy.LOCAL, node -> node.watchFrom(index, request));
+    }
+
     private long deadlineAfter(Duration maxWait) {
         return seams.clock().nanoTime() + PollingWatch.checkedNanos(maxWait);
     }
 
     private <T> CompletableFuture<T> watch(Watch.Request<T> request) {
-        meter.onRead(ReadPolicy.LINEARIZABLE);
+        return watch(ReadPolicy.LINEARIZABLE, node -> node.watch(request));
+    }
+
+    private <T> CompletableFuture<T> watch(ReadPolicy policy, Function<RunningNode, Watch<T>> start) {
+        meter.onRead(policy);
         return ask(node -> {
             try {
-                return node.watch(request);
+                return start.apply(node);
             } catch (ProposalRefusedException e) {
                 meter.onRefused(e.reason());
                 return CompletableFuture.failedFuture(e);

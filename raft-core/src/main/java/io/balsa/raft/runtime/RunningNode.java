@@ -213,6 +213,13 @@ public final class RunningNode implements Transport.Receiver {
         return watch;
     }
 
+    /** Like {@link #watch}, with a committed index as the read index. */
+    <T> Watch<T> watchFrom(long index, Watch.Request<T> request) {
+        Watch<T> watch = replica.watchSlots.acquire(request);
+        replica.apply.readAt(index, watch.asRead());
+        return watch;
+    }
+
     /**
      * Queues a local read at this index. The apply agent applies no later entry until the read has run. The query
      * receives the applied index, which is higher if the node had already passed the index.

@@ -4,11 +4,13 @@ import io.balsa.raft.OutcomeUnknownException;
 import io.balsa.raft.ProposalRefusedException;
 import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.coordination.CoordinationException.Reason;
+import io.balsa.raft.runtime.request.FollowUp;
 import io.balsa.raft.typed.ServiceChannel;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -25,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  * {@link #call} and {@link #publish} return copies that complete on the callback executor.
  */
 final class Connection {
+
+    /** A command's reply, and the {@linkplain FollowUp#answer answer of its follow-up}. */
+    record Followed(Reply reply, CompletableFuture<Optional<byte[]>> answer) {}
 
     static final int MAX_PENDING = 65_536;
 
@@ -76,6 +81,24 @@ final class Connection {
     CompletableFuture<Reply> proposeOnce(Operation operation) {
         return Futures.map(
                 Futures.start(() -> channel.propose(operation.encode())), applied -> Reply.decode(applied.result()));
+    }
+
+    /**
+     * Proposes an idempotent command until it has a reply. Each attempt has a follow-up that watches the query while its answer equals the
+     * reply, if the reply has this status.
+     */
+    CompletableFuture<Followed> proposeAndFollow(Operation operation, Query query, Status status) {
+        Supplier<CompletableFuture<Followed>> attempt = () -> {
+            byte[] command = operation.encode();
+            FollowUp followUp = new FollowUp(query.encode(), Reply.prefixOf(status));
+            return Futures.map(
+                    followUp.offerWith(command, () -> channel.propose(command)),
+                    applied -> new Followed(Reply.decode(applied.result()), followUp.answer()));
+        };
+        return writes.submit(
+                operation.encode().length,
+                Exchange.FOREVER,
+                nanos -> Exchange.start(environment, Exchange.Kind.IDEMPOTENT, nanos, attempt));
     }
 
     /** Revocations and releases do not wait for the window, because other clients wait for them. */

@@ -1,5 +1,6 @@
 package io.balsa.raft.coordination;
 
+import java.util.Arrays;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -17,10 +18,14 @@ final class LockRequest {
     private static final long FIRST_REPLY_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final long WITHDRAWAL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
+    /** An endpoint may hold a reply back for 10 ms for the sake of its follow-up, which would prolong a shorter wait noticeably. */
+    private static final long MIN_FOLLOWED_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
     private final Lease lease;
     private final Connection connection;
     private final String name;
     private final String value;
+    private final long waitNanos;
     private final Runnable onQueued;
     private final CompletableFuture<Hold> acquired = new CompletableFuture<>();
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
@@ -30,7 +35,8 @@ final class LockRequest {
     private long exchangeCount;
     private CompletableFuture<?> exchange = CompletableFuture.completedFuture(null);
 
-    private LockRequest(Lease lease, String name, String value, Runnable onQueued) {
+    private LockRequest(Lease lease, String name, String value, long waitNanos, Runnable onQueued) {
+        this.waitNanos = waitNanos;
         this.onQueued = onQueued;
         this.lease = lease;
         this.name = name;
@@ -44,7 +50,7 @@ final class LockRequest {
      * @param onQueued runs whenever the servers report that another request holds the lock
      */
     static CompletableFuture<Hold> start(Lease lease, String name, String value, Runnable onQueued) {
-        LockRequest request = new LockRequest(lease, name, value, onQueued);
+        LockRequest request = new LockRequest(lease, name, value, Exchange.FOREVER, onQueued);
         lease.serial().execute(request::begin);
         return request.acquired;
     }
@@ -59,7 +65,7 @@ final class LockRequest {
         Environment environment = lease.connection().environment();
         CompletableFuture<Optional<Hold>> result = new CompletableFuture<>();
         CompletableFuture<Void> queued = new CompletableFuture<>();
-        LockRequest request = new LockRequest(lease, name, value, () -> queued.complete(null));
+        LockRequest request = new LockRequest(lease, name, value, waitNanos, () -> queued.complete(null));
         Runnable giveUp = () -> result.complete(Optional.empty());
         Environment.Timer wait = environment.schedule(waitNanos, () -> Futures.cancelAfter(queued, request.acquired));
         long limitNanos = Math.min(waitNanos, Long.MAX_VALUE - WITHDRAWAL_NANOS) + WITHDRAWAL_NANOS;
@@ -115,7 +121,29 @@ final class LockRequest {
     private void acquire() {
         number = lease.nextRequestNumber();
         Operation.Acquire acquire = new Operation.Acquire(lease.id(), number, name, value);
-        await(connection.propose(acquire, Exchange.Kind.IDEMPOTENT, Exchange.FOREVER), this::onStatus);
+        if (waitNanos < MIN_FOLLOWED_WAIT_NANOS) {
+            await(connection.propose(acquire, Exchange.Kind.IDEMPOTENT, Exchange.FOREVER), this::onStatus);
+        } else {
+            Query status = new Query.RequestStatus(lease.id(), number);
+            await(connection.proposeAndFollow(acquire, status, Status.QUEUED), this::onFollowed);
+        }
+    }
+
+    /**
+     * Takes only the grant from a follow-up, and leaves everything else to a linearizable watch. A stale grant is as safe as a delayed
+     * one: the lock stays with this request until it is released or the lease ends, and the lease's validity ends first.
+     */
+    private void onFollowed(Connection.Followed followed) {
+        Reply first = followed.reply();
+        if (first.status() != Status.QUEUED || !lease.isValid()) {
+            onStatus(first);
+            return;
+        }
+        Reply grant = new Reply(Status.HELD, first.number());
+        await(
+                followed.answer(),
+                answer -> onStatus(Arrays.equals(answer.orElse(null), grant.encode()) ? grant : first));
+        onQueued.run();
     }
 
     private void onStatus(Reply reply) {
@@ -137,7 +165,7 @@ final class LockRequest {
     }
 
     /** Makes this the current exchange. Its outcome is ignored once another has replaced it. */
-    private void await(CompletableFuture<Reply> next, Consumer<Reply> onReply) {
+    private <T> void await(CompletableFuture<T> next, Consumer<T> onReply) {
         exchange = next;
         long own = ++exchangeCount;
         Futures.whenDone(

@@ -15,6 +15,11 @@ record Reply(Status status, long number) {
         return new Reply(status, 0);
     }
 
+    /** What every encoded reply with this status starts with. */
+    static byte[] prefixOf(Status status) {
+        return new byte[] {(byte) status.code()};
+    }
+
     byte[] encode() {
         return ByteBuffer.allocate(BYTES)
                 .put((byte) status.code())

@@ -1,7 +1,9 @@
 package io.balsa.raft.remote.client;
 
+import io.balsa.raft.runtime.request.FollowUp;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 
 /** An admitted request of the application. The client's thread finishes it exactly once. */
 final class Call<T> {
@@ -10,6 +12,11 @@ final class Call<T> {
     final byte[] payload;
     final long deadlineNanos;
     int failures;
+
+    /** Travels with the first attempt of a command. */
+    @Nullable
+    FollowUp followUp;
+
     private final Quota.Share share;
     private final Executor callbacks;
 

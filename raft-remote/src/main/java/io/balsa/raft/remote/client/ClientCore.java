@@ -6,6 +6,7 @@ import io.balsa.raft.ProposalRefusedException;
 import io.balsa.raft.remote.client.Quota.Traffic;
 import io.balsa.raft.remote.protocol.Item;
 import io.balsa.raft.runtime.feature.watch.Watch;
+import io.balsa.raft.runtime.request.FollowUp;
 import io.balsa.raft.runtime.request.LibraryRequests;
 import java.net.URI;
 import java.time.Duration;
@@ -71,12 +72,22 @@ public final class ClientCore {
 
     /** Applies a command exactly once. */
     public CompletableFuture<Applied> propose(int group, byte[] command) {
-        return admit(group, Traffic.COMMANDS, command, deadlineNanos(), call -> {
+        FollowUp followUp = LibraryRequests.isActive() ? FollowUp.take(command) : null;
+        CompletableFuture<Applied> result = admit(group, Traffic.COMMANDS, command, deadlineNanos(), call -> {
+            call.followUp = followUp;
             GroupSession session = sessions.computeIfAbsent(
                     group, id -> new GroupSession(id, settings, environment, delivery, origins));
             active.add(session);
             session.propose(call);
         });
+        if (followUp != null) {
+            var unused = result.whenComplete((applied, failure) -> {
+                if (failure != null) {
+                    followUp.end();
+                }
+            });
+        }
+        return result;
     }
 
     /** Runs a query, or appends a session request at most once. */

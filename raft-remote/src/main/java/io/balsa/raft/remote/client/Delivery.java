@@ -76,8 +76,8 @@ final class Delivery {
         silence = new SilenceDetector(settings, directory, this::probe);
     }
 
-    /** Exactly one of the callbacks runs, once, and never within this call. */
-    void submit(
+    /** Exactly one of the callbacks runs, once, and never within this call. The operation leaves with a later flush. */
+    Operation submit(
             Item item,
             long deadlineNanos,
             Future<?> caller,
@@ -91,6 +91,7 @@ final class Delivery {
             move(target, target.next(directory));
         }
         enqueue(operation);
+        return operation;
     }
 
     /** Like {@link #submit}, for a read that a node holds while its answer is the known one. The result may be that answer. */
@@ -269,6 +270,7 @@ final class Delivery {
             neededNanos = Math.max(neededNanos, isRead ? operation.deadlineNanos - flight.sentNanos : Long.MAX_VALUE);
         }
         int waitMillis = (int) Math.min(NANOSECONDS.toMillis(flight.waitNanos), NANOSECONDS.toMillis(neededNanos) + 1);
+        flight.addFollowUps();
         byte[] batch = new Batch(settings.cluster(), waitMillis, link.directoryChecksum, flight.items).encode();
         flight.abort = environment.send(
                 link.address,
@@ -287,6 +289,7 @@ final class Delivery {
                 directory.onListing(reply, link, environment.nanoTime());
                 continue;
             }
+            flight.onFollowUpReply(reply);
             Operation operation = flight.take(reply.item());
             if (operation != null) {
                 if (recovered && reply.status() == Reply.Status.OK && !operation.item.isRead()) {
@@ -464,6 +467,7 @@ final class Delivery {
 
     /** Enforces deadlines, ends backoffs, and leaves endpoints that are silent or stalled. */
     void tick(long nowNanos) {
+        directory.links().forEach(link -> link.endLateFollowUps(nowNanos));
         boolean expired = false;
         for (Operation operation : unfinished()) {
             if (operation.isOver(nowNanos)) {
@@ -495,6 +499,7 @@ final class Delivery {
     }
 
     void failAll() {
+        directory.links().forEach(Link::endFollowUps);
         for (Operation operation : unfinished()) {
             fail(
                     operation,

@@ -159,8 +159,10 @@ final class GroupSession {
             mostInFlight = Math.max(mostInFlight, ++inFlight);
             SessionRequest request = new SessionRequest.Command(
                     owner.id, sequence, owner.sequences.acknowledgedUpTo(), ByteBuffer.wrap(call.payload));
-            delivery.submit(
+            Operation operation = delivery.submit(
                     itemOf(request, owner.history), call.deadlineNanos, call.future, this::onResult, this::onFailure);
+            operation.followUp = call.followUp;
+            call.followUp = null;
         }
 
         private void onResult(byte[] payload) {

@@ -1,7 +1,10 @@
 package io.balsa.raft.remote.client;
 
 import io.balsa.raft.remote.protocol.Batch;
+import io.balsa.raft.remote.protocol.FollowUpItem;
 import io.balsa.raft.remote.protocol.Item;
+import io.balsa.raft.remote.protocol.Reply;
+import io.balsa.raft.runtime.request.FollowUp;
 import java.net.URI;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -10,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -37,6 +41,14 @@ final class Link {
     private static final long SPARE_AFTER_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final int LIGHT_FLOW_ITEMS = 128;
     private static final int LIGHT_FLOW_BYTES = 16 << 10;
+
+    /** A batch with follow-ups stays open while they wait, so only a few small batches may carry them. */
+    private static final int MAX_FOLLOWED_BATCHES = MAX_BATCHES / 4;
+
+    private static final int MAX_FOLLOWED_BYTES = 4 << 10;
+
+    /** The endpoint may have fallen silent, so the client has its own limit. */
+    private static final long FOLLOW_UP_NANOS = TimeUnit.MILLISECONDS.toNanos(2L * FollowUpItem.WAIT_MILLIS);
 
     /** Operations that tend to stall together. */
     private record FlowKey(int group, Item.Kind kind, boolean awaitsIndex) {}
@@ -83,7 +95,8 @@ final class Link {
         }
     }
 
-    private record Slot(Operation operation, Share share) {}
+    /** The share is null once the operation no longer counts against its flow. */
+    private record Slot(Operation operation, @Nullable Share share) {}
 
     final URI address;
     final WatchRequests watches = new WatchRequests();
@@ -176,6 +189,18 @@ final class Link {
         }
     }
 
+    void endLateFollowUps(long nowNanos) {
+        for (Flight flight : List.copyOf(batches)) {
+            if (nowNanos - flight.sentNanos >= FOLLOW_UP_NANOS) {
+                flight.endFollowUps();
+            }
+        }
+    }
+
+    void endFollowUps() {
+        List.copyOf(batches).forEach(Flight::endFollowUps);
+    }
+
     /** An empty batch, unless one is in flight. It does not count against {@link #MAX_BATCHES}. */
     Optional<Flight> nextProbe() {
         if (isProbing) {
@@ -264,6 +289,7 @@ final class Link {
         boolean isAbandoned;
 
         private final List<@Nullable Slot> slots = new ArrayList<>();
+        private final List<FollowUp> followUps = new ArrayList<>(0); // their items follow those of the slots
         private long sizeBytes;
 
         private boolean fits(Operation operation) {
@@ -280,6 +306,55 @@ final class Link {
                 sizeBytes += operation.item.sizeBytes();
                 share.unanswered++;
             }
+        }
+
+        /** Appends the follow-ups of the commands, or ends them if this batch may carry none. Call it once, before sending. */
+        void addFollowUps() {
+            for (int position = 0; position < slots.size(); position++) {
+                Operation operation = Objects.requireNonNull(slots.get(position)).operation;
+                FollowUp followUp = operation.followUp;
+                if (followUp != null) {
+                    operation.followUp = null;
+                    addFollowUp(position, followUp);
+                }
+            }
+            if (slots.size() == 1 && !followUps.isEmpty()) {
+                // The endpoint holds a lone command's reply back for a moment, which must not delay the flow.
+                Slot lone = Objects.requireNonNull(slots.get(0));
+                slots.set(0, new Slot(lone.operation, null));
+                onAnswered(lone.share);
+            }
+        }
+
+        private void addFollowUp(int position, FollowUp followUp) {
+            int others = 0;
+            for (Flight other : batches) {
+                others += other.equals(this) || other.followUps.isEmpty() ? 0 : 1;
+            }
+            Item item = new FollowUpItem(position, followUp.resultPrefix(), followUp.query())
+                    .encode(items.get(position).group());
+            if (others < MAX_FOLLOWED_BATCHES && sizeBytes + item.sizeBytes() <= MAX_FOLLOWED_BYTES) {
+                items.add(item);
+                followUps.add(followUp);
+                sizeBytes += item.sizeBytes();
+            } else {
+                followUp.end();
+            }
+        }
+
+        /** Completes the follow-up that the reply belongs to, if any. */
+        void onFollowUpReply(Reply reply) {
+            int number = reply.item() - slots.size();
+            if (number >= 0 && number < followUps.size()) {
+                followUps
+                        .get(number)
+                        .answer()
+                        .complete(reply.status() == Reply.Status.OK ? Optional.of(reply.payload()) : Optional.empty());
+            }
+        }
+
+        private void endFollowUps() {
+            followUps.forEach(FollowUp::end);
         }
 
         /** The unanswered operations, including those that have timed out. */
@@ -306,12 +381,16 @@ final class Link {
             if (slot == null) {
                 return null;
             }
-            if (--slot.share.unanswered == 0) {
-                slot.share.flow.inFlight -= slot.share.size;
-                slot.share.flow.batches--;
-                update(slot.share.flow);
-            }
+            onAnswered(slot.share);
             return slot.operation.isDone() ? null : slot.operation;
+        }
+
+        private void onAnswered(@Nullable Share share) {
+            if (share != null && --share.unanswered == 0) {
+                share.flow.inFlight -= share.size;
+                share.flow.batches--;
+                update(share.flow);
+            }
         }
 
         /** Returns the unanswered operations. */
@@ -319,6 +398,7 @@ final class Link {
             if (!batches.remove(this)) {
                 isProbing = false;
             }
+            endFollowUps();
             List<Operation> unanswered = new ArrayList<>();
             for (int i = 0; i < slots.size(); i++) {
                 Optional.ofNullable(take(i)).ifPresent(unanswered::add);

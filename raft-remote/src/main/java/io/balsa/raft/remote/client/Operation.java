@@ -4,6 +4,7 @@ import io.balsa.raft.OutcomeUnknownException;
 import io.balsa.raft.ProposalRefusedException;
 import io.balsa.raft.remote.RequestRejectedException;
 import io.balsa.raft.remote.protocol.Item;
+import io.balsa.raft.runtime.request.FollowUp;
 import java.net.URI;
 import java.util.Set;
 import java.util.concurrent.Future;
@@ -33,6 +34,10 @@ final class Operation {
     /** Null unless this is a watch. */
     @Nullable
     Parking parking;
+
+    /** A command's follow-up, until the first batch that carries the command takes it. */
+    @Nullable
+    FollowUp followUp;
 
     State state = State.QUEUED;
     int failures;

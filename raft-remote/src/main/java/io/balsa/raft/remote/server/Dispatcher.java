@@ -48,6 +48,7 @@ public final class Dispatcher {
 
     private final Groups groups;
     private final Optional<GroupQueries> queries;
+    private final FollowUps followUps;
     private final ReplyBudget replyBytes;
     private final int maxResultBytes;
     private volatile Listing listing = Listing.of(Map.of());
@@ -55,7 +56,7 @@ public final class Dispatcher {
     public Dispatcher(Groups groups, Optional<GroupQueries> queries, Limits limits) {
         this.groups = groups;
         this.queries = queries;
-
+        followUps = new FollowUps(groups, queries, limits);
         replyBytes = new ReplyBudget(limits.maxBufferedBytes());
         maxResultBytes = Math.min(limits.maxBufferedBytes() / 2, Reply.MAX_PAYLOAD_BYTES);
     }
@@ -88,7 +89,8 @@ public final class Dispatcher {
     }
 
     private void submitAll(RunningBatch running, Batch batch, Caller caller, Submitter submitter) {
-        for (int i = 0; i < batch.items().size(); i++) {
+        int count = followUps.attach(this, running, batch.items(), caller);
+        for (int i = 0; i < count; i++) {
             try {
                 admit(running, i, batch.items().get(i), caller, submitter);
             } catch (RuntimeException e) {

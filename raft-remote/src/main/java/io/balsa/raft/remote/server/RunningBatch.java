@@ -8,9 +8,12 @@ import io.balsa.raft.runtime.request.ReadSlots;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Future;
+import java.util.function.Consumer;
 
 /** Collects a batch's replies from apply threads for the one thread that started it, and holds their budget. */
 public final class RunningBatch implements AutoCloseable {
@@ -32,9 +35,12 @@ public final class RunningBatch implements AutoCloseable {
     private final Reply directory;
     private final int items;
     private final Queue<Read> reads = new ConcurrentLinkedQueue<>();
+    private final Map<Integer, Consumer<Reply>> beforeReplies = new ConcurrentHashMap<>(); // by item
     private final BitSet answered = new BitSet();
     private List<Reply> ready = new ArrayList<>();
     private int unanswered;
+    private int gathered; // the number of leading items whose replies are gathered into one write
+    private int unansweredGathered;
     private long reservedBytes;
     private boolean wakeOnAny;
     private boolean wakeOnResult;
@@ -49,6 +55,8 @@ public final class RunningBatch implements AutoCloseable {
             ready.add(directory);
         }
         unanswered = items;
+        gathered = items;
+        unansweredGathered = items;
         reservedBytes = (long) items * ITEM_BYTES;
         if (!budget.tryReserve(0, reservedBytes, Use.ITEMS_AND_RESULTS)) {
             throw new HttpProblem(503, OVERLOADED);
@@ -75,11 +83,34 @@ public final class RunningBatch implements AutoCloseable {
         return true;
     }
 
-    synchronized void add(Reply reply) {
+    /** Runs the action before the item's first reply is added, on the same thread. Returns false if the item already has an action. */
+    boolean beforeReply(int item, Consumer<Reply> action) {
+        return beforeReplies.putIfAbsent(item, action) == null;
+    }
+
+    /** Makes no reply wait for those of the items after the first {@code count}. Call it before any reply is added. */
+    synchronized void gatherFirst(int count) {
+        gathered = count;
+        unansweredGathered = count;
+    }
+
+    void add(Reply reply) {
+        Consumer<Reply> action = beforeReplies.isEmpty() ? null : beforeReplies.remove(reply.item());
+        if (action != null) {
+            action.accept(reply);
+        }
+        append(reply);
+    }
+
+    private synchronized void append(Reply reply) {
         if (!closed && !answered.get(reply.item())) {
             answered.set(reply.item());
             ready.add(reply);
-            if (--unanswered == 0 || wakeOnAny || (wakeOnResult && reply.status() == Reply.Status.OK)) {
+            unanswered--;
+            if (reply.item() < gathered) {
+                unansweredGathered--;
+            }
+            if (unansweredGathered == 0 || wakeOnAny || (wakeOnResult && reply.status() == Reply.Status.OK)) {
                 wakeOnAny = false;
                 wakeOnResult = false;
                 notifyAll();
@@ -167,10 +198,10 @@ public final class RunningBatch implements AutoCloseable {
         return answered.get(item);
     }
 
-    /** Waits for all replies. May return early. */
+    /** Waits for all gathered replies. May return early. */
     @SuppressWarnings("WaitNotInLoop") // an early return only makes a write smaller
     synchronized void awaitAll(long millis) throws InterruptedException {
-        if (unanswered > 0) {
+        if (unansweredGathered > 0) {
             wait(millis);
         }
     }
@@ -220,6 +251,7 @@ public final class RunningBatch implements AutoCloseable {
         synchronized (this) {
             answered.set(0, items);
             unanswered = 0;
+            unansweredGathered = 0;
             notifyAll();
         }
         withdrawReads();

@@ -1,6 +1,5 @@
 package io.balsa.raft.remote.server;
 
-import io.balsa.raft.QueryHandler;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.remote.GroupQueries;
@@ -19,7 +18,6 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -33,14 +31,6 @@ public final class WatchDispatcher implements AutoCloseable {
     private static final int MAX_EARLY_REPLACEMENTS = 1024;
 
     private record RequestId(String caller, long id) {}
-
-    /** A record, because a node evaluates equal queries once only if their handlers are equal. */
-    private record GroupHandler(GroupQueries queries, int group) implements QueryHandler {
-        @Override
-        public byte[] query(byte[] query) {
-            return Objects.requireNonNull(queries.answer(group, query), "the query handler returned null");
-        }
-    }
 
     private final Groups groups;
     private final Optional<GroupQueries> queries;

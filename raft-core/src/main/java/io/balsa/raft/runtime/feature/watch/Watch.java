@@ -9,8 +9,9 @@ import java.util.Arrays;
 import java.util.function.Function;
 
 /**
- * The future of a read that waits while its result is unchanged. A watch begins as a linearizable read. Once the read
- * index is applied, the apply agent takes the watch over, and keeps it until the result changes or the wait ends.
+ * The future of a read that waits while its result is unchanged. A watch begins as a linearizable read, or at an index
+ * that its caller gives. Once the read index is applied, the apply agent takes the watch over, and keeps it until the
+ * result changes or the wait ends.
  */
 public final class Watch<T> extends ReadSlots.Slot<T> {
 

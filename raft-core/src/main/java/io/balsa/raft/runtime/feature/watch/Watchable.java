@@ -23,4 +23,13 @@ public interface Watchable {
      */
     CompletableFuture<Optional<byte[]>> awaitDigestChange(
             Optional<QueryHandler> handler, byte[] query, byte[] knownDigest, Duration maxWait);
+
+    /**
+     * Like {@link #awaitDigestChange}, but starts once {@code index} is applied, without a linearizable read. The answer
+     * is that of a committed state, which may be stale.
+     *
+     * @param index an index that this node knows to be committed
+     */
+    CompletableFuture<Optional<byte[]>> awaitDigestChangeFrom(
+            long index, Optional<QueryHandler> handler, byte[] query, byte[] knownDigest, Duration maxWait);
 }
