@@ -18,7 +18,7 @@ final class LockRequest {
     private static final long FIRST_REPLY_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final long WITHDRAWAL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    /** An endpoint may hold a reply back for 10 ms for the sake of its follow-up, which would prolong a shorter wait noticeably. */
+    /** An endpoint may hold a reply back for 50 ms for the sake of its follow-up, which could prolong a shorter wait. */
     private static final long MIN_FOLLOWED_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final Lease lease;

@@ -5,12 +5,12 @@ import io.balsa.raft.NodeStoppedException;
 import io.balsa.raft.ProposalRefusedException;
 import io.balsa.raft.remote.client.Quota.Traffic;
 import io.balsa.raft.remote.protocol.Item;
+import io.balsa.raft.remote.protocol.Reply;
 import io.balsa.raft.runtime.feature.watch.Watch;
 import io.balsa.raft.runtime.request.FollowUp;
 import io.balsa.raft.runtime.request.LibraryRequests;
 import java.net.URI;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -24,7 +24,7 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The client without threads, clock or I/O. Admits requests from any thread and runs them on the environment's. */
+/** The client without threads, clock or I/O. Admits requests from any thread and runs them as {@link Tasks}. */
 public final class ClientCore {
 
     private static final Logger LOG = LoggerFactory.getLogger(ClientCore.class);
@@ -33,8 +33,13 @@ public final class ClientCore {
     private static final long CLOSE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final Duration MAX_WAIT = Duration.ofHours(1);
 
+    // The most that a thread other than the environment's handles in one round.
+    private static final int MAX_DIRECT_REPLIES = 8;
+    private static final int MAX_DIRECT_BYTES = 4 << 10;
+
     private final ClientSettings settings;
     private final Environment environment;
+    private final Tasks tasks;
     private final Directory directory;
     private final Delivery delivery;
     private final Watches watches;
@@ -54,20 +59,20 @@ public final class ClientCore {
     // Guarded by this.
     private final Quota applicationQuota;
     private final Quota libraryQuota;
-    private List<Runnable> inbox = new ArrayList<>();
     private boolean closed;
 
     /** Starts discovering endpoints. */
     public ClientCore(ClientSettings settings, Environment environment) {
         this.settings = settings;
         this.environment = environment;
+        tasks = new Tasks(environment, this::run, this::flush);
         directory = new Directory(settings.seeds());
-        delivery = new Delivery(settings, environment, this::execute, directory);
+        delivery = new Delivery(settings, environment, this::onResponse, directory);
         watches = new Watches(environment, delivery);
         applicationQuota = new Quota(settings);
         libraryQuota = new Quota(settings);
         var unused = terminated.thenRun(() -> runCallback(() -> callbacksEnded.complete(null)));
-        execute(this::probe);
+        tasks.execute(this::probe);
     }
 
     /** Applies a command exactly once. */
@@ -127,23 +132,45 @@ public final class ClientCore {
         return directory.links().stream().map(link -> link.address).toList();
     }
 
-    private synchronized <T> CompletableFuture<T> admit(
+    private <T> CompletableFuture<T> admit(
             int group, Traffic traffic, byte[] payload, long deadlineNanos, Consumer<Call<T>> start) {
-        if (closed) {
-            return CompletableFuture.failedFuture(closedException());
-        }
         boolean ofLibrary = LibraryRequests.isActive();
-        if (ofLibrary) {
-            servesLibrary = true;
+        Call<T> call;
+        synchronized (this) {
+            if (closed) {
+                return CompletableFuture.failedFuture(closedException());
+            }
+            if (ofLibrary) {
+                servesLibrary = true;
+            }
+            Quota.Share share = (ofLibrary ? libraryQuota : applicationQuota).shareOf(group, traffic);
+            Optional<ProposalRefusedException> refusal = share.admit(payload.length);
+            if (refusal.isPresent()) {
+                return CompletableFuture.failedFuture(refusal.get());
+            }
+            call = new Call<>(payload, deadlineNanos, share, ofLibrary ? Runnable::run : applicationCallbacks);
+            // The caller sends a lone request of the library itself. Further requests go to the client's thread, which batches them.
+            if (!(ofLibrary && share.isAlone() && payload.length <= MAX_DIRECT_BYTES && tasks.claim())) {
+                tasks.execute(() -> start.accept(call));
+                return call.future;
+            }
         }
-        Quota.Share share = (ofLibrary ? libraryQuota : applicationQuota).shareOf(group, traffic);
-        Optional<ProposalRefusedException> refusal = share.admit(payload.length);
-        if (refusal.isPresent()) {
-            return CompletableFuture.failedFuture(refusal.get());
-        }
-        Call<T> call = new Call<>(payload, deadlineNanos, share, ofLibrary ? Runnable::run : applicationCallbacks);
-        execute(() -> start.accept(call));
+        tasks.runClaimed(() -> start.accept(call));
         return call.future;
+    }
+
+    /** Handles a few small replies on the thread that has read them, if the application's callbacks have a thread of their own. */
+    private void onResponse(List<Reply> replies, Runnable task) {
+        if (servesLibrary && isSmall(replies) && tasks.claim()) {
+            tasks.runClaimed(task);
+        } else {
+            tasks.execute(task);
+        }
+    }
+
+    private static boolean isSmall(List<Reply> replies) {
+        return replies.size() <= MAX_DIRECT_REPLIES
+                && replies.stream().allMatch(reply -> reply.payload().length <= MAX_DIRECT_BYTES);
     }
 
     /** A second thread costs a wake-up and splits batches, so it is used only if a callback could delay the library. */
@@ -155,33 +182,18 @@ public final class ClientCore {
         }
     }
 
-    private synchronized void execute(Runnable task) {
-        inbox.add(task);
-        if (inbox.size() == 1) {
-            environment.schedule(0, this::drain);
-        }
-    }
-
-    private synchronized List<Runnable> takeInbox() {
-        List<Runnable> tasks = inbox;
-        inbox = new ArrayList<>();
-        return tasks;
-    }
-
-    private void drain() {
-        if (terminated.isDone()) {
-            return;
-        }
-        takeInbox().forEach(this::run);
-        takeInbox().forEach(this::run); // what the callbacks submitted joins the same batches
-        run(delivery::flush);
+    private void flush() {
+        delivery.flush();
         if (!ticking && !(active.isEmpty() && delivery.isIdle() && watches.isIdle())) {
             ticking = true;
-            environment.schedule(TICK_NANOS, () -> execute(this::tick));
+            environment.schedule(TICK_NANOS, () -> tasks.execute(this::tick));
         }
     }
 
     private void run(Runnable task) {
+        if (terminated.isDone()) {
+            return;
+        }
         try {
             task.run();
         } catch (RuntimeException | Error e) {
@@ -200,14 +212,14 @@ public final class ClientCore {
 
     private void probe() {
         delivery.probe();
-        environment.schedule(PROBE_NANOS, () -> execute(this::probe));
+        environment.schedule(PROBE_NANOS, () -> tasks.execute(this::probe));
     }
 
     /** Fails pending requests, and completes after a short attempt to end the sessions. */
     public synchronized CompletableFuture<Void> close() {
         if (!closed) {
             closed = true;
-            execute(() -> {
+            tasks.execute(() -> {
                 environment.schedule(CLOSE_NANOS, () -> terminated.complete(null));
                 sessions.values().forEach(GroupSession::stop);
                 watches.stop();

@@ -23,7 +23,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
 
@@ -32,6 +31,12 @@ import java.util.function.Consumer;
  * request is resent only after a definite refusal, so it is appended at most once. Confined to the client's thread.
  */
 final class Delivery {
+
+    /** Moves a part of a response, or its end, to the client's thread. Any thread may call it. */
+    @FunctionalInterface
+    interface Responses {
+        void handle(List<Reply> replies, Runnable task);
+    }
 
     private static final int IMMEDIATE_RETRIES = 2;
 
@@ -55,7 +60,7 @@ final class Delivery {
 
     private final ClientSettings settings;
     private final Environment environment;
-    private final Executor clientThread;
+    private final Responses responses;
     private final Directory directory;
     private final SilenceDetector silence;
     private final Map<Integer, Target> targets = new HashMap<>();
@@ -68,10 +73,10 @@ final class Delivery {
 
     private int probes;
 
-    Delivery(ClientSettings settings, Environment environment, Executor clientThread, Directory directory) {
+    Delivery(ClientSettings settings, Environment environment, Responses responses, Directory directory) {
         this.settings = settings;
         this.environment = environment;
-        this.clientThread = clientThread;
+        this.responses = responses;
         this.directory = directory;
         silence = new SilenceDetector(settings, directory, this::probe);
     }
@@ -168,8 +173,8 @@ final class Delivery {
                         link.address,
                         request.encode(settings, link.directoryChecksum, nowNanos),
                         Math.max(MIN_WATCH_SILENCE_NANOS, settings.attemptNanos() * 5 / 4),
-                        replies -> clientThread.execute(() -> onWatchReplies(link, request, replies)),
-                        ending -> clientThread.execute(() -> onWatchEnd(link, request, ending)));
+                        replies -> responses.handle(replies, () -> onWatchReplies(link, request, replies)),
+                        ending -> responses.handle(List.of(), () -> onWatchEnd(link, request, ending)));
             }
         }
     }
@@ -276,8 +281,8 @@ final class Delivery {
                 link.address,
                 batch,
                 flight.waitNanos * 5 / 4,
-                replies -> clientThread.execute(() -> onReplies(link, flight, replies)),
-                ending -> clientThread.execute(() -> onEnd(link, flight, ending)));
+                replies -> responses.handle(replies, () -> onReplies(link, flight, replies)),
+                ending -> responses.handle(List.of(), () -> onEnd(link, flight, ending)));
     }
 
     private void onReplies(Link link, Link.Flight flight, List<Reply> replies) {

@@ -13,6 +13,14 @@ public interface Environment {
     /** Runs a task on the client's one thread. Called by any thread. */
     void schedule(long delayNanos, Runnable task);
 
+    /**
+     * Runs a short task of the client on the calling thread, which saves a wake-up. The caller ensures that no other task runs meanwhile.
+     * By default the client's thread runs it.
+     */
+    default void runHere(Runnable task) {
+        schedule(0, task);
+    }
+
     /** Runs the application's callbacks in order, on a second thread if there is one. Called on the client's thread. */
     default void runCallback(Runnable callback) {
         callback.run();

@@ -19,6 +19,7 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import javax.net.ssl.SSLContext;
@@ -28,6 +29,7 @@ import org.eclipse.jetty.client.HttpClient;
 import org.eclipse.jetty.client.Request;
 import org.eclipse.jetty.client.Response;
 import org.eclipse.jetty.client.Result;
+import org.eclipse.jetty.client.transport.HttpClientTransportOverHTTP;
 import org.eclipse.jetty.http.HttpCookieStore;
 import org.eclipse.jetty.http.HttpField;
 import org.eclipse.jetty.http.HttpHeader;
@@ -48,7 +50,7 @@ public final class HttpEnvironment implements Environment, AutoCloseable {
     private static final int MAX_ERROR_BYTES = 4096;
     private static final int MAX_RESOURCES = 256;
 
-    private final HttpClient http = new HttpClient();
+    private final HttpClient http = new HttpClient(new HttpClientTransportOverHTTP(new DirectConnector()));
     private final Map<String, Resource> resources = new ConcurrentHashMap<>();
     private final ScheduledThreadPoolExecutor executor;
     /**
@@ -62,6 +64,7 @@ public final class HttpEnvironment implements Environment, AutoCloseable {
     private final long requestNanos;
     private volatile @Nullable Thread thread;
     private volatile @Nullable Thread callbackThread;
+    private final AtomicReference<@Nullable Thread> borrowedThread = new AtomicReference<>();
 
     public HttpEnvironment(
             ClientSettings settings, Optional<SSLContext> tls, Optional<String> token, Predicate<URI> permitted) {
@@ -105,7 +108,18 @@ public final class HttpEnvironment implements Environment, AutoCloseable {
 
     /** Whether the caller is a thread that closing waits for. */
     public boolean isClientThread() {
-        return Thread.currentThread().equals(thread) || Thread.currentThread().equals(callbackThread);
+        Thread current = Thread.currentThread();
+        return current.equals(thread) || current.equals(callbackThread) || current.equals(borrowedThread.get());
+    }
+
+    @Override
+    public void runHere(Runnable task) {
+        borrowedThread.set(Thread.currentThread());
+        try {
+            task.run();
+        } finally {
+            borrowedThread.compareAndSet(Thread.currentThread(), null); // the next task may have begun
+        }
     }
 
     @Override

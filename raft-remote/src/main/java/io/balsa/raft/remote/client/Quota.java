@@ -88,6 +88,11 @@ final class Quota {
             return Optional.empty();
         }
 
+        /** Whether only one call is pending in all shares that count against the same limit. */
+        boolean isAlone() {
+            return total.calls.get() == 1;
+        }
+
         private boolean fitsReserve(int bytes) {
             return own.fits(bytes, maxCalls / LIGHT_USE_DIVISOR, maxBytes / LIGHT_USE_DIVISOR)
                     && total.fits(bytes, maxCalls + maxCalls / RESERVE_DIVISOR, maxBytes + maxBytes / RESERVE_DIVISOR);

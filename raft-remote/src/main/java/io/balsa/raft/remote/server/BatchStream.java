@@ -18,6 +18,9 @@ final class BatchStream extends ReplyStream {
     /** A write takes no further large reply once it has this much of them. */
     private static final int LARGE_BYTES_PER_WRITE = 256 << 10;
 
+    /** How long a lone command's reply may wait for that of its follow-up. A second write would wake both sides once more. */
+    private static final long LONE_COMMAND_LINGER_MILLIS = 50;
+
     private enum Phase {
         WAITING,
         /** The wait is over, but a query is running. */
@@ -27,6 +30,7 @@ final class BatchStream extends ReplyStream {
 
     private final long deadlineNanos;
     private final long keepAliveMillis;
+    private final long lingerMillis;
     private final RouteShares.Ticket ticket;
     private final Queue<Reply> large = new ArrayDeque<>(); // bounded by the reply budget
     private List<Reply> written = List.of();
@@ -41,6 +45,9 @@ final class BatchStream extends ReplyStream {
         running.onClose(ticket::close);
         deadlineNanos = arrivalNanos + TimeUnit.MILLISECONDS.toNanos(batch.waitMillis());
         keepAliveMillis = Math.max(1, Math.min(MAX_KEEP_ALIVE_MILLIS, batch.waitMillis() / 2));
+        lingerMillis = running.gathersFollowUp()
+                ? Math.max(1, Math.min(LONE_COMMAND_LINGER_MILLIS, batch.waitMillis() / 8))
+                : LINGER_MILLIS;
         spareReplies = Batch.MAX_ITEMS - batch.items().size();
     }
 
@@ -53,7 +60,7 @@ final class BatchStream extends ReplyStream {
         boolean keepsAlive = phase == Phase.OVERTIME || (spareReplies > 0 && running.hasPendingReads());
         long pauseMillis = keepsAlive ? Math.min(keepAliveMillis, leftMillis) : leftMillis;
         if (large.isEmpty()) {
-            running.await(LINGER_MILLIS, phase == Phase.OVERTIME ? keepAliveMillis : pauseMillis);
+            running.await(lingerMillis, phase == Phase.OVERTIME ? keepAliveMillis : pauseMillis);
         }
         if (phase == Phase.WAITING && System.nanoTime() - deadlineNanos >= 0) {
             phase = running.expire() ? Phase.OVERTIME : Phase.EXPIRED;

@@ -62,8 +62,9 @@ final class FollowUps {
             lastPosition = Math.max(lastPosition, followUp.position());
             count--;
         }
-        // A lone command's reply lingers for its follow-up, which saves a write. Other items must not be delayed.
-        running.gatherFirst(count == 1 ? items.size() : count);
+        if (count < items.size()) {
+            running.followUpsFrom(count);
+        }
         return count;
     }
 

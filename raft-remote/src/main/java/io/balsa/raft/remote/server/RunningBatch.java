@@ -41,6 +41,7 @@ public final class RunningBatch implements AutoCloseable {
     private int unanswered;
     private int gathered; // the number of leading items whose replies are gathered into one write
     private int unansweredGathered;
+    private boolean gathersFollowUp;
     private long reservedBytes;
     private boolean wakeOnAny;
     private boolean wakeOnResult;
@@ -88,10 +89,18 @@ public final class RunningBatch implements AutoCloseable {
         return beforeReplies.putIfAbsent(item, action) == null;
     }
 
-    /** Makes no reply wait for those of the items after the first {@code count}. Call it before any reply is added. */
-    synchronized void gatherFirst(int count) {
-        gathered = count;
-        unansweredGathered = count;
+    /**
+     * Marks the items from this position on as follow-ups. A lone command's reply waits a moment for its follow-up. In a larger batch that
+     * would delay other callers, so no reply waits for a follow-up. Call it before any reply is added.
+     */
+    synchronized void followUpsFrom(int position) {
+        gathersFollowUp = position == 1;
+        gathered = gathersFollowUp ? items : position;
+        unansweredGathered = gathered;
+    }
+
+    synchronized boolean gathersFollowUp() {
+        return gathersFollowUp;
     }
 
     void add(Reply reply) {

@@ -77,7 +77,7 @@ class AttemptTimeoutTest {
             long attemptNanos = TimeUnit.MILLISECONDS.toNanos(attemptMillis);
             long timeoutNanos = TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
             ClientSettings settings = new ClientSettings("shop", seeds, timeoutNanos, attemptNanos, 10, 1000, 1000);
-            delivery = new Delivery(settings, this, Runnable::run, new Directory(seeds));
+            delivery = new Delivery(settings, this, (replies, task) -> task.run(), new Directory(seeds));
         }
 
         int waitFor(Item item, int latency) {
