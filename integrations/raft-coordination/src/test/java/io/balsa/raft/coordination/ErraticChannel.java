@@ -4,10 +4,12 @@ import io.balsa.raft.Applied;
 import io.balsa.raft.NotLeaderException;
 import io.balsa.raft.OutcomeUnknownException;
 import io.balsa.raft.ReadPolicy;
+import io.balsa.raft.runtime.request.FollowUp;
 import io.balsa.raft.testkit.ClientProcess;
 import io.balsa.raft.typed.ServiceChannel;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
@@ -15,10 +17,15 @@ import java.util.random.RandomGenerator;
 /**
  * Adds three faults that matter to leases. Every reply to a command may be slow. For a while all commands may be refused at once,
  * as by a local node that knows no leader. And a connection may stall: one renewal gets a late reply, and later commands are lost.
+ *
+ * <p>It also serves most follow-ups, less reliably than an endpoint: an answer may come from any replica, and may arrive very late.
  */
 final class ErraticChannel implements ServiceChannel {
 
+    private static final Duration FOLLOW_UP_WAIT = Duration.ofMillis(250);
+
     private final ClientProcess process;
+    private final Runnable onFollowedGrant;
     private final RandomGenerator random;
     private final long timeToLiveNanos;
     private final long replyDelayNanos;
@@ -27,7 +34,8 @@ final class ErraticChannel implements ServiceChannel {
     private boolean stallsAtNextRenewal;
     private boolean isCalm;
 
-    ErraticChannel(ClientProcess process, RandomGenerator random, Duration timeToLive) {
+    ErraticChannel(ClientProcess process, RandomGenerator random, Duration timeToLive, Runnable onFollowedGrant) {
+        this.onFollowedGrant = onFollowedGrant;
         this.process = process;
         this.random = random;
         timeToLiveNanos = timeToLive.toNanos();
@@ -52,6 +60,39 @@ final class ErraticChannel implements ServiceChannel {
 
     @Override
     public CompletableFuture<Applied> propose(byte[] command) {
+        FollowUp followUp = FollowUp.take(command);
+        CompletableFuture<Applied> result = proposeErratically(command);
+        if (followUp != null) {
+            Futures.whenDone(result, (applied, failure) -> {
+                if (failure == null && applied.result()[0] == followUp.resultPrefix()[0] && random.nextInt(8) > 0) {
+                    follow(followUp, applied.result());
+                } else {
+                    followUp.end();
+                }
+            });
+        }
+        return result;
+    }
+
+    private void follow(FollowUp followUp, byte[] result) {
+        CompletableFuture<byte[]> read = random.nextBoolean()
+                ? process.awaitChange(followUp.query(), result, FOLLOW_UP_WAIT)
+                : process.read(ReadPolicy.LOCAL, followUp.query());
+        long delayNanos =
+                !isCalm && random.nextInt(4) == 0 ? random.nextLong(Math.min(timeToLiveNanos, 4_000_000_000L)) : 0;
+        Futures.whenDone(
+                read,
+                (answer, failure) -> process.schedule(Duration.ofNanos(delayNanos), () -> {
+                    if (failure != null || Arrays.equals(answer, result)) {
+                        followUp.end();
+                    } else if (followUp.answer().complete(Optional.of(answer))
+                            && Reply.decode(answer).status() == Status.HELD) {
+                        onFollowedGrant.run();
+                    }
+                }));
+    }
+
+    private CompletableFuture<Applied> proposeErratically(byte[] command) {
         if (isCalm) {
             return process.propose(command);
         } else if (refusesUntilNanos - process.nanoTime() > 0) {

@@ -34,6 +34,7 @@ final class Observer {
     enum Seen {
         HOLD,
         HANDOVER_AFTER_LOSS,
+        GRANT_BY_FOLLOW_UP,
         LEASE_LOST,
         LOCK_CANCELLED,
         WAIT_PASSED,

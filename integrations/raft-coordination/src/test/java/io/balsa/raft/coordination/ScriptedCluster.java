@@ -3,6 +3,7 @@ package io.balsa.raft.coordination;
 import io.balsa.raft.Applied;
 import io.balsa.raft.ProposalRefusedException;
 import io.balsa.raft.ReadPolicy;
+import io.balsa.raft.runtime.request.FollowUp;
 import io.balsa.raft.typed.ServiceChannel;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -10,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -36,6 +38,10 @@ final class ScriptedCluster implements ServiceChannel, Environment {
     final List<Operation> sent = new ArrayList<>();
     final List<String> warnings = new ArrayList<>();
     Function<Operation, CompletableFuture<Applied>> onCommand = this::apply;
+    /** The follow-ups that commands have offered, if {@link #takesFollowUps}. The test answers them. */
+    final List<FollowUp> followUps = new ArrayList<>();
+
+    boolean takesFollowUps;
     boolean answersQueries = true;
     boolean refusesWatches;
     int wakeUps;
@@ -94,6 +100,9 @@ final class ScriptedCluster implements ServiceChannel, Environment {
     public CompletableFuture<Applied> propose(byte[] command) {
         Operation operation = Operation.decode(ByteBuffer.wrap(command));
         sent.add(operation);
+        if (takesFollowUps) {
+            Optional.ofNullable(FollowUp.take(command)).ifPresent(followUps::add);
+        }
         return onCommand.apply(operation);
     }
 

@@ -54,7 +54,7 @@ final class SimulatedApplication {
         this.observer = observer;
         random = run.random();
         process = run.startProcess();
-        channel = new ErraticChannel(process, random, timeToLive);
+        channel = new ErraticChannel(process, random, timeToLive, () -> observer.count(Seen.GRANT_BY_FOLLOW_UP));
         coordinator = Coordinator.builder()
                 .timeout(Duration.ofSeconds(8))
                 .build(channel, new SimulatedEnvironment(process, random));

@@ -149,7 +149,8 @@ public final class ClientCore {
                 return CompletableFuture.failedFuture(refusal.get());
             }
             call = new Call<>(payload, deadlineNanos, share, ofLibrary ? Runnable::run : applicationCallbacks);
-            // The caller sends a lone request of the library itself. Further requests go to the client's thread, which batches them.
+            // The caller sends a lone request of the library itself. Further requests go to the client's thread, which
+            // batches them.
             if (!(ofLibrary && share.isAlone() && payload.length <= MAX_DIRECT_BYTES && tasks.claim())) {
                 tasks.execute(() -> start.accept(call));
                 return call.future;
@@ -169,8 +170,11 @@ public final class ClientCore {
     }
 
     private static boolean isSmall(List<Reply> replies) {
-        return replies.size() <= MAX_DIRECT_REPLIES
-                && replies.stream().allMatch(reply -> reply.payload().length <= MAX_DIRECT_BYTES);
+        boolean isSmall = replies.size() <= MAX_DIRECT_REPLIES;
+        for (int i = 0; isSmall && i < replies.size(); i++) {
+            isSmall = replies.get(i).payload().length <= MAX_DIRECT_BYTES;
+        }
+        return isSmall;
     }
 
     /** A second thread costs a wake-up and splits batches, so it is used only if a callback could delay the library. */

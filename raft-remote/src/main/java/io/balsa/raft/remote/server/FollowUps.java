@@ -55,7 +55,7 @@ final class FollowUps {
             }
             Item command = items.get(followUp.position());
             Pending pending = new Pending(dispatcher, running, index, command, followUp);
-            Optional<RaftNode> node = readableNode(command.group(), caller);
+            Optional<RaftNode> node = servingNode(command.group(), caller);
             if (!running.beforeReply(followUp.position(), reply -> pending.onCommandReply(reply, node))) {
                 break;
             }
@@ -68,10 +68,14 @@ final class FollowUps {
         return count;
     }
 
-    /** Runs on the request's thread, because the access rule is the application's code. */
-    private Optional<RaftNode> readableNode(int group, Caller caller) {
+    /**
+     * Runs on the request's thread, because the access rule is the application's code. A follower learns of commits late, so it leaves
+     * the wait to an ordinary watch, which moves to the leader.
+     */
+    private Optional<RaftNode> servingNode(int group, Caller caller) {
         try {
-            return caller.may(Right.READ, group) ? Optional.of(groups.node(group)) : Optional.empty();
+            RaftNode node = groups.node(group);
+            return caller.may(Right.READ, group) && node.status().isLeader() ? Optional.of(node) : Optional.empty();
         } catch (RuntimeException e) { // the command meets the same failure, and reports it
             return Optional.empty();
         }
@@ -127,7 +131,8 @@ final class FollowUps {
                 slots.release();
                 if (failure != null) {
                     running.add(dispatcher.readFailed(index, failure));
-                } else if (change.isPresent() && HistoryCheck.refusal(node, command).isEmpty()) {
+                } else if (change.isPresent()
+                        && HistoryCheck.refusal(node, command).isEmpty()) {
                     running.add(dispatcher.answered(running, index, change.get()));
                 } else {
                     decline();

@@ -3,8 +3,11 @@ package io.balsa.raft.remote.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.remote.protocol.Item;
+import io.balsa.raft.remote.protocol.Reply;
+import io.balsa.raft.runtime.request.FollowUp;
 import java.net.URI;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -65,6 +68,50 @@ class LinkBatchingTest {
         assertThat(link.nextBatch().items).hasSize(2);
         IntStream.range(0, 100).forEach(i -> target.onAnswer(8));
         assertThat(link.nextBatch().items).hasSize(998);
+    }
+
+    @Test
+    void loneCommandsWithFollowUpsHoldBackNoOtherCommandAndOnlyFourWait() {
+        List<FollowUp> followUps = Stream.generate(this::newFollowUp).limit(5).toList();
+        List<Link.Flight> flights = followUps.stream().map(this::send).toList();
+
+        enqueue(0, 1);
+
+        assertThat(link.canSend()).isTrue();
+        assertThat(flights).extracting(flight -> flight.items.size()).containsExactly(2, 2, 2, 2, 1);
+        assertThat(followUps.get(4).answer()).isCompletedWithValue(Optional.empty());
+        link.nextBatch().end();
+        assertThat(flights).allMatch(flight -> flight.end().size() == 1);
+        assertThat(link.isIdle()).isTrue();
+    }
+
+    @Test
+    void aFollowUpEndsWithoutAnAnswerIfItIsRefusedOrItsBatchEndsOrTheEndpointIsSilent() {
+        List<FollowUp> followUps = Stream.generate(this::newFollowUp).limit(3).toList();
+        List<Link.Flight> flights = followUps.stream().map(this::send).toList();
+
+        flights.get(0).onFollowUpReply(Reply.of(1, Reply.Status.INVALID, "unknown session request version 0"));
+        flights.get(1).end();
+        link.endLateFollowUps(499_000_000);
+
+        assertThat(followUps).extracting(each -> each.answer().isDone()).containsExactly(true, true, false);
+        link.endLateFollowUps(500_000_000);
+        assertThat(followUps).allSatisfy(each -> assertThat(each.answer()).isCompletedWithValue(Optional.empty()));
+    }
+
+    private FollowUp newFollowUp() {
+        return new FollowUp(new byte[1], new byte[1]);
+    }
+
+    private Link.Flight send(FollowUp followUp) {
+        Operation operation = new Operation(
+                Item.session(0, new byte[8]), newTarget(), 0, new CompletableFuture<>(), result -> {}, failure -> {});
+        operation.followUp = followUp;
+        link.enqueue(operation);
+        assertThat(link.canSend()).isTrue();
+        Link.Flight flight = link.nextBatch();
+        flight.addFollowUps();
+        return flight;
     }
 
     private void enqueue(int group, int count) {
