@@ -26,6 +26,7 @@ import io.balsa.raft.transport.http.support.HttpTransportOptions;
 import io.balsa.raft.transport.http.support.LogDeduplicator;
 import io.balsa.raft.transport.http.support.NamedThreads;
 import io.balsa.raft.transport.http.tls.CertificateMonitor;
+import io.balsa.raft.transport.http.tls.CipherWarmUp;
 import io.balsa.raft.transport.http.tls.TlsLayer;
 import io.balsa.raft.transport.http.wire.Address;
 import java.util.Collection;
@@ -135,6 +136,7 @@ final class RunningTransport {
         long unusedNanos = options.silenceTimeout().toNanos() * IDLE_LINK_SILENCE_TIMEOUTS;
         timer.scheduleWithFixedDelay(links::endUnused, unusedNanos, unusedNanos, TimeUnit.NANOSECONDS);
         tls.ifPresent(this::monitorCertificates);
+        tls.ifPresent(layer -> CipherWarmUp.startOnce(clientThreads));
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // the task only submits to another executor
