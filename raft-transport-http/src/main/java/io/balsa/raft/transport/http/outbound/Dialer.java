@@ -54,7 +54,7 @@ public final class Dialer {
                 .followRedirects(HttpClient.Redirect.NEVER)
                 .connectTimeout(options.connectTimeout())
                 .executor(runningRejectedTasks(executor))
-                .sslContext(tls.map(TlsLayer::newContext).orElseGet(DisabledSslContext::new))
+                .sslContext(tls.map(TlsLayer::newClientContext).orElseGet(DisabledSslContext::new))
                 .sslParameters(TlsLayer.clientParameters());
         return new PeerClient(settings, executor);
     }

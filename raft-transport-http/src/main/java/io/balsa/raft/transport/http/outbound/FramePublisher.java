@@ -198,6 +198,10 @@ final class FramePublisher implements Flow.Publisher<ByteBuffer>, Flow.Subscript
             if (bytes == 0) {
                 return null;
             }
+            ByteBuffer view = buffers.prefersViews() ? encoder.takeView(SendBuffers.MAX_ENCRYPTED_BYTES) : null;
+            if (view != null) {
+                return view;
+            }
             ByteBuffer out = buffers.next(bytes);
             boolean frameComplete = encoder.remainingBytes() == 0 || encoder.writeRest(out);
             if (frameComplete && takesNewFrames && writeKeepAlive(out)) {

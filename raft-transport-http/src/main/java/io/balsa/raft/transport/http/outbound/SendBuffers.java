@@ -22,10 +22,10 @@ final class SendBuffers {
     static final int MAX_BYTES = 64 << 10;
 
     /**
-     * The client writes each TLS record of about 16 KiB with a system call of its own. This size leaves room for the framing of
-     * HTTP and TLS, which would otherwise spill into a fifth record.
+     * One system call writes four TLS records of about 16 KiB. This size leaves space for the framing of HTTP and TLS, which would
+     * otherwise spill into a fifth record.
      */
-    private static final int MAX_ENCRYPTED_BYTES = MAX_BYTES - 256;
+    static final int MAX_ENCRYPTED_BYTES = MAX_BYTES - 256;
 
     private final boolean encrypted;
     private final @Nullable ByteBuffer[] buffers = new ByteBuffer[2];
@@ -34,6 +34,11 @@ final class SendBuffers {
     /** Allocates lazily, because some streams never send. */
     SendBuffers(boolean encrypted) {
         this.encrypted = encrypted;
+    }
+
+    /** Whether a view of a frame's own bytes is cheaper to send than a copy. Encryption copies them anyway. */
+    boolean prefersViews() {
+        return encrypted;
     }
 
     /** Returns an empty buffer of at least this size, capped at about {@link #MAX_BYTES}. */

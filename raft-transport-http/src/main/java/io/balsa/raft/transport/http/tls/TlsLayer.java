@@ -159,8 +159,12 @@ public final class TlsLayer {
         return Optional.ofNullable(credentials).map(current -> current.chain().get(0));
     }
 
-    /** Creates a context. Each HTTP client needs a new one, because a context caches sessions with old certificates. */
-    public SSLContext newContext() {
+    /** Creates a client's context. Each HTTP client needs a new one, because a context caches sessions with old certificates. */
+    public SSLContext newClientContext() {
+        return new MultiRecordContext(newContext());
+    }
+
+    private SSLContext newContext() {
         if (applicationContext.isPresent()) {
             return applicationContext.get();
         }

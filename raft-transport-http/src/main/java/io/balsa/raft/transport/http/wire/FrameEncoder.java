@@ -3,6 +3,7 @@ package io.balsa.raft.transport.http.wire;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes frames into the caller's buffers, combining small ones into {@linkplain WireFrame runs}. A frame that does
@@ -100,6 +101,24 @@ public final class FrameEncoder {
             parts = List.of();
         }
         return complete;
+    }
+
+    /**
+     * Takes the next {@code count} bytes of the unfinished frame as a view, in place of {@link #writeRest}. Returns null, and takes
+     * nothing, unless all of those bytes are in one part.
+     */
+    public @Nullable ByteBuffer takeView(int count) {
+        if (header.hasRemaining()
+                || partIndex >= parts.size()
+                || parts.get(partIndex).remaining() - partOffset < count) {
+            return null;
+        }
+        ByteBuffer part = parts.get(partIndex);
+        ByteBuffer view = part.slice(part.position() + partOffset, count);
+        crc.update(view);
+        partOffset += count;
+        remainingBytes -= count;
+        return view.rewind();
     }
 
     /**

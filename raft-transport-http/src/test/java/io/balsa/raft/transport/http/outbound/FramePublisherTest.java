@@ -3,6 +3,7 @@ package io.balsa.raft.transport.http.outbound;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.fixtures.RecordingSubscriber;
+import io.balsa.raft.transport.Frame;
 import io.balsa.raft.transport.Lane;
 import io.balsa.raft.transport.http.Frames;
 import io.balsa.raft.transport.http.wire.FrameReader;
@@ -18,6 +19,7 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
@@ -34,6 +36,10 @@ class FramePublisherTest {
 
     /** The number at the start of each published frame. */
     private List<Integer> numbers() throws IOException {
+        return payloads().stream().map(bytes -> ByteBuffer.wrap(bytes).getInt()).toList();
+    }
+
+    private List<byte[]> payloads() throws IOException {
         ByteArrayOutputStream wire = new ByteArrayOutputStream();
         for (ByteBuffer buffer : client.items()) {
             byte[] bytes = new byte[buffer.remaining()];
@@ -41,11 +47,11 @@ class FramePublisherTest {
             wire.write(bytes);
         }
         FrameReader reader = new FrameReader(new ByteArrayInputStream(wire.toByteArray()), 1 << 20);
-        List<Integer> numbers = new ArrayList<>();
+        List<byte[]> payloads = new ArrayList<>();
         for (WireFrame next = reader.next(); next != null; next = reader.next()) {
-            numbers.add(ByteBuffer.wrap(next.payload()).getInt());
+            payloads.add(next.payload());
         }
-        return numbers;
+        return payloads;
     }
 
     private FramePublisher publisher(boolean encrypted) {
@@ -149,6 +155,47 @@ class FramePublisherTest {
         encrypted.subscribe(client);
 
         assertThat(distinctBuffersForTenFrames(encrypted)).isEqualTo(10);
+    }
+
+    @Test
+    @DisplayName("sends the middle of a large frame from the frame's own bytes with TLS")
+    void sendsViewsWithTls() {
+        FramePublisher encrypted = publisher(true);
+        encrypted.subscribe(client);
+        byte[] payload = new byte[1 << 20];
+        queue.offer(new Frame(0, Lane.ENTRIES, List.of(ByteBuffer.wrap(payload))));
+
+        encrypted.request(100);
+
+        assertThat(client.items().subList(1, client.items().size() - 1))
+                .hasSize(15)
+                .allMatch(buffer -> buffer.array() == payload);
+    }
+
+    @Test
+    @DisplayName("sends frames whole with TLS, wherever their parts end within a buffer")
+    void sendsAnyPartsWithTls() throws IOException {
+        FramePublisher encrypted = publisher(true);
+        encrypted.subscribe(client);
+        Random random = new Random(1);
+        List<byte[]> sent = new ArrayList<>();
+
+        for (int shortBy = -4; shortBy < 32; shortBy++) {
+            int buffer = SendBuffers.MAX_ENCRYPTED_BYTES;
+            byte[] payload = new byte[3 * buffer - shortBy];
+            random.nextBytes(payload);
+            ByteBuffer all = ByteBuffer.wrap(payload).asReadOnlyBuffer();
+            for (int cut : List.of(0, buffer - shortBy, 2 * buffer - shortBy, payload.length)) {
+                sent.add(payload);
+                queue.offer(new Frame(
+                        0,
+                        Lane.ENTRIES,
+                        List.of(all.duplicate().limit(cut), all.duplicate().position(cut))));
+                encrypted.request(100);
+            }
+        }
+
+        assertThat(payloads()).containsExactlyElementsOf(sent);
     }
 
     /** Sends ten frames, consuming each before the next, and returns the number of distinct buffers. */
