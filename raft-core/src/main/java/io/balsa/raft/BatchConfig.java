@@ -17,14 +17,14 @@ import java.util.List;
  * steps down rejects the commands it holds.
  *
  * @param maxCommands the command count that releases a batch. Default 1000, at least 1
- * @param maxBytes the size that releases a batch. Default 1 MiB, at least 1
+ * @param maxBytes the size that releases a batch. Default 256 KiB, at least 1
  * @param maxDelay how long a smaller batch waits, even with nothing in flight. Default 0, range 0 to 1 s, and at most
  *     the node's {@link RaftConfig#electionTimeout}
  */
 public record BatchConfig(int maxCommands, int maxBytes, Duration maxDelay) {
 
     private static final Duration LONGEST = Duration.ofSeconds(1);
-    private static final BatchConfig DEFAULTS = new BatchConfig(1000, 1 << 20, Duration.ZERO);
+    private static final BatchConfig DEFAULTS = new BatchConfig(1000, 256 << 10, Duration.ZERO);
 
     /**
      * Validates the settings.

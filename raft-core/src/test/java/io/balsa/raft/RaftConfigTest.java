@@ -28,7 +28,7 @@ class RaftConfigTest {
                 .hasToString(
                         "RaftConfig[electionTimeout=PT1S, heartbeatInterval=PT0.1S, closeTimeout=PT5S, preVote=true,"
                                 + " checkQuorum=true, maxCommandBytes=1048576, maxBatchBytes=1048576,"
-                                + " batching=BatchConfig[maxCommands=1000, maxBytes=1048576, maxDelay=PT0S],"
+                                + " batching=BatchConfig[maxCommands=1000, maxBytes=262144, maxDelay=PT0S],"
                                 + " pipelining=PipelineConfig[maxMessages=256, maxEntries=1000000],"
                                 + " maxInflightBytes=16777216, maxPendingBytes=67108864, maxPendingReads=65536,"
                                 + " maxInboxBytes=67108864, logCacheBytes=16777216, memoryBudget=352321536, idleStrategy=PARK,"
