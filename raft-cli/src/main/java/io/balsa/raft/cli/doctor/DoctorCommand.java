@@ -56,6 +56,7 @@ import tools.jackson.databind.JsonNode;
             "25:--may-stop: a group would lose its quorum",
             "26:empty self-managed servers wait for an initial member",
             "27:a self-managed cluster has fewer voters than its policy wants",
+            "28:two processes use one node id",
             "29:empty servers wait for an explicit bootstrap"
         })
 public final class DoctorCommand extends Subcommand {
