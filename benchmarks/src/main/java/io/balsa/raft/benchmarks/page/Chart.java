@@ -131,13 +131,17 @@ final class Chart {
     }
 
     private void latencyPanel(int left, String latency, String title) {
-        Axis x = Axis.logarithmic(rows.stream().mapToDouble(row -> row.value(Run.RATE)), left, left + PLOT_WIDTH);
+        Axis x = Axis.logarithmic(rows.stream().mapToDouble(Chart::thousands), left, left + PLOT_WIDTH);
         Axis y = Axis.logarithmic(
                 rows.stream().flatMapToDouble(row -> DoubleStream.of(row.value(Run.P50), row.value(Run.P99))),
                 BOTTOM,
                 TOP);
-        grid(x, "commits/s", y, title);
-        lines(x, y, row -> Stream.of(new Point(row.value(Run.RATE), row.value(latency))));
+        grid(x, "thousand commits/s", y, title);
+        lines(x, y, row -> Stream.of(new Point(thousands(row), row.value(latency))));
+    }
+
+    private static double thousands(Run.Row row) {
+        return row.value(Run.RATE) / 1000;
     }
 
     /** The vertical axis is labelled in thousands. */
