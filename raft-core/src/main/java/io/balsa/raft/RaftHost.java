@@ -42,8 +42,7 @@ public interface RaftHost extends AutoCloseable {
     /**
      * Bootstraps a group. Call it once on each initial member, with the same membership. Never reuse an id for another group.
      *
-     * <p>To create many groups, make all the calls before waiting for any. Queued creations share their syncs, so a group's factory may
-     * run before the futures of earlier creations complete, and must not wait for them. It can use {@link #group} instead.
+     * <p>To create many groups, make all the calls before waiting for any. Queued creations share their syncs.
      *
      * @param group not negative
      * @return the started replica; or an {@link IllegalArgumentException} if other groups know a member at a different address

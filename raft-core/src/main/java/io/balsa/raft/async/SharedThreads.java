@@ -16,7 +16,7 @@ public final class SharedThreads {
 
     private static final int POOL_THREADS = 8;
 
-    /** Queues at most one task per listener. */
+    /** Queues at most one task per listener, and one per host. */
     public static final Executor LISTENERS = pool("balsa-leadership");
 
     /** Queues at most one task per subscriber. */

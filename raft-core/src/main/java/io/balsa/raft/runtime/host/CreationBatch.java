@@ -22,7 +22,7 @@ final class CreationBatch {
 
     private final Clock clock;
     private final Queue<Creation> creations = new LinkedBlockingQueue<>(MAX_GROUPS);
-    private long beganNanos;
+    private volatile long beganNanos;
     private boolean lastIsStaged;
 
     CreationBatch(Clock clock) {
@@ -50,6 +50,11 @@ final class CreationBatch {
                 && !creations.isEmpty()
                 && creations.size() < MAX_GROUPS
                 && clock.nanoTime() - beganNanos < MAX_NANOS;
+    }
+
+    /** Whether a replica has waited too long. Called by any thread. */
+    boolean isOverdue() {
+        return !creations.isEmpty() && clock.nanoTime() - beganNanos >= MAX_NANOS;
     }
 
     @Nullable

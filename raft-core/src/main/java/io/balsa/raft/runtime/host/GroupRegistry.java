@@ -7,6 +7,7 @@ import io.balsa.raft.NodeStoppedException;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.RaftStatus;
+import io.balsa.raft.async.SharedThreads;
 import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.runtime.agent.AbstractAgent;
 import io.balsa.raft.runtime.agent.Inbox;
@@ -24,6 +25,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,6 +62,8 @@ final class GroupRegistry extends AbstractAgent {
     private final Queue<Request> requests = new LinkedBlockingQueue<>(MAX_REQUESTS);
     private final Inbox<HostedGroup> failed = new Inbox<>();
     private final Map<Integer, Stopping> stopping = new ConcurrentSkipListMap<>();
+    private final Object factoryLock = new Object(); // keeps this agent in a factory while another thread starts the batch
+    private final AtomicBoolean helping = new AtomicBoolean();
     private volatile @Nullable Request runningRequest;
     private volatile @Nullable Thread factoryThread; // set while the application's factory builds a replica
     private volatile @Nullable NodeStoppedException refusal = new NodeStoppedException("the host was not started");
@@ -132,8 +136,27 @@ final class GroupRegistry extends AbstractAgent {
     /** A factory may use the groups that were created before its own, so a look-up from a factory starts them. */
     void startBatchForFactory() {
         if (Thread.currentThread().equals(factoryThread)) {
-            factoryThread = null;
-            startBatch();
+            synchronized (factoryLock) {
+                factoryThread = null;
+                startBatch();
+            }
+        }
+    }
+
+    /**
+     * A factory may also be slow, or wait for an earlier creation's future. Another thread then starts the batch. Called periodically,
+     * by a thread that must not block.
+     */
+    void startBatchBehindSlowFactory() {
+        if (factoryThread != null && batch.isOverdue() && helping.compareAndSet(false, true)) {
+            SharedThreads.LISTENERS.execute(() -> {
+                synchronized (factoryLock) {
+                    if (factoryThread != null) {
+                        startBatch();
+                    }
+                }
+                helping.set(false);
+            });
         }
     }
 
@@ -219,7 +242,9 @@ final class GroupRegistry extends AbstractAgent {
             onOpenFailed(id, e);
             throw e;
         } finally {
-            factoryThread = null;
+            synchronized (factoryLock) {
+                factoryThread = null;
+            }
         }
     }
 

@@ -116,6 +116,7 @@ public final class HostRuntime implements RaftHost {
         shared.elections().tick();
         shared.transfers().tick();
         balancer.tick();
+        groups.startBatchBehindSlowFactory();
         return parts.config().electionTimeout().toNanos() / BEATS_PER_TIMEOUT;
     }
 

@@ -22,7 +22,10 @@ import io.balsa.raft.storage.file.io.IoStep;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntConsumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
@@ -148,6 +151,18 @@ class BatchedCreationTest {
         all.forEach(CompletableFuture::join);
 
         assertThat(host.groups()).containsExactly(0, 1, 2, 3);
+    }
+
+    @Test
+    void aFactoryCanWaitForTheCreationsBeforeItsOwn() {
+        Map<Integer, CompletableFuture<RaftNode>> all = new ConcurrentHashMap<>(Map.of(1, first));
+        inFactory = group -> Optional.ofNullable(all.get(group - 1)).ifPresent(CompletableFuture::join);
+        Stream.of(2, 3, 4).forEach(group -> all.put(group, host.create(group, VOTERS)));
+
+        queued.complete(null);
+        all.values().forEach(CompletableFuture::join);
+
+        assertThat(host.groups()).containsExactly(0, 1, 2, 3, 4);
     }
 
     @Test
