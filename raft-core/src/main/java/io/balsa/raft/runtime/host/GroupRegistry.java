@@ -62,7 +62,8 @@ final class GroupRegistry extends AbstractAgent {
     private final Queue<Request> requests = new LinkedBlockingQueue<>(MAX_REQUESTS);
     private final Inbox<HostedGroup> failed = new Inbox<>();
     private final Map<Integer, Stopping> stopping = new ConcurrentSkipListMap<>();
-    private final Object factoryLock = new Object(); // keeps this agent in a factory while another thread starts the batch
+    private final Object factoryLock =
+            new Object(); // keeps this agent in a factory while another thread starts the batch
     private final AtomicBoolean helping = new AtomicBoolean();
     private volatile @Nullable Request runningRequest;
     private volatile @Nullable Thread factoryThread; // set while the application's factory builds a replica
