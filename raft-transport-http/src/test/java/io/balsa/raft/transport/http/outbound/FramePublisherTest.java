@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -166,10 +167,11 @@ class FramePublisherTest {
         queue.offer(new Frame(0, Lane.ENTRIES, List.of(ByteBuffer.wrap(payload))));
 
         encrypted.request(100);
+        Arrays.fill(payload, (byte) 7); // a copy would keep its zeros
 
         assertThat(client.items().subList(1, client.items().size() - 1))
                 .hasSize(15)
-                .allMatch(buffer -> buffer.array() == payload);
+                .allMatch(buffer -> buffer.get(0) == 7);
     }
 
     @Test
