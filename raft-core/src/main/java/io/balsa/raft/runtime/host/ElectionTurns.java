@@ -16,7 +16,8 @@ import java.util.Set;
  * alternate, so that groups without a quorum cannot hold up the others. Thread-safe.
  *
  * <p>New groups come last, and get only a share of the turns. Each commits several entries after its election, and with more of them
- * under way, replies would be so late that elections are repeated.
+ * under way, replies would be so late that elections are repeated. Unless a host is overloaded, a turn soon stops counting against that
+ * share, because its group probably lacks a quorum.
  */
 final class ElectionTurns {
 
@@ -98,10 +99,18 @@ final class ElectionTurns {
         }
     }
 
-    /** Ends overdue turns. None is granted before the first call, when the host has opened all its groups. */
-    synchronized void tick() {
+    /**
+     * Ends overdue turns. None is granted before the first call, when the host has opened all its groups.
+     *
+     * @param overloaded whether this host or a peer is overloaded, which would explain late replies
+     */
+    synchronized void tick(boolean overloaded) {
         started = true;
         long nowNanos = clock.nanoTime();
+        if (!overloaded) {
+            newTurns.removeIf(
+                    group -> nowNanos - turns.getOrDefault(group, nowNanos) >= turnNanos / NEW_GROUPS_SHARE / 2);
+        }
         turns.entrySet().removeIf(turn -> {
             boolean over = nowNanos - turn.getValue() >= turnNanos;
             if (over) {

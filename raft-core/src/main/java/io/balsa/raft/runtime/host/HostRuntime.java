@@ -113,7 +113,9 @@ public final class HostRuntime implements RaftHost {
                         working && failure.get() == null,
                         shared.draining().get(),
                         shared.workers().isOverloaded()));
-        shared.elections().tick();
+        shared.elections()
+                .tick(shared.workers().isOverloaded()
+                        || shared.network().liveness.isAnyPeerOverloaded());
         shared.transfers().tick();
         balancer.tick();
         groups.startBatchBehindSlowFactory();

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.RaftHost;
 import io.balsa.raft.cluster.Membership;
+import io.balsa.raft.cluster.RaftRole;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -34,15 +35,36 @@ class ElectionTurnsTest {
     }
 
     @Test
-    void newGroupsGetAnEighthOfTheTurns() {
+    void newGroupsWaitBeyondAnEighthOfTheTurns() {
         try (Hosts hosts = new Hosts()) {
-            hosts.config.electionTimeout(Duration.ofSeconds(10)); // the peers never start, so each turn lasts that long
+            hosts.config.electionTimeout(
+                    Duration.ofMinutes(2)); // the peers never start, and the first tick comes after 12 s
+            hosts.settings = builder -> builder.maxElections(32);
+            RaftHost host = hosts.start(1);
+
+            IntStream.range(0, 30).forEach(group -> host.create(group, THREE).join());
+
+            eventually(() -> assertThat(host.status().waitingElections()).isPositive());
+            assertThat(campaigning(host)).isLessThanOrEqualTo(4);
+        }
+    }
+
+    @Test
+    void newGroupsWithoutAQuorumSoonLeaveThatShareToOthers() {
+        try (Hosts hosts = new Hosts()) {
+            hosts.config.electionTimeout(Duration.ofSeconds(15)); // longer than the test waits
             hosts.settings = builder -> builder.maxElections(16);
             RaftHost host = hosts.start(1);
 
-            IntStream.range(0, 10).forEach(group -> host.create(group, THREE).join());
+            IntStream.range(0, 4).forEach(group -> host.create(group, THREE).join());
 
-            eventually(() -> assertThat(host.status().waitingElections()).isEqualTo(8));
+            eventually(() -> assertThat(campaigning(host)).isEqualTo(4));
         }
+    }
+
+    private static long campaigning(RaftHost host) {
+        return host.groups().stream()
+                .filter(group -> host.group(group).status().role() != RaftRole.FOLLOWER)
+                .count();
     }
 }
