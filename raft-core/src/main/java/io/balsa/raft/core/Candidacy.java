@@ -201,7 +201,18 @@ final class Candidacy {
      */
     boolean isStoreUnconfirmed() {
         boolean hasEmptySeat = core.isMarked() && log.lastIndex() > 0 && isVoter() && namedStore(core.self()) == 0;
-        return hasEmptySeat && (seatConfirmation == null || !isValid(seatConfirmation));
+        return hasEmptySeat && !hasLedAlone() && (seatConfirmation == null || !isValid(seatConfirmation));
+    }
+
+    /**
+     * Whether this store has written its last entry itself, as the only initial voter. An earlier release does that without naming the
+     * store. A copied entry would come from another leader, for whose term a lone voter has no vote of its own.
+     */
+    private boolean hasLedAlone() {
+        return log.membershipIndex() == 0
+                && isOnlyVoter()
+                && log.last().term() == core.currentTerm()
+                && core.votedFor().equals(Optional.of(core.self()));
     }
 
     void onSeatConfirmed(Input.SeatConfirmed confirmation) {
