@@ -159,7 +159,7 @@ ConfirmSeat(i, j) ==
 IsConfirmed(n, m) == n.confirmation # <<>> /\ n.confirmation[1] \in All(m) /\ AsUpToDate(Last(n.log), n.confirmation[2])
 
 \* A marked store may have copied only the start of a log, so an empty seat does not show that it is a voter.
-\* The code also admits a lone voter whose own first entry omits its store. Only an earlier release writes that, so it cannot occur here.
+\* The code also has a rule for a first entry that names no store. Only an earlier release writes that, so it cannot occur here.
 HoldsSeat(i, m) ==
     \E voter \in All(m) :
         IF IsMarked(Self(i)) /\ node[i].log # <<>> /\ ~IsConfirmed(node[i], m) THEN voter = Self(i) ELSE CountsAs(Self(i), voter)

@@ -37,6 +37,7 @@ final class Candidacy {
     private @Nullable NodeId deadLeader; // reported dead, and not heard from since
     private List<NodeId> missingVoters = List.of();
     private Input.@Nullable SeatConfirmed seatConfirmation;
+    private final UnnamedVoters unnamedVoters;
 
     private @Nullable Membership cachedMembership; // priorityDelays was computed from it
     private int priorityDelays;
@@ -44,6 +45,7 @@ final class Candidacy {
     Candidacy(RaftCore core) {
         this.core = core;
         this.log = core.log();
+        unnamedVoters = new UnnamedVoters(core);
         backoffUntilNanos = core.nowNanos();
         leaderContactNanos = core.nowNanos();
     }
@@ -201,22 +203,12 @@ final class Candidacy {
      */
     boolean isStoreUnconfirmed() {
         boolean hasEmptySeat = core.isMarked() && log.lastIndex() > 0 && isVoter() && namedStore(core.self()) == 0;
-        return hasEmptySeat && !hasLedAlone() && (seatConfirmation == null || !isValid(seatConfirmation));
-    }
-
-    /**
-     * Whether this store has written its last entry itself, as the only initial voter. An earlier release does that without naming the
-     * store. A copied entry would come from another leader, for whose term a lone voter has no vote of its own.
-     */
-    private boolean hasLedAlone() {
-        return log.membershipIndex() == 0
-                && isOnlyVoter()
-                && log.last().term() == core.currentTerm()
-                && core.votedFor().equals(Optional.of(core.self()));
+        return hasEmptySeat && !unnamedVoters.confirmSeat() && (seatConfirmation == null || !isValid(seatConfirmation));
     }
 
     void onSeatConfirmed(Input.SeatConfirmed confirmation) {
         seatConfirmation = confirmation;
+        unnamedVoters.onSeatConfirmed(confirmation);
     }
 
     /**

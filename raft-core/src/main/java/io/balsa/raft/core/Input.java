@@ -253,7 +253,8 @@ public sealed interface Input {
 
     /**
      * A voter has reported that its log names no other store for this server. The voter must have sent the report after this
-     * server's store was created, and not during a repair (ADR 25).
+     * server's store was created, and not during a repair. If this server's log names no store, this server must not have heard of
+     * a committed history while it was empty (ADR 25).
      *
      * @param storeId the voter's store
      * @param last the end of the voter's log

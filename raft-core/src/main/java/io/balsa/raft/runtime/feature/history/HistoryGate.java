@@ -142,7 +142,8 @@ public final class HistoryGate implements MessageFilter, InputObserver {
         this.clock = clock;
         nodeLog = parts.log();
         rules = new HistoryRules(core, log, storeId);
-        seat = new SeatProbes(core, log, storeId, setup.firstEntries().voters());
+        seat = new SeatProbes(
+                core, log, setup.evidence(), storeId, setup.firstEntries().voters());
         transport = parts.transport();
         this.supported = supported;
         timeoutNanos = parts.config().electionTimeout().toNanos();

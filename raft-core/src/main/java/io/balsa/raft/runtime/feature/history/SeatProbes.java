@@ -19,13 +19,15 @@ final class SeatProbes {
 
     private final RaftCore core;
     private final GroupLog log;
+    private final Evidence evidence;
     private final long nonce;
     private final boolean listsItself;
 
-    SeatProbes(RaftCore core, GroupLog log, long storeId, Set<NodeId> initialVoters) {
+    SeatProbes(RaftCore core, GroupLog log, Evidence evidence, long storeId, Set<NodeId> initialVoters) {
         listsItself = initialVoters.contains(core.self());
         this.core = core;
         this.log = log;
+        this.evidence = evidence;
         nonce = LevelProbe.nonceOf(storeId);
     }
 
@@ -39,8 +41,20 @@ final class SeatProbes {
             return List.of();
         }
         return core.membership().members().keySet().stream()
-                .filter(id -> !id.equals(core.self()) && core.storeOf(id) != 0)
+                .filter(id -> !id.equals(core.self()) && mayConfirm(id))
                 .toList();
+    }
+
+    /**
+     * A log that names no store may be a partial copy, like the logs of all the other initial voters. A store without evidence holds
+     * no such copy, because it received the first entry before that entry was known to be committed.
+     */
+    private boolean mayConfirm(NodeId member) {
+        return namesNoStore() ? !evidence.exists() && core.membership().isVoter(member) : core.storeOf(member) != 0;
+    }
+
+    private boolean namesNoStore() {
+        return core.membershipIndex() == 0 && log.initialStores().isEmpty();
     }
 
     /**
@@ -68,7 +82,7 @@ final class SeatProbes {
         boolean confirms = peer.initialMembers() != 0 || !peer.voterLast().equals(LogPosition.ZERO);
         boolean isOtherFork = !peer.history().forks().isEmpty()
                 && peer.history().id() != log.latest().history().id();
-        return reply.nonce() == nonce && confirms && !isOtherFork
+        return reply.nonce() == nonce && confirms && !isOtherFork && !(namesNoStore() && evidence.exists())
                 ? Optional.of(new Input.SeatConfirmed(reply.from(), peer.storeId(), peer.voterLast()))
                 : Optional.empty();
     }
