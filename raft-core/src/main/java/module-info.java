@@ -47,4 +47,6 @@ module io.balsa.raft {
     exports io.balsa.raft.session to
             io.balsa.raft.remote,
             io.balsa.raft.testkit;
+    exports io.balsa.raft.version to
+            io.balsa.raft.remote;
 }

@@ -80,10 +80,12 @@ final class ArchitectureTest {
             Map.entry("storage", Set.of("cluster")),
             Map.entry("transport", Set.of("cluster")),
             Map.entry("level", Set.of()),
+            Map.entry("version", Set.of()),
             Map.entry("session", Set.of("level")),
             Map.entry("message", Set.of("cluster", "storage")),
             Map.entry("core", Set.of("cluster", "storage", "message")),
-            Map.entry(API, Set.of("async", "cluster", "event", "metrics", "storage", "transport", "session")),
+            Map.entry(
+                    API, Set.of("async", "cluster", "event", "metrics", "storage", "transport", "session", "version")),
             Map.entry("typed", Set.of("async", API)),
             Map.entry("imports", Set.of("cluster", "storage", "runtime", API)),
             Map.entry("assembly", Set.of("cluster", "event", "storage", "transport", API)),
@@ -97,6 +99,7 @@ final class ArchitectureTest {
                             "storage",
                             "transport",
                             "level",
+                            "version",
                             "session",
                             "message",
                             "core",
@@ -294,6 +297,9 @@ final class ArchitectureTest {
     static final ArchRule LEVEL = importsOnlyAllowed("level");
 
     @ArchTest
+    static final ArchRule VERSION = importsOnlyAllowed("version");
+
+    @ArchTest
     static final ArchRule SESSION = importsOnlyAllowed("session");
 
     @ArchTest
@@ -309,8 +315,8 @@ final class ArchitectureTest {
     static final ArchRule ITS_BUILDER_ALONE_STARTS_THE_RUNTIME = classes()
             .that(theBuilder())
             .should()
-            .onlyDependOnClassesThat(
-                    notOursOrIn(Set.of("cluster", "event", "metrics", "storage", "transport", "runtime"), API));
+            .onlyDependOnClassesThat(notOursOrIn(
+                    Set.of("cluster", "event", "metrics", "storage", "transport", "version", "runtime"), API));
 
     @ArchTest
     static final ArchRule PACKAGES_FORM_NO_CYCLE = slices().assignedFrom(packages())

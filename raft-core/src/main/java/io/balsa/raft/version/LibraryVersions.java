@@ -1,4 +1,4 @@
-package io.balsa.raft.runtime.request;
+package io.balsa.raft.version;
 
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,11 +1,11 @@
-package io.balsa.raft.runtime.request;
+package io.balsa.raft.version;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 
-import io.balsa.raft.runtime.request.LibraryVersions.Library;
+import io.balsa.raft.version.LibraryVersions.Library;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
