@@ -188,8 +188,20 @@ public record GroupView(Replica current, SortedMap<Long, Replica> replicas) {
                 || 2 * wiped.size() < current.voters().size()) {
             return Optional.empty();
         }
+        if (wiped.contains(current.host())) {
+            return Optional.of(incompleteLogs(wiped, running));
+        }
         return Optional.of("group " + group() + " has data on server " + current.host() + ", but " + wiped
                 + " of its voters " + current.voters() + " have lost theirs: follow 'Quorum loss' in the operations"
                 + " guide, or destroy that replica if the group was ended");
+    }
+
+    /** Even the most recent replica cannot vote. It may still be intact, and wait for the other voters to confirm that. */
+    private String incompleteLogs(List<Long> waiting, Set<Long> running) {
+        List<Long> absent =
+                current.voters().stream().filter(id -> !running.contains(id)).toList();
+        return "group " + group() + " has no leader, because " + waiting + " of its voters " + current.voters()
+                + " may lack entries: " + (absent.isEmpty() ? "" : "start " + absent + ", and ")
+                + "upgrade any voter that runs an older release. Only if no leader follows, see 'Quorum loss' in the operations guide";
     }
 }

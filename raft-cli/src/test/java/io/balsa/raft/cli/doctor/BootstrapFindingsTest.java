@@ -91,6 +91,15 @@ class BootstrapFindingsTest {
     }
 
     @Test
+    @DisplayName("does not report a loss while voters with entries wait for the others")
+    void unconfirmedVoters() {
+        Diagnosis diagnosis = doctor(1, unconfirmed(1), unconfirmed(2)).diagnose();
+
+        assertThat(diagnosis.finding()).isEqualTo(Finding.NO_QUORUM);
+        assertThat(diagnosis.sentence()).contains("start [3]", "older release").doesNotContain("lost");
+    }
+
+    @Test
     @DisplayName("says how to complete a bootstrap that a voter has missed")
     void incomplete() {
         ObjectNode leader = holder(1, 9).put("role", "leader").put("leaderId", 1);
@@ -126,6 +135,13 @@ class BootstrapFindingsTest {
                              {"id": 3, "voter": true, "address": "c"}]}""".getBytes(StandardCharsets.UTF_8)).asObject();
         report.withArray("/problems").addObject().put("kind", kind).put("sentence", sentence);
         return report.put("id", id);
+    }
+
+    private static ObjectNode unconfirmed(long id) {
+        return empty(id, "CANNOT_VOTE", "its log does not name its store")
+                .put("historyId", "a")
+                .put("term", 1)
+                .put("lastIndex", 7);
     }
 
     private static ObjectNode holder(long id, long lastIndex) {

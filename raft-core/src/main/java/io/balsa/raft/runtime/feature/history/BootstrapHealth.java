@@ -83,8 +83,9 @@ final class BootstrapHealth {
         if (isStoreUnconfirmed && core.leader().isEmpty()) {
             return new Problem(
                     Kind.CANNOT_VOTE,
-                    "this server has copied only the start of the log, which does not name its store, so it waits for a"
-                            + " leader; start the other voters" + otherVoters() + ", or " + QUORUM_LOSS);
+                    "this server's log does not name its store, and may be only the start of the group's log, so it waits"
+                            + " for a leader; make sure that the other voters" + otherVoters() + " run"
+                            + (core.initialStores().isEmpty() ? " this release" : "") + ", or " + QUORUM_LOSS);
         }
         return emptySeats.isEmpty()
                 ? forSilentMembers()
