@@ -283,6 +283,8 @@ public final class ClusterRun {
             new LostMajorityScenario(plan.seed(), trace).run(coverage);
         } else if (draws.chance(0.2)) {
             new LostDisksScenario(plan.seed(), trace).run(coverage);
+        } else if (draws.chance(0.08)) {
+            new WaitingChangeScenario(plan.seed(), trace).run(coverage);
         }
     }
 

@@ -51,6 +51,7 @@ final class LostDisksScenario {
     private final Draws draws;
     private final Origin origin;
     private final boolean explicit;
+    private final boolean interrupted;
     private final int survivor;
 
     private final List<String> acknowledged = new ArrayList<>();
@@ -62,6 +63,8 @@ final class LostDisksScenario {
         draws = Draws.stream(seed, "lost disks scenario");
         origin = Origin.values()[draws.nextInt(Origin.values().length)];
         explicit = origin != Origin.LATE_MEMBER && origin != Origin.UPGRADED && draws.nextBoolean();
+        interrupted = origin == Origin.UPGRADED
+                && Draws.stream(seed, "interrupted bootstrap").nextBoolean();
         survivor = 1 + draws.nextInt(3);
         Plan plan = Plan.scripted(seed, config -> {
             config.pipelining(new PipelineConfig(1 + draws.nextInt(2), 1 + draws.nextInt(2)));
@@ -90,9 +93,12 @@ final class LostDisksScenario {
     }
 
     private void form() {
+        if (interrupted) {
+            interruptBootstrapAfterRollback();
+        }
         SupportedLevels levels = origin == Origin.UPGRADED ? SupportedLevels.BASELINE : SupportedLevels.DEFAULT;
         int first = origin == Origin.GROWN ? 1 : origin == Origin.LATE_MEMBER ? 2 : 3;
-        for (int id = 1; id <= first; id++) {
+        for (int id = 1; id <= first && !interrupted; id++) {
             cluster.start(cluster.newStore(id, initialVoters()), levels);
         }
         if (explicit) {
@@ -121,6 +127,24 @@ final class LostDisksScenario {
         }
         write(ALL);
         history = cluster.get(survivor).node().historyId();
+    }
+
+    /** This release marks the empty stores, and the earlier one bootstraps. All nodes usually stop before an entry names a store. */
+    private void interruptBootstrapAfterRollback() {
+        for (int id : ALL) {
+            cluster.start(cluster.newStore(id, ALL), SupportedLevels.DEFAULT);
+            cluster.advance(100 * MILLISECOND);
+            cluster.kill(id);
+        }
+        cluster.start(cluster.storeOf(1), SupportedLevels.BASELINE);
+        cluster.start(cluster.storeOf(2), SupportedLevels.BASELINE);
+        write(List.of(1, 2));
+        for (int count = draws.nextInt(3); count > 0; count--) {
+            var unused = cluster.awaitLeader(1, 2).node().propose(new byte[] {'?'});
+            cluster.advance(draws.between(0, 10 * MILLISECOND));
+        }
+        cluster.killAll();
+        ALL.forEach(cluster::startIfStopped);
     }
 
     /** Node 3 overtakes the follower, usually without reaching the entry that names its store. The two must then elect a leader. */

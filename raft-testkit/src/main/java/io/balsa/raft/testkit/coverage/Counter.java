@@ -198,6 +198,8 @@ public enum Counter {
     SECOND_BOOTSTRAPS_REFUSED("second bootstraps refused", 20),
     /** Disks were wiped and partly copied until only one intact copy was left, and that copy survived. */
     LAST_COPIES_KEPT("last copies kept", 100),
+    /** A membership change succeeded after it had waited for its new voter, and another change had passed it. */
+    PASSED_CHANGES_COMPLETED("passed changes completed", 100),
     /** A rolling upgrade ended with all nodes at the new levels. */
     LEVELS_ACTIVATED("feature levels activated", 50),
 

@@ -42,6 +42,7 @@ final class LifecycleScenariosTest {
                 new HistoryScenario(seed, Optional.empty()).run(coverage);
                 new LostMajorityScenario(seed, Optional.empty()).run(coverage);
                 new UpgradeScenario(seed, Optional.empty()).run(coverage);
+                new WaitingChangeScenario(seed, Optional.empty()).run(coverage);
             } catch (Violation found) {
                 violations.add("seed " + seed + ": " + found.getMessage());
             }
@@ -50,6 +51,7 @@ final class LifecycleScenariosTest {
         assertThat(violations).isEmpty();
         assertThat(coverage.of(Counter.FOREIGN_HISTORIES_REFUSED)).isEqualTo(SEEDS);
         assertThat(coverage.of(Counter.SECOND_BOOTSTRAPS_REFUSED)).isEqualTo(SEEDS);
+        assertThat(coverage.of(Counter.PASSED_CHANGES_COMPLETED)).isGreaterThanOrEqualTo(SEEDS);
     }
 
     @Test
