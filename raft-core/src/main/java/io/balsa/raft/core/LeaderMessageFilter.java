@@ -21,6 +21,10 @@ final class LeaderMessageFilter {
     private long snapshotBytes; // the end of the furthest chunk of that snapshot
     private long aliveNanos; // the leader's last sign of life
 
+    LeaderMessageFilter(long startNanos) {
+        aliveNanos = startNanos;
+    }
+
     /** Records a message, and returns whether the server should handle it. A leader's must be of the current term. */
     boolean admit(Message message, long nowNanos, long electionTimeoutNanos) {
         boolean isNew;

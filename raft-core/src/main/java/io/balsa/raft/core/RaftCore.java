@@ -42,7 +42,7 @@ public final class RaftCore implements Input.Handler {
     private final SuccessorMonitor successors;
     private final Snapshots snapshots;
     private final Candidacy candidacy;
-    private final LeaderMessageFilter leaderMessages = new LeaderMessageFilter();
+    private final LeaderMessageFilter leaderMessages;
     private HardState hardState;
     private boolean hardStateUnwritten;
     private Role role;
@@ -78,6 +78,7 @@ public final class RaftCore implements Input.Handler {
         hardState = hardStateUnwritten ? new HardState(stored.last().term(), Optional.empty()) : stored.hardState();
         log = new RaftLog(stored, settings.recentBytes());
         candidacy = new Candidacy(this);
+        leaderMessages = new LeaderMessageFilter(nowNanos);
         role = new Follower(this, null, candidacy.isOnlyVoter() ? nowNanos : candidacy.drawDeadline());
         snapshots = new Snapshots(log, settings.options().trailingEntries());
         announcements = new Announcements(this, outbox);
