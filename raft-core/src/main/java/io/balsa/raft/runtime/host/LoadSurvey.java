@@ -7,6 +7,7 @@ import io.balsa.raft.runtime.host.SurveyRecord.Answer;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -27,6 +28,9 @@ final class LoadSurvey {
 
     /** Staying busy for an election timeout divided by this spoils the surveys that saw only a part of the moves. */
     private static final int LINGER_DIVISOR = 10;
+
+    /** Reports no load: counting it visits every group, and a waiting host asks again with each beat. */
+    private static final Answer BUSY = new Answer(true, new Load(0, Set.of()), List.of());
 
     private enum Phase {
         IDLE,
@@ -130,7 +134,7 @@ final class LoadSurvey {
             onAnswer(record, record.answer().get());
             completeIfDone();
         } else {
-            Answer answer = new Answer(isBusyFor(route.get(0)), ownLoad.get(), peers.get());
+            Answer answer = isBusyFor(route.get(0)) ? BUSY : new Answer(false, ownLoad.get(), peers.get());
             sender.accept(from, new SurveyRecord(record.survey(), route, Optional.of(answer)));
         }
     }

@@ -30,6 +30,7 @@ class LoadSurveyTest {
 
     private final Map<NodeId, LoadSurvey> surveys = new TreeMap<>();
     private final List<Sent> network = new ArrayList<>();
+    private final List<NodeId> counted = new ArrayList<>();
     private final Random random = new Random(1);
     private long nowNanos;
     private long silentHost;
@@ -47,7 +48,10 @@ class LoadSurveyTest {
                             id,
                             () -> nowNanos,
                             TIMEOUT,
-                            () -> new Load((int) id.value(), Set.copyOf(peers)),
+                            () -> {
+                                counted.add(id);
+                                return new Load((int) id.value(), Set.copyOf(peers));
+                            },
                             () -> peers,
                             (to, record) -> network.add(new Sent(id, to, record.encode()))));
         });
@@ -88,6 +92,22 @@ class LoadSurveyTest {
         }
 
         assertThat(call.getNow(Map.of())).containsOnlyKeys(NodeId.of(2), NodeId.of(3));
+    }
+
+    @Test
+    void aBusyHostDoesNotCountItsGroups() {
+        CompletableFuture<?> turn = surveys.get(NodeId.of(2)).begin();
+        while (!turn.isDone()) {
+            step();
+        }
+
+        CompletableFuture<?> waiting = surveys.get(NodeId.of(1)).begin();
+        while (nowNanos <= 10 * TIMEOUT) {
+            step();
+        }
+
+        assertThat(waiting).isNotDone();
+        assertThat(counted).isNotEmpty().doesNotContain(NodeId.of(2));
     }
 
     @Test
