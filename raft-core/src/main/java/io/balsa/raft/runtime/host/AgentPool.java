@@ -227,7 +227,9 @@ final class AgentPool {
         }
         boolean first;
         synchronized (timers) {
-            timers.remove(agent);
+            if (agent.timerNanos != Long.MAX_VALUE) {
+                timers.remove(agent);
+            }
             agent.timerNanos = due;
             timers.add(agent);
             first = due < firstTimerNanos;
