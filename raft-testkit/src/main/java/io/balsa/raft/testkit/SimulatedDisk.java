@@ -184,6 +184,10 @@ public final class SimulatedDisk implements Disk {
         return file.substring(0, file.lastIndexOf('/') + 1);
     }
 
+    private static boolean isIn(String prefix, String file) {
+        return file.startsWith(prefix) && file.indexOf('/', prefix.length()) < 0;
+    }
+
     void requireDirectory(String prefix) throws IOException {
         if (!prefix.isEmpty() && !directories.contains(prefix)) {
             throw new NoSuchFileException(prefix);
@@ -443,7 +447,7 @@ public final class SimulatedDisk implements Disk {
         requireDirectory(prefix);
         return Stream.concat(
                         names.keySet().stream(), directories.stream().map(path -> path.substring(0, path.length() - 1)))
-                .filter(file -> directoryOf(file).equals(prefix))
+                .filter(file -> isIn(prefix, file))
                 .map(file -> file.substring(prefix.length()))
                 .sorted(Comparator.comparingInt(file -> Integer.reverse(file.hashCode())))
                 .toList();
@@ -529,7 +533,7 @@ public final class SimulatedDisk implements Disk {
     }
 
     void syncDirectory(String prefix) throws IOException {
-        Predicate<String> inside = file -> directoryOf(file).equals(prefix);
+        Predicate<String> inside = file -> isIn(prefix, file);
         runAtomic(Operation.SYNC_DIRECTORY, prefix + ".", () -> {
             requireDirectory(prefix);
             if (honoursSyncs && pendingDirectoryChanges.removeIf(change -> inside.test(change.name()))) {
