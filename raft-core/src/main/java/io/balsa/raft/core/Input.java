@@ -253,13 +253,13 @@ public sealed interface Input {
 
     /**
      * A voter has reported that its log names no other store for this server. The voter must have sent the report after this
-     * server's store was created, and not during a repair. If this server's log names no store, this server must not have heard of
-     * a committed history while it was empty (ADR 25).
+     * server's store was created, and not during a repair (ADR 25).
      *
      * @param storeId the voter's store
      * @param last the end of the voter's log
+     * @param eitherIsOriginal whether the voter's store or this server's took part in the bootstrap
      */
-    record SeatConfirmed(NodeId voter, long storeId, LogPosition last) implements Input {
+    record SeatConfirmed(NodeId voter, long storeId, LogPosition last, boolean eitherIsOriginal) implements Input {
         @Override
         public void dispatch(Handler handler) {
             handler.onSeatConfirmed(this);

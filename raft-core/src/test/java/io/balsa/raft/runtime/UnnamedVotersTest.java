@@ -98,10 +98,35 @@ final class UnnamedVotersTest {
     }
 
     @Test
-    void doNotOutvoteALongerLogWithAWipedVoter() {
+    void electALateStarterWithTheLongestLogBesideAWipedVoter() {
         prepare(3);
-        startOriginal(1, FOLLOWED);
         startCopy(2, "acknowledged");
+        cluster.start(3);
+        assertNoCampaign();
+
+        startOriginal(1, FOLLOWED);
+        assertAllApplyTheAcknowledgedCommand();
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3})
+    void doNotOutvoteALongerLogWithAPartialCopy(long longest) {
+        prepare(3);
+        cluster.loses = message -> message instanceof PreVote && message.from().value() == longest;
+        startCopy(longest, "acknowledged");
+        startOriginal(1 + longest % 3, FOLLOWED);
+        startCopy(1 + (longest + 1) % 3);
+        cluster.advance(MANY_TIMEOUTS);
+
+        cluster.loses = message -> false;
+        assertAllApplyTheAcknowledgedCommand();
+    }
+
+    @Test
+    void doNotTakeAnEmptyVoterForAnOriginalStore() {
+        prepare(3);
+        startCopy(1, "acknowledged");
+        startCopy(2);
         cluster.start(3);
 
         assertNoCampaign();

@@ -125,8 +125,7 @@ public record Stamp(
         boolean hasPosition = hasHeardOf || !voterLast.equals(LogPosition.ZERO);
         boolean hasReadiness = hasPosition || readiness != Readiness.READY;
         int length = history.sizeBytes() + 1 + TAIL_BYTES + (hasReadiness ? 1 : 0) + (hasPosition ? POSITION_BYTES : 0);
-        // Only a sender without a committed history sets these two fields. Its history has no forks, so the stamp has
-        // space for them.
+        // Only a sender whose history has no forks sets these two fields, so the stamp has space for them.
         length += (hasHeardOf ? Long.BYTES : 0) + (initialMembers == 0 ? 0 : Long.BYTES);
         ByteBuffer out =
                 ByteBuffer.allocate(2 + length).put(MessageCodec.STAMPED).put((byte) length);

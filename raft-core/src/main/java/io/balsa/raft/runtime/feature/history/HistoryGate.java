@@ -392,7 +392,7 @@ public final class HistoryGate implements MessageFilter, InputObserver {
             if (core.lastIndex() == 0 && core.membership().contains(core.self())) {
                 stamp = stamp.withInitialMembers(core.membership());
             } else if (seat.confirms(probe)) {
-                stamp = stamp.forVote(lastPosition());
+                stamp = seat.confirmation(stamp, lastPosition());
             }
         }
         send(probe.from(), MessageCodec.encode(stamp.encode().array(), reply));

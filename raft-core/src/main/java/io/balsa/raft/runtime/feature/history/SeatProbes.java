@@ -45,12 +45,8 @@ final class SeatProbes {
                 .toList();
     }
 
-    /**
-     * A log that names no store may be a partial copy, like the logs of all the other initial voters. A store without evidence holds
-     * no such copy, because it received the first entry before that entry was known to be committed.
-     */
     private boolean mayConfirm(NodeId member) {
-        return namesNoStore() ? !evidence.exists() && core.membership().isVoter(member) : core.storeOf(member) != 0;
+        return namesNoStore() ? core.membership().isVoter(member) : core.storeOf(member) != 0;
     }
 
     private boolean namesNoStore() {
@@ -68,6 +64,11 @@ final class SeatProbes {
                 && (named == 0 || LevelProbe.nonceOf(named) == probe.nonce());
     }
 
+    /** The stamp with which this node confirms a seat. Its evidence shows that this node's log is a copy. */
+    Stamp confirmation(Stamp own, LogPosition last) {
+        return carriesEvidence(own) ? own.forVote(last).withHeardOf(evidence.historyId()) : own.forVote(last);
+    }
+
     /** A node that joined later may also have been started with a list that includes it, so the first entry must agree. */
     private boolean isInitialVoter() {
         return listsItself
@@ -82,8 +83,22 @@ final class SeatProbes {
         boolean confirms = peer.initialMembers() != 0 || !peer.voterLast().equals(LogPosition.ZERO);
         boolean isOtherFork = !peer.history().forks().isEmpty()
                 && peer.history().id() != log.latest().history().id();
-        return reply.nonce() == nonce && confirms && !isOtherFork && !(namesNoStore() && evidence.exists())
-                ? Optional.of(new Input.SeatConfirmed(reply.from(), peer.storeId(), peer.voterLast()))
+        return reply.nonce() == nonce && confirms && !isOtherFork
+                ? Optional.of(
+                        new Input.SeatConfirmed(reply.from(), peer.storeId(), peer.voterLast(), eitherIsOriginal(peer)))
                 : Optional.empty();
+    }
+
+    /**
+     * A store with entries and without evidence took part in the bootstrap, because it received the first entry before that entry was
+     * known to be committed.
+     */
+    private boolean eitherIsOriginal(Stamp peer) {
+        return !evidence.exists() || (peer.voterLast().index() > 0 && carriesEvidence(peer) && peer.heardOf() == 0);
+    }
+
+    /** A stamp with forks has no space for the evidence. */
+    private static boolean carriesEvidence(Stamp stamp) {
+        return stamp.history().forks().isEmpty();
     }
 }
