@@ -42,6 +42,7 @@ public final class AccessControl {
 
     private static final Pattern TOKEN = Pattern.compile("[!-~]{16,1024}");
     private static final Pattern QUOTED = Pattern.compile("([\"'`])(.+)\\1");
+    private static final Pattern QUOTE_AT_AN_END = Pattern.compile("[\"'`].*|.*[\"'`]");
     private static final Pattern LITERAL_HOST =
             Pattern.compile("(?i)(localhost|\\d{1,3}(\\.\\d{1,3}){3}|\\[[0-9a-f:.]+])(:\\d+)?");
     private static final Set<Integer> DNS_AND_URI_NAMES = Set.of(2, 6);
@@ -331,6 +332,8 @@ public final class AccessControl {
                 unquotedTokens.putIfAbsent(digest(bare.get()), new Grant(name, Set.copyOf(rights)));
             } else if (bare.isPresent()) {
                 LOG.warn("{}: the token is too short without its quotes, so callers must send them too", where);
+            } else if (QUOTE_AT_AN_END.matcher(token).matches()) {
+                LOG.warn("{}: the token has an unmatched quote, so callers must send it too", where);
             }
         }
 

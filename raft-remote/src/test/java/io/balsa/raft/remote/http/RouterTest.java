@@ -191,6 +191,22 @@ class RouterTest {
     }
 
     @Test
+    void aTokenWithAnUnmatchedQuoteIsValidAndItsLineIsNamed(@TempDir Path directory) throws IOException {
+        for (String token : List.of('"' + TOKEN, TOKEN + "'", '"' + TOKEN + "'")) {
+            try (CapturedLog log = CapturedLog.ofWarnings()) {
+                AccessControl access =
+                        read(directory, "token write app " + token).build();
+
+                assertThat(sendToken(token, access)).isEqualTo(200);
+                assertThat(log.containing("line 1: the token has an unmatched quote"))
+                        .singleElement()
+                        .asString()
+                        .doesNotContain(TOKEN);
+            }
+        }
+    }
+
+    @Test
     void aLineThatProbablyMeansSomethingElseIsNamed(@TempDir Path directory) throws IOException {
         String lines = """
                 token write app "fourteen-chars"
