@@ -29,7 +29,7 @@ import tools.jackson.databind.util.StdConverter;
  */
 record ServiceConfig(
         String cluster,
-        long id,
+        Long id,
         SortedMap<Long, String> members,
         String listen,
         Security security,
@@ -77,6 +77,9 @@ record ServiceConfig(
                 .build();
         try {
             ServiceConfig config = mapper.readValue(file, ServiceConfig.class);
+            if (config == null) {
+                throw new IllegalArgumentException(file + ": expected an object with the settings, but found null");
+            }
             config.requireAll(file);
             return config;
         } catch (JacksonException e) {
@@ -91,6 +94,7 @@ record ServiceConfig(
     /** Not in the constructor, where it would hide the name and the line of a misspelled setting. */
     private void requireAll(Path file) {
         require(file, "cluster", cluster);
+        require(file, "id", id);
         require(file, "members", members);
         require(file, "listen", listen);
         require(file, "security", security);

@@ -42,6 +42,7 @@ class ServiceConfigTest {
             "id": 1,    | "id": one, | config, line 7: Unrecognized token
             "1s"        | "soon"     | config, line 34:
             "cluster":  | //         | the setting cluster is missing
+            "id":       | //         | the setting id is missing
             """)
     @DisplayName("names the file and the line of a mistake")
     void locatesMistakes(String text, String replacement, String error) {
@@ -49,6 +50,16 @@ class ServiceConfigTest {
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageStartingWith(directory.resolve("config").toString())
                 .hasMessageContaining(error);
+    }
+
+    @Test
+    @DisplayName("names a file that holds only null, as jq prints for a missing key")
+    void refusesNull() throws IOException {
+        Path file = Files.writeString(directory.resolve("config"), "null\n");
+
+        assertThatThrownBy(() -> ServiceConfig.read(file))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageStartingWith(file + ": expected an object");
     }
 
     @Test
