@@ -111,11 +111,20 @@ jdk25_home() {
 # Puts java and jar of Maven's JDK first.
 PATH=${JAVA_HOME:+$JAVA_HOME/bin:}$PATH
 
+# Huge pages save CPU time on a virtual machine. Where the kernel lacks them, the JVM would print a warning.
+huge_pages=
+if grep -qsF '[madvise]' /sys/kernel/mm/transparent_hugepage/enabled; then
+    huge_pages=-XX:+UseTransparentHugePages
+fi
+
 # Concurrent builds share the local repository. Without resuming, each download has a temporary file of its own.
-export MAVEN_OPTS="-Daether.connector.resumeDownloads=false ${MAVEN_OPTS:-}"
+export MAVEN_OPTS="-Daether.connector.resumeDownloads=false $huge_pages ${MAVEN_OPTS:-}"
+
+# G1's write barriers and threads cost more than short pauses are worth to a build. The JVM refuses a second choice of collector.
+[[ "$MAVEN_OPTS ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-}" =~ \+Use[A-Za-z0-9]+GC ]] || MAVEN_OPTS+=" -XX:+UseSerialGC -Xmn256m"
 
 maven() {
-    mvn -B -ntp -Drevision.name="$(git rev-parse --short HEAD)" "$@"
+    mvn -B -ntp -Drevision.name="$(git rev-parse --short HEAD)" -DargLine="$huge_pages" "$@"
 }
 
 # dependency_goal GOAL: prints the full name of a goal of Maven's dependency plugin.
