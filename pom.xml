@@ -82,6 +82,8 @@
     <!-- The highest JIT level of unit tests. Short tests end before C2 (level 4) repays its CPU time. -->
     <test.jit>1</test.jit>
     <test.jvm.flags>-XX:+UseSerialGC</test.jvm.flags>
+    <!-- JVM flags that only some machines support; .ci/common.sh sets them. -->
+    <test.machine.flags></test.machine.flags>
     <!-- Unit tests: a class of them for each processor at a time. -->
     <test.processes>1C</test.processes>
     <coverage.of>io.balsa.*</coverage.of>
@@ -346,7 +348,7 @@
           <version>3.6.1</version>
           <configuration>
             <!-- Late replacement: JaCoCo puts its agent into argLine, which is empty when JaCoCo is skipped. -->
-            <argLine>@{argLine} -ea -XX:TieredStopAtLevel=${test.jit} ${test.jvm.flags}</argLine>
+            <argLine>@{argLine} -ea -XX:TieredStopAtLevel=${test.jit} ${test.jvm.flags} ${test.machine.flags}</argLine>
             <groups>${test.tags}</groups>
             <forkCount>${test.processes}</forkCount>
             <!-- Tests reach into packages that module-info hides. -->
@@ -360,7 +362,7 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <argLine>@{argLine} -ea -XX:TieredStopAtLevel=1 ${test.jvm.flags}</argLine>
+            <argLine>@{argLine} -ea -XX:TieredStopAtLevel=1 ${test.jvm.flags} ${test.machine.flags}</argLine>
             <groups>${test.tags}</groups>
             <forkCount>1C</forkCount>
             <useModulePath>false</useModulePath>

@@ -124,7 +124,7 @@ export MAVEN_OPTS="-Daether.connector.resumeDownloads=false $huge_pages ${MAVEN_
 [[ "$MAVEN_OPTS ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-}" =~ \+Use[A-Za-z0-9]+GC ]] || MAVEN_OPTS+=" -XX:+UseSerialGC -Xmn256m"
 
 maven() {
-    mvn -B -ntp -Drevision.name="$(git rev-parse --short HEAD)" -DargLine="$huge_pages" "$@"
+    mvn -B -ntp -Drevision.name="$(git rev-parse --short HEAD)" -Dtest.machine.flags="$huge_pages" "$@"
 }
 
 # dependency_goal GOAL: prints the full name of a goal of Maven's dependency plugin.
