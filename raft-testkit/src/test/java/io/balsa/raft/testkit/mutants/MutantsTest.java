@@ -9,13 +9,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
-import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.DisplayName;
@@ -26,18 +25,6 @@ import org.junit.jupiter.api.Test;
 @DisplayName("The simulation")
 class MutantsTest {
 
-    @Tag("long")
-    @Test
-    @DisplayName("kills the first mutant of each invariant")
-    void killsOneForEachInvariant() throws IOException, InterruptedException {
-        Map<String, Mutant> first = new TreeMap<>();
-        for (Mutant mutant : Mutant.allIn(MutantRunner.PATCHES)) {
-            first.putIfAbsent(mutant.header("breaks").split(", ", -1)[0], mutant);
-        }
-
-        assertThat(survivors(first.values())).isEmpty();
-    }
-
     @Tag("soak")
     @Test
     @DisplayName("kills every mutant")
@@ -45,13 +32,18 @@ class MutantsTest {
         assertThat(survivors(sampled())).isEmpty();
     }
 
-    /** All mutants, except in the short soak. */
+    /** All mutants. The short soak takes the first of each invariant, and a sample of the others. */
     private static List<Mutant> sampled() throws IOException {
-        List<Mutant> all = Mutant.allIn(MutantRunner.PATCHES);
-        return IntStream.range(0, all.size())
-                .filter(i -> Sample.includes(i + 1))
-                .mapToObj(all::get)
-                .toList();
+        List<Mutant> sampled = new ArrayList<>();
+        Set<String> invariants = new HashSet<>();
+        int number = 0;
+        for (Mutant mutant : Mutant.allIn(MutantRunner.PATCHES)) {
+            number++;
+            if (invariants.add(mutant.header("breaks").split(", ", -1)[0]) || Sample.includes(number)) {
+                sampled.add(mutant);
+            }
+        }
+        return sampled;
     }
 
     private static List<String> survivors(Collection<Mutant> mutants) throws IOException, InterruptedException {
@@ -113,7 +105,7 @@ class MutantsTest {
         assertThat(killer).hasValueGreaterThan(withoutLeases);
     }
 
-    @Tag("long")
+    @Tag("soak")
     @Test
     @DisplayName("finds nothing in unmodified code")
     void passesWithoutAMutation() throws IOException, InterruptedException {
