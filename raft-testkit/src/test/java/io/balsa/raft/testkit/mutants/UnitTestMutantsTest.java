@@ -95,6 +95,8 @@ class UnitTestMutantsTest {
                     .execute(
                             LauncherDiscoveryRequestBuilder.request()
                                     .selectors(DiscoverySelectors.selectMethod(test, method))
+                                    // The short soak's sample could skip the only case that kills the mutant.
+                                    .configurationParameter("junit.jupiter.extensions.autodetection.enabled", "false")
                                     .build(),
                             listener);
             return listener.getSummary().getFailures().stream()
