@@ -61,12 +61,6 @@ public final class GroupsCommand implements Callable<Integer> {
     private int entries = 10;
 
     @Option(
-            names = "--burst",
-            converter = Numbers.Positive.class,
-            description = "How many of those commands each group proposes at once.")
-    private int burst = 1;
-
-    @Option(
             names = "--idle-seconds",
             converter = Numbers.Positive.class,
             description = "Seconds over which idle CPU time is measured.")
@@ -347,7 +341,7 @@ public final class GroupsCommand implements Callable<Integer> {
 
     private Setting prepareIdle(HostCluster cluster, int count) throws IOException, InterruptedException {
         cluster.grow(count);
-        cluster.fill(entries, burst, payloadBytes);
+        cluster.fill(entries, payloadBytes);
         return Setting.of(GROUPS, count).and("commands per group", entries);
     }
 }

@@ -92,13 +92,13 @@ final class HostCluster {
         }
     }
 
-    /** Commits at least this many commands in each group, {@code burst} at a time. */
-    void fill(int entries, int burst, int payloadBytes) throws IOException, InterruptedException {
+    /** Commits at least this many commands in each group, one at a time. */
+    void fill(int entries, int payloadBytes) throws IOException, InterruptedException {
         int failures = 0;
-        for (int pass = 0; (long) (pass - failures) * burst < entries; pass++) {
+        for (int pass = 0; pass < entries + failures; pass++) {
             awaitLeaders(hosts.processes());
             try {
-                if (askAll("commit " + burst + " " + payloadBytes).stream()
+                if (askAll("commit-once " + payloadBytes).stream()
                                 .mapToInt(Integer::parseInt)
                                 .sum()
                         != groups) {

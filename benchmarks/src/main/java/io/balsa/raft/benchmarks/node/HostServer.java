@@ -89,7 +89,7 @@ final class HostServer implements Server {
                 await(IntStream.range(host.groups().size(), Integer.parseInt(words[1]))
                         .mapToObj(group -> host.create(group, voters)));
             case "balance" -> await(Stream.of(host.balanceLeaders()));
-            case "commit" -> commit(Integer.parseInt(words[1]), Conversation.command(Integer.parseInt(words[2])));
+            case "commit-once" -> commitOnce(Conversation.command(Integer.parseInt(words[1])));
             case "status" -> {
                 HostStatus status = host.status();
                 yield LoadResult.Line.of(status.leaders(), status.leaderless(), status.quiescent(), status.stopped());
@@ -100,13 +100,13 @@ final class HostServer implements Server {
         };
     }
 
-    /** Proposes this many commands to each group that this host leads, all at once, and returns the number of groups. */
-    private String commit(int count, byte[] command) throws InterruptedException {
+    /** Proposes to all groups that this host leads in one burst, and returns the number of commits. */
+    private String commitOnce(byte[] command) throws InterruptedException {
         List<RaftNode> led = host.groups().stream()
                 .map(host::group)
                 .filter(node -> node.status().isLeader())
                 .toList();
-        await(led.stream().flatMap(node -> IntStream.range(0, count).mapToObj(i -> node.propose(command.clone()))));
+        await(led.stream().map(node -> node.propose(command.clone())));
         return Integer.toString(led.size());
     }
 
