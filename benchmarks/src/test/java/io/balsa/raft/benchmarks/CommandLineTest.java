@@ -9,6 +9,7 @@ import java.io.StringWriter;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -17,6 +18,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
 
 @DisplayName("The command line")
+@Tag("long")
 final class CommandLineTest {
 
     private static CommandLine.ParseResult parse(String line) {

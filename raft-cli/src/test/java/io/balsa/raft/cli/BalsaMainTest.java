@@ -76,6 +76,7 @@ class BalsaMainTest {
         assertThat(admin(follower, "transfer", 4).out()).startsWith("server 4 leads");
     }
 
+    @Tag("long")
     @Test
     @DisplayName("backs it up and restores it with progress, overwriting nothing")
     void restores() throws Exception {

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The initial voters are 1, 2 and 3. Commands name every server that was ever started, unless a test removes it. */
 @DisplayName("balsa bootstrap")
 @Timeout(120)
+@Tag("long")
 class BootstrapCommandTest {
 
     private final TreeSet<Long> named = new TreeSet<>();
@@ -105,7 +106,6 @@ class BootstrapCommandTest {
     }
 
     @Test
-    @Tag("long")
     @DisplayName("names an initial member that does not reply to its peers")
     void silentMember() throws IOException {
         startInitial(1, 2);
@@ -115,7 +115,6 @@ class BootstrapCommandTest {
     }
 
     @Test
-    @Tag("long")
     @DisplayName("refuses while a learner has the data, which the doctor's steps bring back")
     void learnerSurvives() throws IOException {
         String lost = loseAllVoters();
@@ -140,7 +139,6 @@ class BootstrapCommandTest {
     }
 
     @Test
-    @Tag("long")
     @DisplayName("overrides evidence only if --despite names its history")
     void evidence() throws IOException {
         startInitial(1, 2, 3);

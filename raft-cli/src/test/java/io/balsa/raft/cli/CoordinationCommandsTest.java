@@ -44,6 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("long")
 class CoordinationCommandsTest {
 
     private static final Membership ONE_VOTER = Membership.ofVoters(List.of(Member.of(1, "local:1")));

@@ -39,6 +39,7 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @DisplayName("A watch on real nodes")
@@ -225,6 +226,7 @@ class WatchesTest {
         await().atMost(PATIENCE).until(() -> slow.equals(List.of("0", "10")));
     }
 
+    @Tag("long")
     @Test
     @DisplayName("is one of ten thousand with the default settings, whose slots all return")
     void tenThousand() throws Exception {

@@ -16,12 +16,14 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The library's own requests complete while the application's callbacks do not. */
 @Timeout(30)
+@Tag("long")
 class BlockedCallbacksTest {
 
     private static final byte[] TOTAL = Codec.utf8().encode("total");

@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** The example of docs/guides/simulation.md, in the three forms that it names. */
 @DisplayName("A bank")
+@Tag("long")
 class SimulationExampleTest {
 
     /** Accounts. A command is "deposit ACCOUNT AMOUNT" or "withdraw ACCOUNT AMOUNT"; the result is the balance, or "no". */
@@ -57,7 +58,6 @@ class SimulationExampleTest {
             })
             .state(bank -> bank.accounts);
 
-    @Tag("long")
     @Test
     @DisplayName("survives cluster faults")
     void survives() {

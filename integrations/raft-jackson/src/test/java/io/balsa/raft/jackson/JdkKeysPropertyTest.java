@@ -35,11 +35,13 @@ import java.util.Random;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.core.type.TypeReference;
 import tools.jackson.databind.type.TypeFactory;
 
 /** The JDK classes that the manual lists, over their whole range, as the keys and values of a map that a command stores. */
+@Tag("long")
 final class JdkKeysPropertyTest {
 
     private static final int SEEDS = Integer.getInteger("codec.seeds", 100);

@@ -10,9 +10,11 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.zip.CRC32;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Properties of the codecs over seeded random values. {@code -Dcodec.seeds=N} tries more. */
+@Tag("long")
 final class RoundTripPropertyTest {
 
     private static final int SEEDS = Integer.getInteger("codec.seeds", 500);

@@ -24,6 +24,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -33,6 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Stored values at each library level, in a new group and in one that an earlier release ran below level 3. {@link ReleasedBytesTest}
  * shows that level 2 of the latter writes what release aa17bb19 did, and the stable format what release 145d76c5 did.
  */
+@Tag("long")
 final class ValueFormatPropertyTest {
 
     private static final int SEEDS = Integer.getInteger("codec.seeds", 150);

@@ -21,6 +21,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -52,6 +53,7 @@ import org.rocksdb.TxnDBWritePolicy;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
+@Tag("long")
 final class RocksImportTest {
 
     @TempDir

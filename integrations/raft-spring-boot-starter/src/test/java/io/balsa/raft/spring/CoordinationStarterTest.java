@@ -48,6 +48,7 @@ import org.springframework.context.annotation.Configuration;
 
 @DisplayName("The starter's coordination")
 @Timeout(60)
+@Tag("long")
 class CoordinationStarterTest {
 
     /** Longer than the test, so only a revocation ends a lease. */
@@ -106,7 +107,6 @@ class CoordinationStarterTest {
 
     @Test
     @DisplayName("works on a follower, whose lock goes to a waiter when its application closes")
-    @Tag("long")
     void handsOverBetweenEmbeddedNodes() {
         LocalNetwork network = new LocalNetwork(1);
         List<ApplicationContextRunner> runners = IntStream.rangeClosed(1, 3)

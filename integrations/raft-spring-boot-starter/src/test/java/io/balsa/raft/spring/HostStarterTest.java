@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,6 +47,7 @@ import org.springframework.core.env.SystemEnvironmentPropertySource;
 
 @DisplayName("The Spring Boot starter, given a GroupSetup")
 @Timeout(60)
+@Tag("long")
 class HostStarterTest {
 
     /** A single voter never dials its own address. */

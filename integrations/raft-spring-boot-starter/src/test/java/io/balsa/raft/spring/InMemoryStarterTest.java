@@ -19,6 +19,7 @@ import java.net.ServerSocket;
 import java.net.SocketTimeoutException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,6 +34,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 
 @DisplayName("The starter's in-memory node")
 @Timeout(60)
+@Tag("long")
 class InMemoryStarterTest {
 
     private final ApplicationContextRunner empty = new ApplicationContextRunner()

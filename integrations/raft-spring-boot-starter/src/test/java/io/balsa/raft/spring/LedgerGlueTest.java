@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.SpringApplication;
@@ -22,6 +23,7 @@ import sqliteledger.Book.Transfer;
 import sqliteledger.Ledger;
 
 @DisplayName("The Spring ledger")
+@Tag("long")
 class LedgerGlueTest {
 
     private static final Path SOURCES = Path.of("..", "..", "raft-examples", "spring-ledger", "src");

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** From library level 4, nothing that a connection remembers of one command reaches the next. Each {@code |} starts a statement. */
 @ExtendWith(ProgramChecksLevel.class)
+@Tag("long")
 final class ConnectionMemoryTest {
 
     private static final String SENSITIVE = "PRAGMA case_sensitive_like = ON|";

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.sqlite.Collation;
@@ -145,6 +146,7 @@ final class SqliteCorruptionTest {
         }
     }
 
+    @Tag("long")
     @Test
     void aFlippedBitInTheHeaderOrInTheAdaptersSchemaIsHarmlessOrReportedAsCorruption() throws IOException {
         String records = "balsa_records (key INTEGER PRIMARY KEY, value";
@@ -284,6 +286,7 @@ final class SqliteCorruptionTest {
         }
     }
 
+    @Tag("long")
     @Test
     void aCheckCanBeCancelled() {
         try (SqliteStateMachine machine = open()) {

@@ -71,6 +71,7 @@ final class SqliteDifferentialTest {
         machine.close();
     }
 
+    @Tag("long")
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4})
     void equalsPlainSqlite(long seed) throws Exception {

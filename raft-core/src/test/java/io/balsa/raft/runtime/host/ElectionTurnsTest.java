@@ -11,8 +11,10 @@ import io.balsa.raft.cluster.RaftRole;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("long")
 class ElectionTurnsTest {
 
     private static List<Long> firstChoices(Membership membership) {

@@ -6,10 +6,12 @@ import io.balsa.raft.examples.Examples;
 import io.balsa.raft.fixtures.ChildProcess;
 import java.nio.file.Path;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @DisplayName("The embedding example")
+@Tag("long")
 class CounterTest {
 
     @TempDir

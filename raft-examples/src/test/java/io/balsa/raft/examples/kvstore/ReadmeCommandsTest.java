@@ -16,9 +16,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @DisplayName("The commands in the README and the docs")
+@Tag("long")
 class ReadmeCommandsTest {
 
     private static final Path ROOT = Path.of("..");

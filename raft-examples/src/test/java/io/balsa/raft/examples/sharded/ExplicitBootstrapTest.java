@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @DisplayName("On hosts with the explicit bootstrap")
+@Tag("long")
 class ExplicitBootstrapTest {
 
     @TempDir
@@ -73,7 +74,6 @@ class ExplicitBootstrapTest {
     }
 
     @Test
-    @Tag("long")
     void theDoctorsStepsRecoverAGroupFromItsLearners() throws IOException {
         start(4, 5);
         cluster.balsa(0, "group create 7 --hosts " + cluster.members(1, 2, 3));

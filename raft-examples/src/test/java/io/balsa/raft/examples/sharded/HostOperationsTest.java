@@ -42,6 +42,7 @@ class HostOperationsTest {
                 .heartbeatInterval(Duration.ofMillis(50 + GROUPS / 20));
     }
 
+    @Tag("long")
     @Test
     void badInputIsRefusedAndChangesNothing() {
         cluster.start(1, 2);

@@ -31,6 +31,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -50,6 +51,7 @@ final class BootstrapTest {
                 .snapshots(SnapshotConfig.builder().everyEntries(0).build());
     }
 
+    @Tag("long")
     @Test
     void theLastCopySurvivesAnyWipes() {
         Coverage coverage = new Coverage();

@@ -21,6 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 @DisplayName("A simulated cluster")
+@Tag("long")
 class ClusterRunTest {
 
     private static final int RUNS = 3;
@@ -72,7 +73,6 @@ class ClusterRunTest {
         }
     }
 
-    @Tag("long")
     @Test
     @DisplayName("survives with seven voters, more than any generated plan starts with")
     void survivesWithSevenVoters() {
@@ -88,7 +88,6 @@ class ClusterRunTest {
         return Stream.of(Fault.values()).filter(fault -> !fault.needsPolicy());
     }
 
-    @Tag("long")
     @ParameterizedTest(name = "{0}")
     @MethodSource("faultsOfPlainNodes")
     @DisplayName("survives every kind of fault, one at a time")

@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @DisplayName("History ids and feature levels")
@@ -32,6 +33,7 @@ final class LifecycleScenariosTest {
 
     private final ScriptedRun cluster = ScriptedRun.unchecked(1, config -> {});
 
+    @Tag("long")
     @Test
     void historiesNeverMergeAndUpgradesComplete() {
         Coverage coverage = new Coverage();

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 
 final class HostRunTest {
 
+    @Tag("long")
     @Test
     @DisplayName("multi-group hosts pass fixed seeds, and are deterministic")
     void fixedSeeds() {

@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -71,6 +72,7 @@ class PatchTest {
                 .hasMessageContaining("changes no code");
     }
 
+    @Tag("long")
     @Test
     @DisplayName("yields the same code after every comment is reworded, every line rewrapped and every class moved")
     void everyMutantToleratesRefactoring() throws IOException {

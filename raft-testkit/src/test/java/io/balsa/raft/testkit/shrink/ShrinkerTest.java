@@ -32,6 +32,7 @@ class ShrinkerTest {
         return new Shrinker(plan -> new MiscountingWorkload(), runs, () -> false, progress::add);
     }
 
+    @Tag("long")
     @Test
     @DisplayName("minimizes a failing run, which still fails for the same reason")
     void minimizes() {

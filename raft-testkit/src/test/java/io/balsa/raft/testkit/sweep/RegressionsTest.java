@@ -25,9 +25,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 @Order(1)
 @DisplayName("Past failures stay fixed:")
+@Tag("long")
 class RegressionsTest {
 
-    @Tag("long")
     @TestFactory
     @DisplayName("seeds")
     List<DynamicTest> seeds() throws IOException {

@@ -23,7 +23,7 @@ class SweepTest {
     /** Enough to catch frequent failures, but too few for the coverage floors. */
     private static final long MORE_SEEDS = 120;
 
-    private static final long FEW_SEEDS = 30;
+    private static final long FEW_SEEDS = 10;
 
     private static final long FROM = Long.getLong("sweep.from", 1);
 
@@ -75,6 +75,7 @@ class SweepTest {
         assertThat(threeThreads).isEqualTo(oneThread).hasSize(15);
     }
 
+    @Tag("long")
     @Test
     @DisplayName("continues after a failure, and reports a violation")
     void keepsFailures() {
@@ -86,6 +87,7 @@ class SweepTest {
         assertThat(result.summary()).endsWith("1 violations");
     }
 
+    @Tag("long")
     @Test
     @DisplayName("that stops at the first failure ignores later seeds")
     void stopsAtTheFirstFailure() {

@@ -21,9 +21,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Two hosts on real sockets. The follower's host reads only as many bytes as the test allows. */
+@Tag("long")
 class CongestedHostTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);

@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 @DisplayName("Of two processes with one id")
 @Timeout(60)
+@Tag("long")
 class DuplicateIdTest {
 
     private static final String ANY_PORT = "127.0.0.1:0";
@@ -92,7 +93,6 @@ class DuplicateIdTest {
     }
 
     @Test
-    @Tag("long")
     void theLoserCountsAsMovedIfTheMemberStaysAway() {
         try (Server impatient = Server.start(1, settings -> settings.silenceTimeout(Duration.ofMillis(100)))) {
             Server member = connectedMember(impatient);

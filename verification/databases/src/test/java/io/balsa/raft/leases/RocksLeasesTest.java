@@ -9,9 +9,11 @@ import io.balsa.raft.rocksdb.RocksView;
 import io.balsa.raft.rocksdb.TimedRocksCommands;
 import io.balsa.raft.typed.Codec;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.rocksdb.RocksDBException;
 
 /** Deadlines and watches in a RocksDB cluster. */
+@Tag("long")
 final class RocksLeasesTest extends LeasesContract<RocksStateMachine> {
 
     private static final long ENDED = NO_DEADLINE;

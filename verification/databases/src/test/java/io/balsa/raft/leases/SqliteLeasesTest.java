@@ -12,9 +12,11 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Deadlines and watches in a SQLite cluster. */
+@Tag("long")
 final class SqliteLeasesTest extends LeasesContract<SqliteStateMachine> {
 
     @Override

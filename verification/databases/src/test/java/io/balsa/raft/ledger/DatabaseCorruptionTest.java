@@ -75,6 +75,7 @@ final class DatabaseCorruptionTest {
                 .flatMap(seed -> Stream.of(RowStore.values()).map(store -> Arguments.of(store, seed)));
     }
 
+    @Tag("long")
     @ParameterizedTest
     @EnumSource(RowStore.class)
     void eachFileIsCorruptedInTurn(RowStore store) throws IOException {
@@ -114,6 +115,7 @@ final class DatabaseCorruptionTest {
         requireRecovery(situation + ", after a restart");
     }
 
+    @Tag("long")
     @ParameterizedTest
     @EnumSource(RowStore.class)
     void aFileThatIsCorruptedWhileTheNodeIsDownIsRebuilt(RowStore store) throws IOException {
@@ -128,6 +130,7 @@ final class DatabaseCorruptionTest {
         requireRecovery("the first page is zeroed");
     }
 
+    @Tag("long")
     @ParameterizedTest
     @EnumSource(RowStore.class)
     void aSoleMemberWithoutASnapshotRebuildsFromItsLog(RowStore store) throws IOException {

@@ -44,6 +44,7 @@ import org.rocksdb.RocksDBException;
 
 /** {@code balsa verify} against ledgers on both database adapters. */
 @Timeout(60)
+@Tag("long")
 class VerifyTest {
 
     @TempDir
@@ -81,7 +82,6 @@ class VerifyTest {
     }
 
     @Test
-    @Tag("long")
     void comparesEveryGroupOfHostsWhileWritesContinue() throws Exception {
         for (int id = 1; id <= 3; id++) {
             String host = "host-" + id;

@@ -29,11 +29,13 @@ import java.util.Queue;
 import org.assertj.core.api.AbstractThrowableAssert;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @DisplayName("The client")
+@Tag("long")
 class KvClientTest {
 
     private static final Duration LONG = Duration.ofSeconds(20);

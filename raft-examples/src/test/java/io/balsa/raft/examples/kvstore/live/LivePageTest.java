@@ -21,12 +21,14 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @DisplayName("The live page")
 @Timeout(60)
 @SuppressWarnings("deprecation") // the test uses the released names, to cover them too
+@Tag("long")
 class LivePageTest {
 
     private final LiveStream stream = new LiveStream();

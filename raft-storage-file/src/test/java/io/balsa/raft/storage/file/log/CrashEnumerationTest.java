@@ -56,6 +56,7 @@ class CrashEnumerationTest {
         void run(Workload workload);
     }
 
+    @Tag("long")
     @ParameterizedTest(name = "{0}")
     @EnumSource(Crash.class)
     @DisplayName("loses no synced data and invents none, and the recovered state is durable")

@@ -28,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 @DisplayName("A misbehaving client")
 @Timeout(60)
+@Tag("long")
 class HostilePeerTest {
 
     private static final byte[] GOOD_FRAME =
@@ -131,7 +132,6 @@ class HostilePeerTest {
         }
     }
 
-    @Tag("long")
     @Test
     @DisplayName("is disconnected if its stream stays silent")
     void losesASilentStream() throws IOException {
@@ -142,7 +142,6 @@ class HostilePeerTest {
         }
     }
 
-    @Tag("long")
     @Test
     @DisplayName("cannot hold server threads with incomplete requests")
     void cannotOccupyThreads() throws IOException {

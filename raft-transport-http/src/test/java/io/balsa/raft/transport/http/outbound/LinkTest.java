@@ -19,11 +19,13 @@ import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @DisplayName("A link")
 @Timeout(60)
+@Tag("long")
 class LinkTest {
 
     private static final NodeId TWO = NodeId.of(2);
