@@ -46,6 +46,7 @@ class RemoteProcessesIT {
     @TempDir
     Path directory;
 
+    @Tag("soak")
     @Test
     void depositsAddUpWhileLeadersAreKilledAndEveryNodeIsReplaced() throws Exception {
         try (AccountProcesses nodes = new AccountProcesses(directory)) {

@@ -85,7 +85,7 @@ class MutantsTest {
         return failures;
     }
 
-    @Tag("long")
+    @Tag("soak")
     @Test
     @DisplayName("continues with the next seeds when the recorded one no longer kills")
     void continuesFromStaleSeed() throws IOException, InterruptedException {

@@ -33,8 +33,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Measures and prints the cost of an oracle call in a five-server cluster that commits commands without any faults. */
-@Tag("long")
 @DisplayName("The oracle")
+@Tag("soak")
 class OracleSpeedTest {
 
     private static final int ROUNDS = Integer.getInteger("rounds", 40_000);

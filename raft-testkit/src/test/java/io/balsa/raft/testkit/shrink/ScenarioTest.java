@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("long")
 class ScenarioTest {
 
+    @Tag("soak")
     @ParameterizedTest(name = "seed {0}")
     @ValueSource(longs = {1, 2, 3, 4, 5, 6})
     @DisplayName("replays the run that it recorded, event by event")

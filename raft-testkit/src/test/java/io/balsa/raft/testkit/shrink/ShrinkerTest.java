@@ -56,7 +56,7 @@ class ShrinkerTest {
                 .isEqualTo(shrunk.scenario().invariant());
     }
 
-    @Tag("long")
+    @Tag("soak")
     @Test
     @DisplayName("gives the same scenario each time")
     void isDeterministic() {

@@ -58,7 +58,7 @@ class SweepTest {
         assertThat(result.verdict()).isEqualTo(Verdict.PASSED);
     }
 
-    @Tag("long")
+    @Tag("soak")
     @Test
     @DisplayName("gives the same result on one thread and on three, in seed order")
     void doesNotDependOnThreads() {

@@ -23,8 +23,8 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Injects faults into a three-process ledger under load: {@code crash.rounds} rounds of {@code kill -9}, then failing database
  * writes. After each, every replica must hold exactly the acknowledged transfers and remember its sessions.
  */
-@Tag("long")
 @EnabledOnOs(OS.LINUX)
+@Tag("soak")
 final class DatabaseCrashTest {
 
     private static final int ROUNDS = Integer.getInteger("crash.rounds", 2);

@@ -36,7 +36,7 @@ class RecoveryCrashTest {
                 crashes, Crash.values().length, interruptedRecoveries, recoveries);
     }
 
-    @Tag("long")
+    @Tag("soak")
     @ParameterizedTest(name = "after {0}")
     @EnumSource(Crash.class)
     @DisplayName("loses no synced data, and the next recovery finds the same state")

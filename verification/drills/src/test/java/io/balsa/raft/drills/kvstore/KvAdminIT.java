@@ -118,6 +118,7 @@ class KvAdminIT extends ProcessClusterFixture {
         return arguments;
     }
 
+    @Tag("soak")
     @Test
     @DisplayName("force-membership turns the only survivor into a cluster of one, but only with --yes")
     void forcesMembership() throws Exception {
@@ -156,6 +157,7 @@ class KvAdminIT extends ProcessClusterFixture {
         survivor.put("k", new byte[] {8});
     }
 
+    @Tag("soak")
     @Test
     @DisplayName("GET serves lease reads, and a follower serves a client's own writes locally")
     void servesLeaseAndLocalReads() throws Exception {

@@ -96,6 +96,7 @@ class KvFullDiskIT extends ProcessClusterFixture {
         }
     }
 
+    @Tag("soak")
     @Test
     @DisplayName("transfer leadership away from a full disk, keep committing, and recover when space is freed")
     void oneDiskIsFull() throws Exception {

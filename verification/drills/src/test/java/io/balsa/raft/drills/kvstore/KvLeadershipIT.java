@@ -59,6 +59,7 @@ class KvLeadershipIT extends ProcessClusterFixture {
      * A priority only delays the other servers' campaigns, so a slow favourite can still lose. The test therefore checks what holds at
      * any speed: another server never wins before its delay has passed.
      */
+    @Tag("soak")
     @Test
     @DisplayName("is succeeded by the server with the highest priority, unless that server is too slow")
     void isSucceededByPriority() throws Exception {
@@ -95,6 +96,7 @@ class KvLeadershipIT extends ProcessClusterFixture {
         return await().atMost(PATIENCE).until(() -> operator.stat(witness, "leaderId"), id -> id > 0 && id != former);
     }
 
+    @Tag("soak")
     @Test
     @DisplayName("steps down when its disk stalls, although it could still send heartbeats")
     void stepsDownOnAStalledDisk() throws Exception {
@@ -120,6 +122,7 @@ class KvLeadershipIT extends ProcessClusterFixture {
         operator.assertNothingMissing(ALL, acknowledged);
     }
 
+    @Tag("soak")
     @Test
     @DisplayName("reports a silent follower and its return, and remains the leader")
     void reportsASilentFollower() throws Exception {

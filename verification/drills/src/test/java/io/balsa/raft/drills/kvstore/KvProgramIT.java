@@ -26,7 +26,7 @@ class KvProgramIT {
 
     @Test
     @DisplayName("demo prints its steps, and all checks pass")
-    @Tag("long")
+    @Tag("soak")
     void demoPasses() throws Exception {
         Result run = Jar.run(directory, "demo");
 

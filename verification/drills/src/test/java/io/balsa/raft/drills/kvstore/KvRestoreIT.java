@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Follows the backup procedure of docs/operating/backup.md with real processes. */
-@Tag("long")
 @DisplayName("A backup")
+@Tag("soak")
 class KvRestoreIT {
 
     private static final LocalCluster.Options THREE = LocalCluster.Options.of(3, Duration.ofMillis(500));

@@ -49,6 +49,7 @@ class LivePageIT {
         }
     }
 
+    @Tag("soak")
     @Test
     @DisplayName("of one server shows every log under load, and forgets a removed member")
     void underLoad() throws Exception {
