@@ -53,7 +53,6 @@ class NumberServiceTest {
         servers.forEach(ChildProcess::close);
     }
 
-    @Tag("soak")
     @Test
     @DisplayName("issues each number once over mutual TLS, and its leader shuts down gracefully on SIGTERM")
     void shutsDownGracefully() throws Exception {

@@ -33,7 +33,6 @@ class MixedSelfManagedIT {
     @AutoClose
     private MixedCluster cluster;
 
-    @Tag("soak")
     @Test
     @DisplayName("bootstrap together, readmit and admit each other, and take over each other's directories")
     void manageOneCluster() throws IOException {

@@ -21,9 +21,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
+@Tag("long")
 @DisplayName("kvstore demo --serve")
 @Timeout(180)
-@Tag("soak")
 class LiveDemoIT {
 
     private final HttpClient http = HttpClient.newHttpClient();
