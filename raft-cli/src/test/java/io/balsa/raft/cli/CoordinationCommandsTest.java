@@ -63,13 +63,13 @@ class CoordinationCommandsTest {
     @Test
     void writesReadsAndDeletesAKeyWithoutPrintingControlCharacters() {
         serve(RaftEndpoint.builder(node()));
-        String value = "a\n\u001b\u009b";
+        String value = "a\n\u001b\u009b" + Character.toString(0x202e);
 
         long revision = rows("key", "put", "k\t", value).get(0).path("revision").asLong();
 
         balsa("key", "put", "k\t", "other", "--if-revision", 0).exitedWith(1);
         assertThat(balsa("key", "list", "k").exitedWith(0).out().lines())
-                .endsWith("k\\t\t" + revision + "\t-\ta\\n\\x1b\\xc2\\x9b");
+                .endsWith("k\\t\t" + revision + "\t-\ta\\n\\x1b\\xc2\\x9b\\xe2\\x80\\xae");
         assertThat(rows("key", "get", "k\t").get(0).path("value").asString()).isEqualTo(value);
         balsa("key", "delete", "k\t", "--if-revision", revision).exitedWith(0);
         assertThat(balsa("key", "delete", "k\t").exitedWith(1).err()).contains("there is no key 'k\\t'");

@@ -9,7 +9,9 @@ import java.util.regex.Pattern;
 /** Quotes stored keys and values for output, so that they cannot control the terminal or break a line. */
 final class ShellText {
 
-    private static final Pattern CONTROL = Pattern.compile("[\\p{Cc}\\p{Zl}\\p{Zp}]");
+    /** The two ranges are the bidirectional embeddings, overrides and isolates, which can reorder the rest of a line. */
+    private static final Pattern CONTROL =
+            Pattern.compile("[\\p{Cc}\\p{Zl}\\p{Zp}\\x{202a}-\\x{202e}\\x{2066}-\\x{2069}]");
 
     private ShellText() {}
 

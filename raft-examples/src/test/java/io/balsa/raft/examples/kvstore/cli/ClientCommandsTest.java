@@ -236,6 +236,17 @@ class ClientCommandsTest extends FakeServerFixture {
     }
 
     @Test
+    @DisplayName("quote a key that would reorder its line, but not right-to-left letters or joiners")
+    void quoteBidirectionalControls() {
+        String persian = "\u0645\u06cc\u200c\u0631\u0648\u0645";
+        run("put", "a" + Character.toString(0x202e), "plain");
+        run("put", "b" + Character.toString(0x2067), "plain");
+        run("put", persian, "plain");
+
+        assertThat(run("keys")).isEqualTo(done("$'a\\xe2\\x80\\xae'", "$'b\\xe2\\x81\\xa7'", persian));
+    }
+
+    @Test
     @DisplayName("quote stored control characters in listings, and cursors for the shell")
     void quoteControlCharacters() {
         run("put", "a'\u001b[2J\n\\", "\u009b\t");
