@@ -3,6 +3,7 @@ package io.balsa.raft.examples.production;
 import io.balsa.raft.event.EventLogConfig;
 import io.balsa.raft.text.Durations;
 import io.balsa.raft.transport.http.Tls;
+import java.math.BigDecimal;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -29,7 +30,7 @@ import tools.jackson.databind.util.StdConverter;
  */
 record ServiceConfig(
         String cluster,
-        Long id,
+        @JsonDeserialize(converter = IdConverter.class) Long id,
         SortedMap<Long, String> members,
         String listen,
         Security security,
@@ -96,6 +97,7 @@ record ServiceConfig(
         require(file, "cluster", cluster);
         require(file, "id", id);
         require(file, "members", members);
+        members.forEach((member, address) -> require(file, "members." + member, address));
         require(file, "listen", listen);
         require(file, "security", security);
         require(file, "http", http);
@@ -107,6 +109,18 @@ record ServiceConfig(
     private static void require(Path file, String setting, @Nullable Object value) {
         if (value == null) {
             throw new IllegalArgumentException(file + ": the setting " + setting + " is missing");
+        }
+    }
+
+    /** Refuses a fraction, which Jackson would truncate to the id of another server. */
+    static final class IdConverter extends StdConverter<BigDecimal, Long> {
+        @Override
+        public Long convert(BigDecimal value) {
+            try {
+                return value.longValueExact();
+            } catch (ArithmeticException e) {
+                throw new IllegalArgumentException("id must be a 64-bit whole number, not " + value, e);
+            }
         }
     }
 

@@ -28,6 +28,13 @@ class ServiceConfigTest {
         assertThat(readWith("\"1s\"", json).electionTimeout()).hasMillis(1500);
     }
 
+    @ParameterizedTest(name = "{0}")
+    @ValueSource(strings = {"2", "2.0", "\"2\""})
+    @DisplayName("accepts the common spellings of an id")
+    void parsesIds(String json) throws IOException {
+        assertThat(readWith("\"id\": 1", "\"id\": " + json).id()).isEqualTo(2);
+    }
+
     @ParameterizedTest(name = "{1}")
     @CsvSource({"electionTimeout, electionTimout, electionTimout", "http, listen, Duplicate"})
     @DisplayName("refuses a setting that it would ignore")
@@ -40,6 +47,8 @@ class ServiceConfigTest {
     @CsvSource(delimiter = '|', textBlock = """
             "id": 1,    | "id": 1    | config, line 10: Unexpected character
             "id": 1,    | "id": one, | config, line 7: Unrecognized token
+            "id": 1,    | "id": 1.5, | config, line 7: id must be a 64-bit whole number
+            "3":        | "3":null// | the setting members.3 is missing
             "1s"        | "soon"     | config, line 34:
             "cluster":  | //         | the setting cluster is missing
             "id":       | //         | the setting id is missing
