@@ -137,6 +137,13 @@ build_jars() {
     maven -q package -Dmaven.test.skip "$@"
 }
 
+write_class_paths=("$(dependency_goal build-classpath)" -DincludeScope=compile -Dmdep.outputFile=target/classpath)
+
+# Builds the jar and the file target/classpath of each library. .ci/run sets LIBRARIES_BUILT once its lint step has built them.
+build_libraries() {
+    [[ -n "${LIBRARIES_BUILT:-}" ]] || build_jars "${write_class_paths[@]}" -pl "$(libraries . | paste -sd ,)" -am
+}
+
 # run_tests TAGS [MAVEN_ARGUMENT...]: fails if no test ran, so that renaming a class cannot empty a step.
 # It takes one module at a time, because the tests tagged "alone" must not share the CPUs.
 run_tests() {

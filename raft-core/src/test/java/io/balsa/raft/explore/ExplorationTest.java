@@ -50,6 +50,13 @@ class ExplorationTest {
 
     @Tag("soak")
     @Test
+    @DisplayName("finds that they also hold with proposals, crashes and duplicates together")
+    void safetyHoldsInAMediumScope() {
+        safetyHolds(Scopes.medium());
+    }
+
+    @Tag("soak")
+    @Test
     @DisplayName("treats two states as equal only if every event has the same effect on both")
     void mergesAreSound() {
         Scope scope = Scope.of("merges", 2)

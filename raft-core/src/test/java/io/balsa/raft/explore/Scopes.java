@@ -16,12 +16,6 @@ final class Scopes {
     /** Scopes that take seconds in total. */
     static Stream<Scope> small() {
         return Stream.of(
-                twoServers("two servers")
-                        .maxTerm(2)
-                        .atMost(2, ELECTIONS)
-                        .atMost(1, PROPOSALS)
-                        .atMost(1, CRASHES)
-                        .atMost(1, DUPLICATES),
                 twoServers("two servers, three terms")
                         .maxTerm(3)
                         .atMost(3, ELECTIONS)
@@ -50,6 +44,16 @@ final class Scopes {
                         .atMost(1, CRASHES),
                 threeServers("three servers").maxTerm(2).atMost(2, ELECTIONS),
                 figure3_7().atMost(1, ELECTIONS));
+    }
+
+    /** The scope that combines proposals, crashes and duplicates, which takes too long for CI. */
+    static Scope medium() {
+        return twoServers("two servers")
+                .maxTerm(2)
+                .atMost(2, ELECTIONS)
+                .atMost(1, PROPOSALS)
+                .atMost(1, CRASHES)
+                .atMost(1, DUPLICATES);
     }
 
     /** Scopes of up to 22 million states each, which take ten minutes in total and several gigabytes. */

@@ -34,21 +34,32 @@ import org.junit.jupiter.api.Test;
 @DisplayName("When the power of a whole cluster is cut")
 class PowerCutTest {
 
-    private static final int CUTS = 200;
+    private static final int CUTS = 50;
     private static final int SERVERS = 3;
 
     @Tag("long")
     @Test
-    @DisplayName("at 200 random disk operations, nothing acknowledged is missing")
+    @DisplayName("at 50 random disk operations, nothing acknowledged is missing")
     void losesNothing() {
+        assertNothingLost(CUTS);
+    }
+
+    @Tag("soak")
+    @Test
+    @DisplayName("at 200 random disk operations, nothing acknowledged is missing")
+    void losesNothingInALongerRun() {
+        assertNothingLost(200);
+    }
+
+    private static void assertNothingLost(int cuts) {
         Run run = new Run(20261122, /* disksSync= */ true);
 
-        run.runWithPowerCuts(CUTS);
+        run.runWithPowerCuts(cuts);
 
-        assertThat(run.outages).isEqualTo(CUTS);
+        assertThat(run.outages).isEqualTo(cuts);
         assertThat(run.acknowledged.size())
                 .as("commands acknowledged between the cuts")
-                .isGreaterThan(10 * CUTS);
+                .isGreaterThan(10 * cuts);
         System.out.printf(
                 "%d cuts, %d commands acknowledged, %d not acknowledged%n",
                 run.outages, run.acknowledged.size(), run.proposed - run.acknowledged.size());

@@ -13,7 +13,7 @@ import java.util.zip.CRC32;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Properties of the codecs over seeded random values. {@code -Dcodec.seeds=N} tries more. */
+/** Properties of the codecs over seeded random values. {@code -Dtest.tags=long -Dcodec.seeds=N} tries more. */
 @Tag("long")
 final class RoundTripPropertyTest {
 

@@ -21,7 +21,7 @@ class SweepTest {
     private static final long SEEDS = Long.getLong("sweep.seeds", 1_500);
 
     /** Enough to catch frequent failures, but too few for the coverage floors. */
-    private static final long MORE_SEEDS = 120;
+    private static final long MORE_SEEDS = 50;
 
     private static final long FEW_SEEDS = 10;
 

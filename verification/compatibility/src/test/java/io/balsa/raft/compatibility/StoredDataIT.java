@@ -13,7 +13,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
@@ -40,15 +39,14 @@ class StoredDataIT {
     private MixedCluster cluster;
 
     /**
-     * CI runs every kind of server of the latest release, and the second release's host. That host has each kind of
-     * database, and only its upgrade is followed by the activation of a level.
+     * A host has format 3 and each kind of database, and the node has format 2. {@code CompatibilityIT} covers format 1. Only the
+     * second release's upgrade is followed by the activation of a level.
      */
     static List<Arguments> inCi() throws IOException {
-        List<Arguments> cases = new ArrayList<>(List.of(arguments(Build.secondRelease(), Server.Kind.HOST)));
-        for (Server.Kind kind : Server.Kind.values()) {
-            cases.add(arguments(Build.latestRelease(), kind));
-        }
-        return cases;
+        return List.of(
+                arguments(Build.secondRelease(), Server.Kind.HOST),
+                arguments(Build.latestRelease(), Server.Kind.HOST),
+                arguments(Build.latestRelease(), Server.Kind.SQLITE_NODE));
     }
 
     static List<Arguments> inSoak() throws IOException {

@@ -2,7 +2,6 @@ package io.balsa.raft.drills.kvstore;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.balsa.raft.examples.kvstore.client.KvClient;
@@ -30,8 +29,6 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import tools.jackson.databind.JsonNode;
 
@@ -80,10 +77,20 @@ class CompatibilityIT {
         Files.deleteIfExists(installed());
     }
 
-    @ParameterizedTest(name = "after {0}")
-    @EnumSource(Stop.class)
-    @DisplayName("opens the release's data directory, with a snapshot and a log tail, and appends to it")
-    void opensDataDirectory(Stop stop) throws Exception {
+    @Test
+    @DisplayName("opens the release's data directory after a crash, with a snapshot and a log tail, and appends to it")
+    void opensDataDirectoryAfterACrash() throws Exception {
+        opensDataDirectory(Stop.SIGKILL);
+    }
+
+    @Test
+    @Tag("soak")
+    @DisplayName("opens the release's data directory after a clean stop")
+    void opensDataDirectoryAfterACleanStop() throws Exception {
+        opensDataDirectory(Stop.SIGTERM);
+    }
+
+    private void opensDataDirectory(Stop stop) throws Exception {
         createCluster(1);
         start(1, oldJar);
         writeSamples("snapshot");
@@ -103,6 +110,14 @@ class CompatibilityIT {
     }
 
     @Test
+    @DisplayName("restores a cluster from the first release's exported snapshot")
+    void restoresTheFirstReleasesSnapshot() throws Exception {
+        assumeTrue(isFirstRelease(), "RollingUpgradeIT and the soak cover the later releases");
+        restoresExportedSnapshot();
+    }
+
+    @Test
+    @Tag("soak")
     @DisplayName("restores a cluster from the release's exported snapshot")
     void restoresExportedSnapshot() throws Exception {
         String backup = directory.resolve("backup").toString();
@@ -129,17 +144,24 @@ class CompatibilityIT {
     }
 
     @Test
-    @DisplayName("replaces the release node by node under writes, with an old and a new leader, and can be rolled back")
-    void rollingUpgradeWithTls() throws Exception {
+    @DisplayName("leads and follows the first release with TLS, and exchanges snapshots with it")
+    void sharesAClusterWithTheFirstRelease() throws Exception {
         assumeTrue(isFirstRelease(), "RollingUpgradeIT and the soak cover the later releases");
-        rollingUpgrade("https");
+        startOldCluster("https");
+
+        try (WriteLoad load = WriteLoad.start(cluster.clients(), 1)) {
+            mixVersions(load);
+
+            operator.assertNothingMissing(NODES, load.finish());
+            assertThat(load.unforeseen()).isEmpty();
+        }
+        assertSamples("mixed");
     }
 
     @Test
     @Tag("soak")
-    @DisplayName("replaces a later release node by node with TLS")
-    void rollingUpgradeOfALaterReleaseWithTls() throws Exception {
-        assumeFalse(isFirstRelease());
+    @DisplayName("replaces the release node by node under writes, with an old and a new leader, and can be rolled back")
+    void rollingUpgradeWithTls() throws Exception {
         rollingUpgrade("https");
     }
 
@@ -159,11 +181,7 @@ class CompatibilityIT {
         Map<String, String> acknowledged;
 
         try (WriteLoad load = WriteLoad.start(cluster.clients(), 3)) {
-            lead(3, load);
-            restartBehindSnapshot(1, newJar, load); // old leader, new follower
-            lead(1, load);
-            restartBehindSnapshot(2, oldJar, load); // new leader, old follower
-            writeSamples("mixed");
+            mixVersions(load);
 
             stop(1, Stop.SIGKILL);
             awaitWrites(load);
@@ -211,6 +229,14 @@ class CompatibilityIT {
         }
 
         assertSamples("early");
+    }
+
+    private void mixVersions(WriteLoad load) throws Exception {
+        lead(3, load);
+        restartBehindSnapshot(1, newJar, load); // old leader, new follower
+        lead(1, load);
+        restartBehindSnapshot(2, oldJar, load); // new leader, old follower
+        writeSamples("mixed");
     }
 
     private void startOldCluster(String scheme) throws IOException {

@@ -9,6 +9,7 @@ import io.balsa.raft.fixtures.Directories;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
@@ -28,22 +30,27 @@ import org.junit.jupiter.api.io.TempDir;
 class KvBadInputIT {
 
     @TempDir
-    private Path directory;
+    private static Path directory;
 
-    private Path data;
+    private static Path data;
     private int raftPort;
     private int clientPort;
 
-    @BeforeEach
-    void bootstrap() throws IOException {
+    @BeforeAll
+    static void bootstrap() throws IOException {
         try (LocalCluster cluster = new LocalCluster(directory, Jar.path().toString(), 1, Duration.ofMillis(300))) {
             cluster.startAll();
             new KvClient(cluster.clients(), Duration.ofSeconds(20), KvClient.UnknownOutcome.FAIL)
                     .put("k", new byte[] {1});
             data = cluster.dataOf(1);
-            clientPort = cluster.client(1).getPort();
         }
-        raftPort = LocalCluster.freeAddresses(1).get(0).getPort();
+    }
+
+    @BeforeEach
+    void choosePorts() throws IOException {
+        List<URI> free = LocalCluster.freeAddresses(2);
+        raftPort = free.get(0).getPort();
+        clientPort = free.get(1).getPort();
     }
 
     @Test
@@ -99,10 +106,12 @@ class KvBadInputIT {
             Files.delete(file);
             Files.createDirectory(file); // root can read any file, but cannot read a directory as a file
 
-            assertRefused(1, file.toString(), arguments());
-
-            Files.delete(file);
-            Files.write(file, content);
+            try {
+                assertRefused(1, file.toString(), arguments());
+            } finally {
+                Files.delete(file);
+                Files.write(file, content);
+            }
         }
     }
 

@@ -35,7 +35,7 @@ class KvProgramIT {
         assertThat(run.exitCode()).isZero();
     }
 
-    @Tag("long")
+    @Tag("soak")
     @Test
     @DisplayName("demo --json prints the result as JSON, and its steps to standard error")
     void demoPrintsJson() throws Exception {
@@ -90,7 +90,7 @@ class KvProgramIT {
         }
     }
 
-    @Tag("long")
+    @Tag("soak")
     @Test
     @DisplayName("put, get, cas, delete and status work against a cluster")
     void clientCommands() throws Exception {
