@@ -14,7 +14,7 @@ run_steps() {
     (($# > 0)) || set -- "${all[@]}"
     for step in "$@"; do
         if ! declare -F -- "step_$step" >/dev/null; then
-            echo "Usage: $0 [STEP...], where STEP is one of: ${all[*]}" >&2
+            echo "Usage: $0 [STEP...], where STEP is one of: $(compgen -A function step_ | sed 's/^step_//' | xargs)" >&2
             exit 2
         fi
     done

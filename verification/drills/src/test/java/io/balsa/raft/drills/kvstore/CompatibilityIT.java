@@ -112,7 +112,7 @@ class CompatibilityIT {
     @Test
     @DisplayName("restores a cluster from the first release's exported snapshot")
     void restoresTheFirstReleasesSnapshot() throws Exception {
-        assumeTrue(isFirstRelease(), "RollingUpgradeIT and the soak cover the later releases");
+        assumeTrue(isFirstRelease(), "GroupBackupIT and the soak cover the later releases");
         restoresExportedSnapshot();
     }
 
@@ -144,7 +144,7 @@ class CompatibilityIT {
     }
 
     @Test
-    @DisplayName("leads and follows the first release with TLS, and exchanges snapshots with it")
+    @DisplayName("leads and follows the first release with TLS, exchanges snapshots with it, and can be rolled back")
     void sharesAClusterWithTheFirstRelease() throws Exception {
         assumeTrue(isFirstRelease(), "RollingUpgradeIT and the soak cover the later releases");
         startOldCluster("https");
@@ -182,11 +182,6 @@ class CompatibilityIT {
 
         try (WriteLoad load = WriteLoad.start(cluster.clients(), 3)) {
             mixVersions(load);
-
-            stop(1, Stop.SIGKILL);
-            awaitWrites(load);
-            start(1, oldJar); // rollback
-            operator.awaitCaughtUp(1);
 
             for (long id : NODES) {
                 lead(3, load);
@@ -237,6 +232,11 @@ class CompatibilityIT {
         lead(1, load);
         restartBehindSnapshot(2, oldJar, load); // new leader, old follower
         writeSamples("mixed");
+
+        stop(1, Stop.SIGKILL);
+        awaitWrites(load);
+        start(1, oldJar); // rollback
+        operator.awaitCaughtUp(1);
     }
 
     private void startOldCluster(String scheme) throws IOException {
