@@ -87,9 +87,10 @@ class FencedLockTest {
         waiter.cancel(true);
         assertThatThrownBy(registry.obtain("")::lock).isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> registry.obtain(7)).isInstanceOf(IllegalArgumentException.class);
-        held.unlock();
 
+        // The waiter must leave first. If the grant arrived before it woke, it would acquire the lock.
         await().until(() -> registry.namesInUse() == 0);
+        held.unlock();
         await().until(() -> coordinators.get(0).holder("a").join().isEmpty());
     }
 
