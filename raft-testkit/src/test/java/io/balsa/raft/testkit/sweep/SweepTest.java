@@ -44,6 +44,15 @@ class SweepTest {
 
     @Tag("soak")
     @Test
+    @DisplayName("of the fixed seeds that CI has no time for finds no violation")
+    void passesWithFurtherFixedSeeds() {
+        Sweep.Request request = new Sweep.Request(MORE_SEEDS + 1, 70, 2);
+
+        assertThat(new Sweep(request, NO_LISTENER).run().failures()).isEmpty();
+    }
+
+    @Tag("soak")
+    @Test
     @DisplayName("of many seeds finds no violation and meets the coverage floors")
     void meetsTheFloorsWithManySeeds() {
         SweepResult result = sweep(SEEDS);
