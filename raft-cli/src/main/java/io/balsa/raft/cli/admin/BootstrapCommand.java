@@ -24,10 +24,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import tools.jackson.databind.node.MissingNode;
 
 /** {@code balsa bootstrap}: starts a new cluster, or the waiting groups of hosts. */
 @Command(
@@ -107,7 +110,20 @@ public final class BootstrapCommand extends Subcommand {
                 && group.holders().isEmpty()) {
             throw new CommandFailure("refused: two servers have the same id, and one of them has data");
         }
-        return new GroupBootstrap.Reports(group, id -> Objects.requireNonNull(addresses.get(id)), silent);
+        return new GroupBootstrap.Reports(
+                group, id -> Objects.requireNonNull(addresses.get(id)), silent, this::runningHosts);
+    }
+
+    /** A host without a replica of the group is missing from the group's survey. */
+    private Set<Long> runningHosts() {
+        return options
+                .briefSurvey((client, server) ->
+                        ClusterOptions.hostReport(client, server).orElseGet(MissingNode::getInstance))
+                .reports()
+                .stream()
+                .filter(Survey::isOfHost)
+                .map(report -> report.path("id").asLong())
+                .collect(Collectors.toSet());
     }
 
     /** The first pass only looks for hosts that are down, because any of them may have a waiting group's data. */
@@ -134,14 +150,14 @@ public final class BootstrapCommand extends Subcommand {
     }
 
     private boolean visit(GroupBootstrap bootstrap, Hosts hosts, GroupView group) throws GroupFailure {
-        if (group.split().isEmpty() && GroupBootstrap.exists(group)) {
+        if (group.split().isEmpty() && GroupBootstrap.exists(GroupBootstrap.Reports.of(hosts, group, List.of()))) {
             return false;
         }
         try {
             GroupBootstrap.Result result = bootstrap.run(
                     hosts.areStandalone()
                             ? this::survey
-                            : () -> new GroupBootstrap.Reports(hosts.view(group.group()), hosts::address, List.of()));
+                            : () -> GroupBootstrap.Reports.of(hosts, hosts.view(group.group()), List.of()));
             bootstrapped += result.changed() ? 1 : 0;
             return result.changed();
         } catch (CommandFailure e) {

@@ -95,8 +95,7 @@ final class CreateGroupCommand extends GroupCommands.EachGroup {
     private void bootstrapIfWaiting(Hosts hosts, int group) throws CommandFailure {
         if (waits(hosts.view(group))) {
             new GroupBootstrap(options, Optional.empty())
-                    .run(() -> new GroupBootstrap.Reports(
-                            hosts.view(group), hosts::address, hosts.errorsOfNamed(Set.of())));
+                    .run(() -> GroupBootstrap.Reports.of(hosts, hosts.view(group), hosts.errorsOfNamed(Set.of())));
         }
     }
 

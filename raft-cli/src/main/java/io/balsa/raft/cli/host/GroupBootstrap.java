@@ -12,8 +12,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.LongFunction;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
@@ -34,8 +37,15 @@ public final class GroupBootstrap {
      *
      * @param addresses the client address of each server that has a replica
      * @param silent why servers in {@code --cluster} gave no report
+     * @param runningHosts finds the ids of the multi-group hosts that run, whether or not they have a replica
      */
-    public record Reports(GroupView group, LongFunction<URI> addresses, List<String> silent) {}
+    public record Reports(
+            GroupView group, LongFunction<URI> addresses, List<String> silent, Supplier<Set<Long>> runningHosts) {
+
+        public static Reports of(Hosts hosts, GroupView group, List<String> silent) {
+            return new Reports(group, hosts::address, silent, hosts.running()::keySet);
+        }
+    }
 
     /** Asks the servers afresh. */
     @FunctionalInterface
@@ -67,7 +77,7 @@ public final class GroupBootstrap {
             if (split.isPresent()) {
                 throw new CommandFailure(split.get());
             }
-            if (exists(group)) {
+            if (exists(reports)) {
                 return new Result(historyId(group), false);
             }
             List<Long> holders = group.holders().stream().map(Replica::host).toList();
@@ -86,21 +96,30 @@ public final class GroupBootstrap {
     }
 
     /** Whether the group has committed entries, and a leader or enough voters with data to elect one. */
-    public static boolean exists(GroupView group) {
+    public static boolean exists(Reports reports) {
+        GroupView group = reports.group();
         Replica current = group.current();
         long intact = group.holders().stream()
                 .filter(replica -> current.hasVoter(replica.host()) && !replica.cannotVote())
                 .count();
         return current.groupHasCommitted()
-                && (2 * intact > current.voters().size() || current.leads() || followsUnaskedLeader(group));
+                && (2 * intact > current.voters().size() || current.leads() || followsUnaskedLeader(reports));
     }
 
-    /** A leader that has lost its disk is remembered by its followers for a while. */
-    private static boolean followsUnaskedLeader(GroupView group) {
-        return group.current()
-                .leaderId()
-                .filter(leader -> group.on(leader).isEmpty())
-                .isPresent();
+    /**
+     * Followers remember a lost leader for a while. Their report is therefore no evidence if the leader's server runs without leading,
+     * or if most voters have lost their data.
+     */
+    private static boolean followsUnaskedLeader(Reports reports) {
+        GroupView group = reports.group();
+        Optional<Long> leader = group.current().leaderId();
+        if (leader.isEmpty()) {
+            return false;
+        }
+        Set<Long> running = new TreeSet<>(group.replicas().keySet());
+        running.addAll(reports.runningHosts().get());
+        return !running.contains(leader.get())
+                && 2 * group.wiped(running).size() <= group.current().voters().size();
     }
 
     private static @Nullable String historyId(GroupView group) {

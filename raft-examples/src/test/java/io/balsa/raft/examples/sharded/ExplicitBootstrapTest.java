@@ -6,6 +6,7 @@ import io.balsa.raft.RaftHost;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
@@ -86,10 +87,7 @@ class ExplicitBootstrapTest {
         cluster.write(7, "kept");
         long committed = cluster.leader(7).status().commitIndex();
         ShardCluster.eventually().until(() -> cluster.host(5).group(7).status().appliedIndex() >= committed);
-        cluster.stop(1, 2, 3);
-        for (int id = 1; id <= 3; id++) {
-            Files.move(cluster.data(id), directory.resolve("lost-" + id));
-        }
+        loseDisksOfVoters();
         start(1, 2, 3, 4);
         createReplicas(7, 1, 2); // as start-up code would
 
@@ -110,6 +108,32 @@ class ExplicitBootstrapTest {
         }
         cluster.balsa(0, "doctor --wait 20s");
         assertThat(cluster.read(7)).isEqualTo("kept");
+    }
+
+    @Test
+    void aLearnersMemoryOfALostLeaderDoesNotShowThatTheGroupExists() throws IOException {
+        cluster.config.electionTimeout(Duration.ofMinutes(1));
+        start(4);
+        cluster.config.electionTimeout(ShardCluster.quick().build().electionTimeout());
+        cluster.balsa(0, "group create 7 --hosts " + cluster.members(1, 2, 3));
+        cluster.balsa(0, "group join 7 --host 4");
+        cluster.balsa(0, "add 4 " + cluster.peer(4) + " --learner --group 7");
+        cluster.write(7, "kept");
+        cluster.eventually(0, "bootstrap --group 7", "already exists", 4);
+
+        loseDisksOfVoters();
+        start(1, 2, 3);
+
+        assertThat(cluster.host(4).group(7).status().leader()).isPresent();
+        assertThat(cluster.balsa(1, "bootstrap --group 7")).contains("servers [4] have data");
+        assertThat(cluster.balsa(1, "bootstrap --all-groups")).contains("servers [4] have data");
+    }
+
+    private void loseDisksOfVoters() throws IOException {
+        cluster.stop(1, 2, 3);
+        for (int id = 1; id <= 3; id++) {
+            Files.move(cluster.data(id), directory.resolve("lost-" + id));
+        }
     }
 
     private void start(int... ids) {
