@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.balsa.raft.RaftConfig;
 import io.balsa.raft.ReadPolicy;
 import io.balsa.raft.cli.BalsaMain;
 import io.balsa.raft.examples.Examples;
@@ -48,7 +47,7 @@ class OperatorDrillIT {
     private static final int GROUPS = 100;
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final Duration LONGEST_REFUSAL =
-            RaftConfig.defaults().electionTimeout().multipliedBy(3);
+            DrillHost.CONFIG.electionTimeout().multipliedBy(3);
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path directory;
@@ -282,8 +281,11 @@ class OperatorDrillIT {
     }
 
     private RaftClient client() {
-        return RaftClient.of(
-                ShardServer.CLUSTER, hosts.keySet().stream().map(this::url).toArray(String[]::new));
+        return RaftClient.builder()
+                .cluster(ShardServer.CLUSTER)
+                .seeds(hosts.keySet().stream().map(this::url).toList())
+                .attemptTimeout(Duration.ofSeconds(3).multipliedBy(DrillHost.SLOWDOWN))
+                .build();
     }
 
     private String peer(int id) {
