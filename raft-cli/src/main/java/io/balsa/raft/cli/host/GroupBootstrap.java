@@ -43,7 +43,8 @@ public final class GroupBootstrap {
             GroupView group, LongFunction<URI> addresses, List<String> silent, Supplier<Set<Long>> runningHosts) {
 
         public static Reports of(Hosts hosts, GroupView group, List<String> silent) {
-            return new Reports(group, hosts::address, silent, hosts.running()::keySet);
+            return new Reports(
+                    group, hosts::address, silent, () -> hosts.running().keySet());
         }
     }
 
