@@ -67,9 +67,11 @@ class BalsaMainTest {
         Result replaced = admin(follower, "replace", dead, 4, CounterCluster.peer(4));
 
         assertThat(stale.err()).contains("MEMBERSHIP_HAS_CHANGED");
-        assertThat(replaced.out())
-                .contains(CounterCluster.peer(4) + "  voter")
-                .doesNotContain(CounterCluster.peer(dead));
+        assertThat(replaced.out()).doesNotContain(CounterCluster.peer(dead));
+        assertThat(replaced.out().lines())
+                .hasSize(4)
+                .startsWith("done; the members are")
+                .contains("  4  " + CounterCluster.peer(4) + "  voter");
         await().untilAsserted(() -> assertThat(admin(4, "doctor").out()).startsWith("HEALTHY: all 3"));
         assertThat(admin(4, "upgrade", "--application", 3).err()).contains("LEVEL_NOT_SUPPORTED");
         assertThat(admin(4, "upgrade", "--application", 2).out()).contains("application level 2");

@@ -77,18 +77,19 @@ public final class AdminCommands {
 
         final int change(Function<AdminClient, JsonNode> change) {
             JsonNode answer = change.apply(ifIndex == null ? client() : client().onlyIfAt(ifIndex));
-            StringBuilder text = new StringBuilder(
+            List<String> lines = new ArrayList<>();
+            lines.add(
                     answer.path("changed").asBoolean(true)
                             ? "done; the members are"
                             : "already done, so nothing changed; the members are");
             for (JsonNode member : answer.path("members")) {
-                text.append(String.format(
-                        "%n  %s  %s  %s",
+                lines.add(String.format(
+                        "  %s  %s  %s",
                         member.path("id").asString(),
                         member.path("address").asString(),
                         member.path("voter").asBoolean(false) ? "voter" : "learner"));
             }
-            print(answer, text.toString());
+            print(answer, lines);
             answer.path("warnings").forEach(warning -> warn(warning.asString()));
             return ExitCode.OK;
         }
