@@ -24,13 +24,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import tools.jackson.databind.node.MissingNode;
 
 /** {@code balsa bootstrap}: starts a new cluster, or the waiting groups of hosts. */
 @Command(
@@ -85,7 +82,7 @@ public final class BootstrapCommand extends Subcommand {
     }
 
     private GroupBootstrap.Reports survey() throws CommandFailure {
-        Survey survey = options.briefSurvey(AdminClient::health);
+        Survey survey = options.briefSurveyOfMembers(AdminClient::health);
         survey.requireOneCluster();
         List<Replica> replicas = new ArrayList<>();
         Map<Long, URI> addresses = new HashMap<>();
@@ -110,20 +107,7 @@ public final class BootstrapCommand extends Subcommand {
                 && group.holders().isEmpty()) {
             throw new CommandFailure("refused: two servers have the same id, and one of them has data");
         }
-        return new GroupBootstrap.Reports(
-                group, id -> Objects.requireNonNull(addresses.get(id)), silent, this::runningHosts);
-    }
-
-    /** A host without a replica of the group is missing from the group's survey. */
-    private Set<Long> runningHosts() {
-        return options
-                .briefSurvey((client, server) ->
-                        ClusterOptions.hostReport(client, server).orElseGet(MissingNode::getInstance))
-                .reports()
-                .stream()
-                .filter(Survey::isOfHost)
-                .map(report -> report.path("id").asLong())
-                .collect(Collectors.toSet());
+        return new GroupBootstrap.Reports(group, id -> Objects.requireNonNull(addresses.get(id)), silent);
     }
 
     /** The first pass only looks for hosts that are down, because any of them may have a waiting group's data. */
@@ -150,14 +134,14 @@ public final class BootstrapCommand extends Subcommand {
     }
 
     private boolean visit(GroupBootstrap bootstrap, Hosts hosts, GroupView group) throws GroupFailure {
-        if (group.split().isEmpty() && GroupBootstrap.exists(GroupBootstrap.Reports.of(hosts, group, List.of()))) {
+        if (group.split().isEmpty() && GroupBootstrap.exists(group)) {
             return false;
         }
         try {
             GroupBootstrap.Result result = bootstrap.run(
                     hosts.areStandalone()
                             ? this::survey
-                            : () -> GroupBootstrap.Reports.of(hosts, hosts.view(group.group()), List.of()));
+                            : () -> new GroupBootstrap.Reports(hosts.view(group.group()), hosts::address, List.of()));
             bootstrapped += result.changed() ? 1 : 0;
             return result.changed();
         } catch (CommandFailure e) {

@@ -75,18 +75,27 @@ public final class ClusterOptions {
 
     /** Asks each server. A {@link Survey.Discovering} program also asks the members that {@code --cluster} leaves out. */
     public Survey survey(BiFunction<AdminClient, URI, JsonNode> question) {
-        return surveyWith(client(), question);
+        return surveyWith(client(), question, discovers());
     }
 
     /** A survey that only selects a server, and so waits briefly for a hung one, whatever {@code --timeout} says. */
     public Survey briefSurvey(BiFunction<AdminClient, URI, JsonNode> question) {
-        return surveyWith(cappedClient(SELECTION_TIMEOUT), question);
+        return surveyWith(cappedClient(SELECTION_TIMEOUT), question, discovers());
     }
 
-    private Survey surveyWith(AdminClient client, BiFunction<AdminClient, URI, JsonNode> question) {
+    /** Like {@link #briefSurvey}, but every program also asks the members that {@code --cluster} leaves out. */
+    public Survey briefSurveyOfMembers(BiFunction<AdminClient, URI, JsonNode> question) {
+        return surveyWith(cappedClient(SELECTION_TIMEOUT), question, /* discover= */ true);
+    }
+
+    private boolean discovers() {
+        return spec.root().userObject() instanceof Survey.Discovering;
+    }
+
+    private Survey surveyWith(AdminClient client, BiFunction<AdminClient, URI, JsonNode> question, boolean discover) {
         Survey survey = new Survey(server -> question.apply(client, server));
         servers().forEach(survey::ask);
-        if (spec.root().userObject() instanceof Survey.Discovering) {
+        if (discover) {
             survey.followGroup(client);
             survey.askOtherMembers();
         }
@@ -95,7 +104,7 @@ public final class ClusterOptions {
 
     /** Like {@link #survey}, but without {@code --group} a multi-group host reports on all its groups. */
     public Survey surveyHosts(BiFunction<AdminClient, URI, JsonNode> questionForNodes) {
-        if (namesGroup() || !(spec.root().userObject() instanceof Survey.Discovering)) {
+        if (namesGroup() || !discovers()) {
             return survey(questionForNodes);
         }
         // A long --timeout is meant for the change that follows, not for a hung host.

@@ -3,6 +3,7 @@ package io.balsa.raft.cli.host;
 import io.balsa.raft.cli.common.CommandFailure;
 import io.balsa.raft.cluster.Member;
 import io.balsa.raft.cluster.Membership;
+import io.balsa.raft.remote.admin.HttpCallException;
 import io.balsa.raft.text.Lists;
 import java.time.Duration;
 import java.util.List;
@@ -62,7 +63,7 @@ final class CreateGroupCommand extends GroupCommands.EachGroup {
         return new GroupCommands.Step() {
             @Override
             public void run(int group) throws CommandFailure {
-                create(hosts, group, voters, levels);
+                createDespiteRaces(hosts, group, voters, levels);
             }
 
             @Override
@@ -70,6 +71,21 @@ final class CreateGroupCommand extends GroupCommands.EachGroup {
                 levels.confirm(options.timeout(ELECTION_PATIENCE), tally);
             }
         };
+    }
+
+    /** Another command may create a replica after this one has asked the hosts. That can happen once for each voter. */
+    private void createDespiteRaces(Hosts hosts, int group, List<Member> voters, StartLevels levels)
+            throws CommandFailure {
+        for (int races = 0; ; races++) {
+            try {
+                create(hosts, group, voters, levels);
+                return;
+            } catch (HttpCallException e) {
+                if (!ifNotExists || e.status() != 409 || races == voters.size()) {
+                    throw e;
+                }
+            }
+        }
     }
 
     private void create(Hosts hosts, int group, List<Member> voters, StartLevels levels) throws CommandFailure {
@@ -95,7 +111,8 @@ final class CreateGroupCommand extends GroupCommands.EachGroup {
     private void bootstrapIfWaiting(Hosts hosts, int group) throws CommandFailure {
         if (waits(hosts.view(group))) {
             new GroupBootstrap(options, Optional.empty())
-                    .run(() -> GroupBootstrap.Reports.of(hosts, hosts.view(group), hosts.errorsOfNamed(Set.of())));
+                    .run(() -> new GroupBootstrap.Reports(
+                            hosts.view(group), hosts::address, hosts.errorsOfNamed(Set.of())));
         }
     }
 

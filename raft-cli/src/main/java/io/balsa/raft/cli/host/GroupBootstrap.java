@@ -12,11 +12,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.LongFunction;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
@@ -37,16 +34,8 @@ public final class GroupBootstrap {
      *
      * @param addresses the client address of each server that has a replica
      * @param silent why servers in {@code --cluster} gave no report
-     * @param runningHosts finds the ids of the multi-group hosts that run, whether or not they have a replica
      */
-    public record Reports(
-            GroupView group, LongFunction<URI> addresses, List<String> silent, Supplier<Set<Long>> runningHosts) {
-
-        public static Reports of(Hosts hosts, GroupView group, List<String> silent) {
-            return new Reports(
-                    group, hosts::address, silent, () -> hosts.running().keySet());
-        }
-    }
+    public record Reports(GroupView group, LongFunction<URI> addresses, List<String> silent) {}
 
     /** Asks the servers afresh. */
     @FunctionalInterface
@@ -71,6 +60,7 @@ public final class GroupBootstrap {
     /** Returns only if the group exists afterwards. */
     public Result run(Source source) throws CommandFailure {
         long beganNanos = System.nanoTime();
+        boolean committedBeforeSurvey = false;
         while (true) {
             Reports reports = source.ask();
             GroupView group = reports.group();
@@ -78,49 +68,35 @@ public final class GroupBootstrap {
             if (split.isPresent()) {
                 throw new CommandFailure(split.get());
             }
-            if (exists(reports)) {
+            if (exists(group)) {
                 return new Result(historyId(group), false);
             }
             List<Long> holders = group.holders().stream().map(Replica::host).toList();
             if (holders.isEmpty()) {
                 return start(reports);
             }
-            // A first entry alone may belong to a bootstrap that is under way.
-            if (group.holders().stream().anyMatch(Replica::groupHasCommitted)
+            // Another bootstrap may be under way, or may have committed after this survey asked the first servers.
+            if (committedBeforeSurvey
                     || System.nanoTime() - beganNanos
                             > options.timeout(ELECTION_PATIENCE).toNanos()) {
-                throw new CommandFailure("refused: servers " + holders + " have data, but no leader; a bootstrap would"
-                        + " start a second cluster. Run 'doctor'");
+                throw new CommandFailure("refused: servers " + holders + " have data, but no leader answers; a"
+                        + " bootstrap would start a second cluster. Name every server in --cluster, and run 'doctor'");
             }
+            committedBeforeSurvey = group.holders().stream().anyMatch(Replica::groupHasCommitted);
             pause();
         }
     }
 
-    /** Whether the group has committed entries, and a leader or enough voters with data to elect one. */
-    public static boolean exists(Reports reports) {
-        GroupView group = reports.group();
+    /**
+     * Whether the group has committed entries, and a leader or enough voters with data to elect one. The leader itself must answer,
+     * because followers remember a lost leader for a while.
+     */
+    public static boolean exists(GroupView group) {
         Replica current = group.current();
         long intact = group.holders().stream()
                 .filter(replica -> current.hasVoter(replica.host()) && !replica.cannotVote())
                 .count();
-        return current.groupHasCommitted()
-                && (2 * intact > current.voters().size() || current.leads() || followsUnaskedLeader(reports));
-    }
-
-    /**
-     * Followers remember a lost leader for a while. Their report is therefore no evidence if the leader's server runs without leading,
-     * or if most voters have lost their data.
-     */
-    private static boolean followsUnaskedLeader(Reports reports) {
-        GroupView group = reports.group();
-        Optional<Long> leader = group.current().leaderId();
-        if (leader.isEmpty()) {
-            return false;
-        }
-        Set<Long> running = new TreeSet<>(group.replicas().keySet());
-        running.addAll(reports.runningHosts().get());
-        return !running.contains(leader.get())
-                && 2 * group.wiped(running).size() <= group.current().voters().size();
+        return current.groupHasCommitted() && (2 * intact > current.voters().size() || current.leads());
     }
 
     private static @Nullable String historyId(GroupView group) {

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -42,6 +43,20 @@ class ExplicitBootstrapTest {
 
         IntStream.range(0, 3).forEach(group -> cluster.write(group, "b"));
         assertThat(cluster.balsa(1, "group create 0-2 --hosts 1,2,3")).contains("already exists");
+    }
+
+    @Test
+    void concurrentCreationsBothSucceedWithIfNotExists() {
+        String command = "group create 0-9 --if-not-exists --hosts " + cluster.members(1, 2, 3);
+
+        CompletableFuture<String> other = CompletableFuture.supplyAsync(() -> cluster.balsa(0, command));
+        try {
+            assertThat(cluster.balsa(0, command)).contains("created or found 10 groups");
+        } finally {
+            assertThat(other.join()).contains("created or found 10 groups");
+        }
+
+        IntStream.range(0, 10).forEach(group -> cluster.write(group, "b"));
     }
 
     @Test
@@ -122,6 +137,7 @@ class ExplicitBootstrapTest {
         cluster.eventually(0, "bootstrap --group 7", "already exists", 4);
 
         loseDisksOfVoters();
+        assertThat(cluster.balsa(1, "bootstrap --group 7")).contains("servers [4] have data");
         start(1, 2, 3);
 
         assertThat(cluster.host(4).group(7).status().leader()).isPresent();

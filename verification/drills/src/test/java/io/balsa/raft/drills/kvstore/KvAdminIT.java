@@ -61,6 +61,8 @@ class KvAdminIT extends ProcessClusterFixture {
         long other = 3 - leader;
         assertThat(command("transfer", "" + other).out()).isEqualTo(lines("server " + other + " leads now"));
         assertRefused("ALREADY_LEADS", "transfer", "" + other);
+        String follower = cluster.client(leader).toString();
+        assertThat(Jar.run(directory, "bootstrap", "--cluster", follower).out()).contains("already exists");
         assertThat(command("remove", "3", "--json").out()).contains("\"members\":[{\"id\":1,");
         assertThat(command("remove", "3").out()).contains("already done");
         assertThat(command("remove", "" + leader).exitCode()).isZero();
