@@ -63,13 +63,8 @@ final class PolicyFaults {
                         server -> nemesis.crash(server.simulated, draws.between(0, 2 * timeoutNanos), draws));
             case LOSS -> lose(victim);
             case WIPE -> wipe(victim, draws.nextInt(2) * scheduled.durationNanos());
-            case WIPE_AND_ABANDON -> {
-                if (wipe(victim, 0)) {
-                    long outageNanos =
-                            scheduled.durationNanos() + draws.nextInt(2) * cluster.profile.replaceAfterNanos();
-                    once(() -> isDemoted(victim), () -> strike(Fault.CRASH, victim, outageNanos));
-                }
-            }
+            case WIPE_AND_ABANDON ->
+                once(() -> !wipeableVoters().isEmpty(), () -> wipeAndAbandon(scheduled.durationNanos()));
             case WIPE_MAJORITY ->
                 once(
                         () -> cluster.servers(server -> server.simulated.isSyncing())
@@ -132,20 +127,38 @@ final class PolicyFaults {
         }
     }
 
-    /** Returns whether the cluster could spare the disk. */
-    private boolean wipe(ManagedServer victim, long outageNanos) {
-        if (victim.simulated.isSyncing() || !canSpare(victim)) {
-            return false;
+    private void wipe(ManagedServer victim, long outageNanos) {
+        if (canWipe(victim)) {
+            cluster.count(PolicyCounter.WIPE);
+            wipeAndRestart(victim, outageNanos);
         }
-        cluster.count(PolicyCounter.WIPE);
-        wipeAndRestart(victim, outageNanos);
-        return true;
     }
 
     private void wipeAndRestart(ManagedServer victim, long outageNanos) {
         supervisor.setNextOutage(victim.simulated, outageNanos);
         supervisor.wipe(victim.simulated, /* joins= */ false);
         nemesis.later(outageNanos, () -> supervisor.restart(victim.simulated));
+    }
+
+    /** In three of four cases, the voter stays away long enough for the policy to replace it. */
+    private void wipeAndAbandon(long shortestOutageNanos) {
+        List<ManagedServer> voters = wipeableVoters();
+        ManagedServer voter = voters.get(draws.nextInt(voters.size()));
+        wipe(voter, 0);
+        long outageNanos = shortestOutageNanos + draws.nextInt(4) * cluster.profile.replaceAfterNanos();
+        once(() -> isDemoted(voter), () -> strike(Fault.CRASH, voter, outageNanos));
+    }
+
+    /** The voters of the leader's membership whose disks the cluster can spare now. */
+    private List<ManagedServer> wipeableVoters() {
+        return cluster.leader()
+                .map(leader -> leader.core().membership().voters())
+                .map(ids -> cluster.servers(server -> ids.contains(server.id) && canWipe(server)))
+                .orElse(List.of());
+    }
+
+    private boolean canWipe(ManagedServer victim) {
+        return !victim.simulated.isSyncing() && canSpare(victim);
     }
 
     /** Whether the leader has made this voter a learner because of its lost disk. */
