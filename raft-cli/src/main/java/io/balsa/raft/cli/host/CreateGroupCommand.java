@@ -73,18 +73,24 @@ final class CreateGroupCommand extends GroupCommands.EachGroup {
         };
     }
 
-    /** Another command may create a replica after this one has asked the hosts. That can happen once for each voter. */
+    /** Another command may be creating the same replica, which its host reports only once that replica has started. */
     private void createDespiteRaces(Hosts hosts, int group, List<Member> voters, StartLevels levels)
             throws CommandFailure {
-        for (int races = 0; ; races++) {
+        long beganNanos = System.nanoTime();
+        while (true) {
             try {
                 create(hosts, group, voters, levels);
                 return;
             } catch (HttpCallException e) {
-                if (!ifNotExists || e.status() != 409 || races == voters.size()) {
+                boolean replicaExists = e.status() == 409 && e.refusal().isEmpty();
+                long waitedNanos = System.nanoTime() - beganNanos;
+                if (!ifNotExists
+                        || !replicaExists
+                        || waitedNanos > options.timeout(ELECTION_PATIENCE).toNanos()) {
                     throw e;
                 }
             }
+            GroupBootstrap.pause();
         }
     }
 

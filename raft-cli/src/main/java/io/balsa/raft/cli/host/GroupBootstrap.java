@@ -163,7 +163,7 @@ public final class GroupBootstrap {
                 .collect(Collectors.joining());
     }
 
-    private static void pause() throws CommandFailure {
+    static void pause() throws CommandFailure {
         try {
             HostCommands.pause();
         } catch (InterruptedException e) {
