@@ -99,6 +99,16 @@ public final class RaftConfig {
         return set.maxPendingBytes;
     }
 
+    /**
+     * How long a command may wait to be appended. Commands wait while the leader's state machine is busy with earlier ones. A command
+     * that cannot start in time is refused as {@link ProposalRefusedException.Reason#OVERLOADED}, so that the others still meet their
+     * deadlines. Set it to about a third of your callers' timeout. It also limits the wait on a follower that forwards commands.
+     * Default zero, which lets commands wait without a time limit; at most a day.
+     */
+    public Duration maxQueueDelay() {
+        return set.maxQueueDelay;
+    }
+
     /** How many reads may wait on this node; more are refused. Default 65536, at least 1. */
     public int maxPendingReads() {
         return set.maxPendingReads;
@@ -189,7 +199,8 @@ public final class RaftConfig {
     /**
      * How long a peer may be silent before the leader suspects that it is gone, and reports it. Also how long a thread
      * of this node may spend on one step, such as one command, before {@link RaftNode#health} reports a stall and a leader
-     * transfers leadership; that limit is never shorter than the election timeout.
+     * transfers leadership. A node that lags by this much is not ready, and a leader that is slow for this long transfers
+     * leadership to a faster voter. These limits on the node itself are never shorter than the election timeout.
      * Default 5 election timeouts, at least one heartbeat interval, at most a day.
      */
     public Duration silenceThreshold() {
@@ -305,6 +316,12 @@ public final class RaftConfig {
         /** Sets {@link RaftConfig#maxPendingBytes}. */
         public Builder maxPendingBytes(long maxPendingBytes) {
             set.maxPendingBytes = maxPendingBytes;
+            return this;
+        }
+
+        /** Sets {@link RaftConfig#maxQueueDelay}. */
+        public Builder maxQueueDelay(Duration maxQueueDelay) {
+            set.maxQueueDelay = Objects.requireNonNull(maxQueueDelay, "maxQueueDelay");
             return this;
         }
 

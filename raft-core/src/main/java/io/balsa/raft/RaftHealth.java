@@ -7,9 +7,9 @@ import java.util.Objects;
  * A node's liveness and readiness, for load balancers and supervisors. Peer problems reflect this node's view.
  *
  * @param live whether the node is running; if not, restart it
- * @param ready whether it can serve: it is a member, knows a leader, has caught up since it started, has applied what it
- *     knows to be committed, or nearly, is not in quarantine, has its vote back if it lost data, and its consensus,
- *     apply and load threads make progress
+ * @param ready whether it can serve: it is a member, knows a leader, has caught up since it started, lags by less than
+ *     {@link RaftConfig#silenceThreshold}, is not in quarantine, has its vote back if it lost data, and its disk and its
+ *     consensus, apply and load threads make progress
  * @param problems conditions that need an operator's attention; empty if healthy
  */
 public record RaftHealth(boolean live, boolean ready, List<Problem> problems) {
@@ -29,7 +29,7 @@ public record RaftHealth(boolean live, boolean ready, List<Problem> problems) {
         /** The node is quarantined; see {@link Divergence}. */
         DIVERGED,
         /**
-         * The node is catching up after a start, its applied index is far behind the commit index, or a snapshot is being
+         * The node is catching up after a start, lags by {@link RaftConfig#silenceThreshold} or more, or a snapshot is being
          * received or restored or cannot be stored.
          */
         BEHIND,
@@ -75,7 +75,12 @@ public record RaftHealth(boolean live, boolean ready, List<Problem> problems) {
         /** A background task has failed repeatedly, such as taking snapshots, renewing certificates or writing the event log. */
         TASK_FAILING,
         /** The coordination state of all nodes in this JVM takes more than a quarter of the heap. The node stays ready. */
-        HEAP_LOW
+        HEAP_LOW,
+        /**
+         * Commands arrive faster than the group can take them, so they wait long or are refused; see {@link RaftConfig#maxQueueDelay}.
+         * The node stays ready.
+         */
+        OVERLOADED
     }
 
     /**

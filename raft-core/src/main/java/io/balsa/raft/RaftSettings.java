@@ -35,6 +35,7 @@ final class RaftSettings implements Cloneable {
     PipelineConfig pipelining = PipelineConfig.defaults();
     long maxInflightBytes = DERIVED;
     long maxPendingBytes = DERIVED;
+    Duration maxQueueDelay = Duration.ZERO;
     int maxPendingReads = 65536;
     long maxInboxBytes = DERIVED;
     long logCacheBytes = DERIVED;
@@ -124,6 +125,7 @@ final class RaftSettings implements Cloneable {
         range(problems, "maxBatchBytes", maxBatchBytes, KIB, 4 * MIB);
         range(problems, "maxInflightBytes", maxInflightBytes, Math.max(KIB, maxBatchBytes), Long.MAX_VALUE);
         range(problems, "maxPendingBytes", maxPendingBytes, Math.max(1, maxCommandBytes), Long.MAX_VALUE);
+        range(problems, "maxQueueDelay", maxQueueDelay, Duration.ZERO, MAX_PATIENCE);
         range(problems, "maxPendingReads", maxPendingReads, 1, Integer.MAX_VALUE);
         range(problems, "maxInboxBytes", maxInboxBytes, 2L * longestMessage(), Long.MAX_VALUE);
         range(problems, "logCacheBytes", logCacheBytes, Math.max(KIB, maxBatchBytes), Long.MAX_VALUE);
@@ -169,6 +171,7 @@ final class RaftSettings implements Cloneable {
         values.put("pipelining", pipelining);
         values.put("maxInflightBytes", maxInflightBytes);
         values.put("maxPendingBytes", maxPendingBytes);
+        values.put("maxQueueDelay", maxQueueDelay);
         values.put("maxPendingReads", maxPendingReads);
         values.put("maxInboxBytes", maxInboxBytes);
         values.put("logCacheBytes", logCacheBytes);

@@ -1,5 +1,7 @@
 package io.balsa.raft;
 
+import java.nio.ByteBuffer;
+
 /**
  * A state machine with deadlines, such as leases or scheduled work. It needs no thread, and the servers' clocks need not agree.
  *
@@ -34,6 +36,20 @@ public interface TimedStateMachine extends StateMachine {
      * @param now the log time, which is also that of the commands up to the next call
      */
     void advance(long now);
+
+    /**
+     * Whether this command postpones a deadline, as the renewal of a lease does; false by default. On an overloaded leader a renewal
+     * overtakes the commands that wait to be appended, so that the wait expires no lease. Renewals should be small and quick to apply.
+     * Once several thousand have overtaken others and are not applied yet, more are refused as overloaded.
+     *
+     * <p>Unlike the other methods, this one is called on any thread, like a {@link CommandValidator}, and must not use the state. An
+     * exception refuses the command as invalid.
+     *
+     * @param command read-only, and valid during the call
+     */
+    default boolean isRenewal(ByteBuffer command) {
+        return false;
+    }
 
     /**
      * Whether this instance uses time; true by default. A wrapper returns false if what it wraps is not timed, and is then treated as

@@ -100,8 +100,21 @@ public record RaftMetrics(
      * @param reads pending reads, including watches
      * @param entriesToApply the entries that are committed but not yet applied
      * @param oldestWrite the age of the oldest pending disk write; zero if none
+     * @param applyLag how far the state machine is behind the entries that this node knows to be committed; zero if it is current
+     * @param queueDelay how long the oldest command that is not yet appended or forwarded has waited; zero if none
      */
-    public record Queues(long commandBytes, long reads, long entriesToApply, Duration oldestWrite) {}
+    public record Queues(
+            long commandBytes,
+            long reads,
+            long entriesToApply,
+            Duration oldestWrite,
+            Duration applyLag,
+            Duration queueDelay) {
+        /** Queue depths with no lag and no waiting command. */
+        public Queues(long commandBytes, long reads, long entriesToApply, Duration oldestWrite) {
+            this(commandBytes, reads, entriesToApply, oldestWrite, Duration.ZERO, Duration.ZERO);
+        }
+    }
 
     /**
      * A peer's metrics.

@@ -51,6 +51,7 @@ import io.balsa.raft.runtime.health.HealthCheck;
 import io.balsa.raft.runtime.health.TransportChecks;
 import io.balsa.raft.runtime.request.CommandCheck;
 import io.balsa.raft.runtime.request.Proposal;
+import io.balsa.raft.runtime.request.RemoteIntake;
 import io.balsa.raft.runtime.telemetry.EventProbe;
 import io.balsa.raft.runtime.telemetry.FlightRecorderProbe;
 import io.balsa.raft.runtime.telemetry.Measured;
@@ -80,7 +81,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Implements {@link RaftNode}: validates requests, passes them to the agents and owns the lifecycle. */
-public final class NodeRuntime implements RaftNode, Watchable, Measured {
+public final class NodeRuntime implements RaftNode, Watchable, RemoteIntake, Measured {
 
     private enum State {
         NEW,
@@ -422,6 +423,12 @@ public final class NodeRuntime implements RaftNode, Watchable, Measured {
     @Override
     public SessionChannel sessions() {
         return request -> map(propose(new Proposal(EntryKind.SESSION, request)), Applied::result);
+    }
+
+    @Override
+    public SessionChannel remoteSessions() {
+        return request -> map(
+                propose(new Proposal(EntryKind.SESSION, request).queueAs(Proposal.Queueing.RETRIED)), Applied::result);
     }
 
     /** Unlike {@code thenApply}, does not wrap a failure in a {@code CompletionException}. */

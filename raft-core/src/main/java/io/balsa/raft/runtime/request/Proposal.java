@@ -7,6 +7,15 @@ import java.util.concurrent.CompletableFuture;
 
 /** A command and its caller's future. Passes to the consensus agent and, once committed, to the apply agent. */
 public class Proposal {
+    /** How an overloaded node treats a proposal. */
+    public enum Queueing {
+        /** Waits for its turn, for at most {@code maxQueueDelay} if that is set. */
+        WAITS,
+        /** Also waits, but is refused whenever many of its kind do, because its sender retries. */
+        RETRIED,
+        /** Overtakes the waiting proposals. */
+        RENEWAL
+    }
 
     /** Charged per command, so that empty commands are bounded too. */
     private static final int OVERHEAD_BYTES = 64;
@@ -17,6 +26,7 @@ public class Proposal {
     private final EntryKind kind;
     private final byte[] command;
     private final RequestFuture<Applied> future = new RequestFuture<>();
+    private Queueing queueing = Queueing.WAITS; // set before the proposal is shared
 
     public Proposal(byte[] command) {
         this(EntryKind.COMMAND, command);
@@ -42,6 +52,15 @@ public class Proposal {
 
     public final boolean allowsTerm(long currentTerm) {
         return term == ANY_TERM || term == currentTerm;
+    }
+
+    public final Queueing queueing() {
+        return queueing;
+    }
+
+    public final Proposal queueAs(Queueing chosen) {
+        queueing = chosen;
+        return this;
     }
 
     public final EntryKind kind() {
