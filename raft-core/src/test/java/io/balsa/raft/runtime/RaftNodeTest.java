@@ -37,7 +37,7 @@ class RaftNodeTest {
 
             assertThat(first.result()).isEqualTo(bytes("1"));
             assertThat(second.result()).isEqualTo(bytes("2"));
-            assertThat(second.index()).isEqualTo(first.index() + 1);
+            assertThat(second.index()).isGreaterThan(first.index()); // the library may append an entry in between
         }
     }
 

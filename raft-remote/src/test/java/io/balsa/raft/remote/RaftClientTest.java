@@ -119,16 +119,21 @@ class RaftClientTest {
         RemoteGroup group = resources
                 .own(client().attemptTimeout(Duration.ofSeconds(60)).build())
                 .group(0);
-        long index = group.propose(new byte[8]).get().index();
+        long last = group.propose(new byte[8]).get().index();
+        long awaited = last + 40;
         List<CompletableFuture<byte[]>> reads = new ArrayList<>();
 
-        long deposits = 0;
-        for (long last = index; last < index + 40; deposits++) {
-            reads.add(group.read(ReadPolicy.LOCAL, index + 40, TOTAL));
+        while (last < awaited) {
+            reads.add(group.read(ReadPolicy.LOCAL, awaited, TOTAL));
             last = group.propose(Codec.int64().encode(1L)).get().index();
         }
 
-        assertThat(reads).extracting(read -> Codec.int64().decode(read.join())).containsOnly(deposits);
+        // If one of the library's entries took the awaited index, the reads need not wait for the last deposit.
+        long deposits = reads.size();
+        long required = last == awaited ? deposits : deposits - 1;
+        assertThat(reads)
+                .allSatisfy(
+                        read -> assertThat(Codec.int64().decode(read.join())).isBetween(required, deposits));
     }
 
     @Test

@@ -83,6 +83,8 @@ class CongestedHostTest {
                     }
                     assertThat(leader.group(group).propose(new byte[1])).succeedsWithin(TIMEOUT);
                     assertThat(leader.group(group).status().isLeader()).isTrue();
+                    // Otherwise append could count the library's first membership entry as a command.
+                    assertThat(leader.group(group).status().membershipIndex()).isPositive();
                 });
     }
 
