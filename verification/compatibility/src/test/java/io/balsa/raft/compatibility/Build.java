@@ -29,6 +29,9 @@ record Build(String name, String classPath, int libraryLevel) {
     /** The level of the third release, which introduced log time, watches, coordination and self-managed nodes. */
     static final int THIRD_LEVEL = 3;
 
+    /** The level of the fourth release, which introduced revoked leases and the record of the bootstrap window. */
+    static final int FOURTH_LEVEL = 4;
+
     /** The releases that have hosts, databases and remote clients, oldest first. The first release has none. */
     static List<Build> releases() throws IOException {
         String trees = Objects.requireNonNull(System.getProperty("baselines"), "no baselines: run .ci/compatibility");
@@ -59,6 +62,12 @@ record Build(String name, String classPath, int libraryLevel) {
         return releases().stream().filter(Build::hasThirdRelease).toList();
     }
 
+    /** The releases between the second and the latest. Only the soak runs their processes. */
+    static List<Build> middleReleases() throws IOException {
+        List<Build> releases = releases();
+        return releases.subList(1, releases.size() - 1);
+    }
+
     /** Each release with each kind of server, except the given cases. */
     static List<Arguments> casesExcept(List<Arguments> excluded, Server.Kind... kinds) throws IOException {
         return releases().stream()
@@ -69,7 +78,11 @@ record Build(String name, String classPath, int libraryLevel) {
 
     /** This build with each release from the third on, in both orders. The latest release and this build come last. */
     static List<Arguments> pairs() throws IOException {
-        return sinceThirdRelease().stream()
+        return pairsWith(sinceThirdRelease());
+    }
+
+    static List<Arguments> pairsWith(List<Build> releases) {
+        return releases.stream()
                 .flatMap(release -> Stream.of(Arguments.of(CURRENT, release), Arguments.of(release, CURRENT)))
                 .toList();
     }
@@ -78,6 +91,12 @@ record Build(String name, String classPath, int libraryLevel) {
     static List<Arguments> otherPairs() throws IOException {
         List<Arguments> pairs = pairs();
         return pairs.subList(0, pairs.size() - 1);
+    }
+
+    static List<Arguments> pairsSinceFourthRelease() throws IOException {
+        return pairsWith(releases().stream()
+                .filter(release -> release.libraryLevel >= FOURTH_LEVEL)
+                .toList());
     }
 
     /** Whether this is the third release or a later version. */

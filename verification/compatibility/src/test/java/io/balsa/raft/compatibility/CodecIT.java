@@ -24,8 +24,13 @@ import org.junit.jupiter.params.provider.MethodSource;
 @DisplayName("Given a typed service of a release, this build")
 class CodecIT {
 
+    /** The second release has another value format than the later ones. */
+    static List<Build> inCi() throws IOException {
+        return List.of(Build.secondRelease(), Build.latestRelease());
+    }
+
     @ParameterizedTest
-    @MethodSource("io.balsa.raft.compatibility.Build#releases")
+    @MethodSource("inCi")
     @DisplayName("replays its commands to the same results, and writes commands and snapshots that the release reads")
     void exchangesLogsAndSnapshots(Build release, @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory)
             throws IOException {
@@ -44,7 +49,7 @@ class CodecIT {
     }
 
     @ParameterizedTest
-    @MethodSource("io.balsa.raft.compatibility.Build#releases")
+    @MethodSource("inCi")
     @DisplayName("finds the keys that it stored, at every later level and after a restart")
     void findsStoredKeys(Build release, @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory) throws IOException {
         List<URI> peers = LocalCluster.freeAddresses(1);
@@ -68,7 +73,7 @@ class CodecIT {
     }
 
     @ParameterizedTest
-    @MethodSource("io.balsa.raft.compatibility.Build#releases")
+    @MethodSource("inCi")
     @DisplayName("migrates its keys to the canonical codec, after which every thread finds them")
     void migratesStoredKeys(Build release, @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory)
             throws IOException {
@@ -95,17 +100,30 @@ class CodecIT {
         }
     }
 
+    @ParameterizedTest
+    @MethodSource("io.balsa.raft.compatibility.Build#middleReleases")
+    @Tag("soak")
+    @DisplayName("does all that for the releases in between too")
+    void continuesWithMiddleReleases(Build release, @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory)
+            throws IOException {
+        exchangesLogsAndSnapshots(release, directory.resolve("exchanged"));
+        findsStoredKeys(release, directory.resolve("found"));
+        migratesStoredKeys(release, directory.resolve("migrated"));
+    }
+
     @Test
     @DisplayName("stores the same keys as the second release in a new cluster whose third member has not started")
     void agreesInAMixedBootstrap(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory) throws IOException {
         agreesWith(Build.secondRelease(), directory);
     }
 
-    @Test
+    @ParameterizedTest
+    @MethodSource("io.balsa.raft.compatibility.Build#sinceThirdRelease")
     @Tag("soak")
-    @DisplayName("does so beside the latest release")
-    void agreesWithTheLatestRelease(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory) throws IOException {
-        agreesWith(Build.latestRelease(), directory);
+    @DisplayName("does so beside the later releases")
+    void agreesWithLaterReleases(Build release, @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory)
+            throws IOException {
+        agreesWith(release, directory);
     }
 
     @Test
@@ -126,8 +144,10 @@ class CodecIT {
             earlier.run("offer", "1");
             current.run("put", "opera");
 
-            current.run("holds", "Seat[row=3, number=14]");
-            earlier.run("holds", "Seat[row=3, number=14]");
+            // From the fourth release on, a new cluster records the stable value format below level 3 too.
+            String key = release.libraryLevel() >= Build.FOURTH_LEVEL ? ":14}" : "Seat[row=3, number=14]";
+            current.run("holds", key);
+            earlier.run("holds", key);
         }
     }
 

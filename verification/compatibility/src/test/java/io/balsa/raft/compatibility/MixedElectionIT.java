@@ -79,6 +79,41 @@ class MixedElectionIT {
         }
     }
 
+    @Test
+    @DisplayName("read each other's record of an open bootstrap window, and close it")
+    void shareTheBootstrapWindow() throws IOException {
+        shareTheBootstrapWindow(Build.latestRelease(), CURRENT);
+    }
+
+    /** Node 2 misses the entry that names the store of node 3. A later leader's own log is complete, so only the record shows that. */
+    @ParameterizedTest(name = "recorded by {0}, read by {1}")
+    @MethodSource("io.balsa.raft.compatibility.Build#pairsSinceFourthRelease")
+    @Tag("soak")
+    @DisplayName("share the bootstrap window in all combinations")
+    void shareTheBootstrapWindow(Build writer, Build reader) throws IOException {
+        start(Map.of(1, writer, 2, writer));
+        cluster.kill(2);
+        cluster.start(3, writer);
+        awaitWindowForNodeTwo();
+        cluster.check();
+        cluster.killAll();
+
+        cluster.start(Map.of(1, reader, 3, reader));
+        awaitWindowForNodeTwo();
+
+        cluster.start(2, writer);
+        cluster.lead(2); // no node reports a problem
+    }
+
+    private void awaitWindowForNodeTwo() {
+        eventually(() -> assertThat(List.of(1, 3))
+                .anySatisfy(id -> assertThat(cluster.admin()
+                                .health(cluster.endpoint(id))
+                                .path("problems")
+                                .toString())
+                        .contains("BOOTSTRAP_INCOMPLETE", "may not have reached node 2")));
+    }
+
     private void start(Map<Integer, Build> servers) throws IOException {
         cluster = new MixedCluster(Server.Kind.MEMORY_NODE, 3, directory);
         cluster.startClients(List.of(CURRENT));

@@ -78,6 +78,22 @@ class SqliteRulesIT {
         expect("SELECT count(*) FROM sqlite_schema WHERE name = 'balsa_strict'", build.equals(CURRENT) ? "1" : "0");
     }
 
+    @ParameterizedTest(name = "written by {0}, replayed by {1}")
+    @MethodSource("io.balsa.raft.compatibility.Build#pairsSinceFourthRelease")
+    @DisplayName("a release and this build accept and refuse the same commands at library level 4")
+    void versionsAgreeAtLevelFour(Build writer, Build reader) throws IOException {
+        setup = Setup.PLAIN;
+        peers = LocalCluster.freeAddresses(1);
+        start(1, writer);
+        servers.get(1).run("activate", "4", "1");
+        proposeWhatLevelFourChanges();
+        expect(NUMBERS, "2 3 failed=2");
+
+        restartWithoutDatabase(1, reader);
+
+        expect(NUMBERS, "2 3 failed=2");
+    }
+
     @Test
     @Tag("soak")
     @DisplayName(
@@ -98,9 +114,7 @@ class SqliteRulesIT {
         restartWithoutDatabase(3, CURRENT);
         lead();
         servers.get(1).run("activate", "4", "1");
-        propose(TEMPORARY_TABLE);
-        propose("DELETE FROM 'balsa_strict'");
-        propose("REPLACE INTO t VALUES (" + Long.MAX_VALUE + ", 3); INSERT INTO t (n) VALUES (4)");
+        proposeWhatLevelFourChanges();
         restartWithoutDatabase(2, CURRENT);
         expect(NUMBERS, "1 2 3 failed=3");
     }
@@ -149,6 +163,12 @@ class SqliteRulesIT {
         restartWithoutDatabase(1, release);
         addUser("c");
         expect("61 62 63 orders=2 failed=0");
+    }
+
+    private void proposeWhatLevelFourChanges() throws IOException {
+        propose(TEMPORARY_TABLE);
+        propose("DELETE FROM 'balsa_strict'");
+        propose("REPLACE INTO t VALUES (" + Long.MAX_VALUE + ", 3); INSERT INTO t (n) VALUES (4)");
     }
 
     private void addUser(String name) throws IOException {

@@ -18,6 +18,7 @@ import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -99,9 +100,16 @@ class StoredDataIT {
         }
     }
 
-    @ParameterizedTest(name = "{0}")
-    @MethodSource("io.balsa.raft.compatibility.Build#sinceThirdRelease")
+    @Test
     @DisplayName("continues with the log time and the deadlines of each kind of database, and can be rolled back")
+    void continuesWithLogTime() throws IOException {
+        continuesWithLogTime(Build.latestRelease());
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("io.balsa.raft.compatibility.Build#middleReleases")
+    @Tag("soak")
+    @DisplayName("does so for the earlier releases too")
     void continuesWithLogTime(Build release) throws IOException {
         cluster = new MixedCluster(Server.Kind.HOST, Alarms.class, 1, directory);
         cluster.bootstrap(release, List.of());

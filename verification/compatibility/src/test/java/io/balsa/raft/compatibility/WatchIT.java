@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** A client polls an endpoint that it cannot understand, so the right answers alone would not show that the route works. */
@@ -36,8 +37,24 @@ class WatchIT {
     @AutoClose
     private MixedCluster cluster;
 
+    static List<Arguments> inCi() throws IOException {
+        return Build.pairsWith(List.of(Build.latestRelease()));
+    }
+
+    static List<Arguments> inSoak() throws IOException {
+        return Build.pairsWith(Build.middleReleases());
+    }
+
     @ParameterizedTest(name = "client {0}, server {1}")
-    @MethodSource("io.balsa.raft.compatibility.Build#pairs")
+    @MethodSource("inSoak")
+    @Tag("soak")
+    @DisplayName("waits at the endpoint with the earlier releases too")
+    void waitsWithMiddleReleases(Build client, Build server) throws IOException {
+        waitsAtTheEndpoint(client, server);
+    }
+
+    @ParameterizedTest(name = "client {0}, server {1}")
+    @MethodSource("inCi")
     @DisplayName("reports a change, and waits at the endpoint while there is none")
     void waitsAtTheEndpoint(Build client, Build server) throws IOException {
         bootstrap(server);

@@ -4,6 +4,9 @@ import io.balsa.raft.QueryHandler;
 import io.balsa.raft.StateMachine;
 import io.balsa.raft.coordination.CoordinationStateMachine;
 import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.function.ToLongFunction;
 
 /** A node that runs the coordination service in place of the counters in memory. It needs the third release. */
@@ -14,6 +17,11 @@ public final class CoordinationServer implements Counters.Version {
     /** Runs a {@link Server}, with its arguments. */
     public static void main(String[] args) throws IOException {
         Server.run(args, new CoordinationServer());
+    }
+
+    /** Starts a host in this process. Its group 0, once created, runs the coordination service. */
+    public static Server host(Path directory, URI client, URI peer) {
+        return new Server(Server.Kind.HOST, new CoordinationServer(), 1, directory, client, List.of(peer));
     }
 
     @Override

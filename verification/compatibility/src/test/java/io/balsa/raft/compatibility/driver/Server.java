@@ -74,7 +74,7 @@ public final class Server implements AutoCloseable {
         this(kind, Counters.Version.FIRST, id, directory, client, peers);
     }
 
-    private Server(Kind kind, Counters.Version version, int id, Path directory, URI client, List<URI> peers) {
+    Server(Kind kind, Counters.Version version, int id, Path directory, URI client, List<URI> peers) {
         this.kind = kind;
         this.version = version;
         this.directory = directory;

@@ -2,7 +2,12 @@ package io.balsa.raft.compatibility.names;
 
 import io.balsa.raft.RaftHost;
 import io.balsa.raft.RaftNode;
+import io.balsa.raft.cli.BalsaMain;
+import io.balsa.raft.compatibility.driver.Client;
+import io.balsa.raft.compatibility.driver.CoordinationServer;
 import io.balsa.raft.compatibility.driver.Server;
+import io.balsa.raft.coordination.Coordinator;
+import io.balsa.raft.coordination.Lease;
 import io.balsa.raft.examples.kvstore.KvStoreMain;
 import io.balsa.raft.examples.kvstore.demo.LocalCluster;
 import java.io.IOException;
@@ -11,6 +16,7 @@ import java.io.StringWriter;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +33,9 @@ final class Deployment {
 
     /**
      * {@code kv2} and {@code kv3} wait to join {@code kv1}. The {@code managed} servers form a self-managed cluster, and
-     * {@code waiting} cannot form one. Nothing listens at {@code absent}.
+     * {@code waiting} cannot form one. Each {@code explicit} server awaits its own bootstrap, and the {@code window} servers
+     * bootstrap without their third voter. {@code coordination} is a host whose {@code $lease} has a key and a lock. Nothing
+     * listens at {@code absent}.
      */
     private static final List<String> SERVERS = List.of(
             "kv1",
@@ -41,6 +49,11 @@ final class Deployment {
             "managed2",
             "managed3",
             "waiting",
+            "explicit1",
+            "explicit2",
+            "window1",
+            "window2",
+            "coordination",
             "absent");
 
     private static final Pattern VARIABLE = Pattern.compile("\\$(\\w+)");
@@ -50,6 +63,7 @@ final class Deployment {
     private final Path directory;
     private final Server node;
     private final List<Server> hosts;
+    private final RaftHost coordination;
 
     Deployment(Path directory) throws IOException {
         this.directory = directory;
@@ -66,12 +80,40 @@ final class Deployment {
             startSelfManaged("managed" + id, id, "1=$managed1_peer,2=$managed2_peer,3=$managed3_peer");
         }
         startSelfManaged("waiting", 1, "1=$waiting_peer,2=$absent_peer,3=$absent");
+        for (int id = 1; id <= 2; id++) {
+            startKvStore(
+                    "explicit" + id, 1, "--explicit-bootstrap --peers 1=$explicit" + id + "_peer", new StringWriter());
+            startKvStore(
+                    "window" + id, id, "--peers 1=$window1_peer,2=$window2_peer,3=$absent_peer", new StringWriter());
+        }
+        coordination = CoordinationServer.host(
+                        directory.resolve("coordination"), uri("coordination"), uri("coordination_peer"))
+                .host();
+        takeLease();
         node = new Server(
                 Server.Kind.MEMORY_NODE, 1, directory.resolve("node"), uri("node"), List.of(uri("node_peer")));
         List<URI> peers = List.of(uri("host1_peer"), uri("host2_peer"), uri("host3_peer"));
         hosts = Stream.of(1, 2, 3)
                 .map(id -> new Server(Server.Kind.HOST, id, directory.resolve("host" + id), uri("host" + id), peers))
                 .toList();
+    }
+
+    private void takeLease() {
+        balsa("group create 0 --hosts 1=$coordination_peer --cluster $coordination");
+        Coordinator coordinator =
+                Coordinator.of(Client.connect(expand("$coordination")).group(0));
+        Lease lease = coordinator.lease(Duration.ofHours(1)).join();
+        coordinator.put("leased", "text", lease).join();
+        coordinator.lock("lock", lease, "holder").join();
+        String listed = balsa("lease list --json --cluster $coordination");
+        variables.put(
+                "lease", JsonFields.MAPPER.readTree(listed).required("lease").asString());
+    }
+
+    private String balsa(String line) {
+        StringWriter out = new StringWriter();
+        BalsaMain.commandLine().setOut(new PrintWriter(out, true)).execute(words(line));
+        return out.toString();
     }
 
     private void startKvStore(int id) {
@@ -106,6 +148,10 @@ final class Deployment {
 
     RaftNode node() {
         return node.node();
+    }
+
+    RaftHost coordination() {
+        return coordination;
     }
 
     RaftHost host() {

@@ -1,5 +1,7 @@
 package io.balsa.raft.compatibility.names;
 
+import io.balsa.raft.RaftHost;
+import io.balsa.raft.RaftNode;
 import io.balsa.raft.micrometer.RaftHostMeterBinder;
 import io.balsa.raft.micrometer.RaftMeterBinder;
 import io.micrometer.core.instrument.Meter;
@@ -21,16 +23,21 @@ final class Metrics {
 
     static NameList collect(Deployment deployment) throws IOException {
         NameList list = new NameList();
-        try (RaftMeterBinder node = new RaftMeterBinder(deployment.node());
-                RaftHostMeterBinder host = new RaftHostMeterBinder(deployment.host())) {
-            addMeters("node", node, list);
-            addMeters("host", host, list);
-        }
+        addMeters(deployment.node(), deployment.host(), list);
+        addMeters(deployment.coordination().group(0), deployment.coordination(), list);
         URI metrics = URI.create(deployment.expand("$kv1/metrics"));
         try (InputStream in = metrics.toURL().openConnection(Proxy.NO_PROXY).getInputStream()) {
             new String(in.readAllBytes(), StandardCharsets.UTF_8).lines().forEach(line -> addScraped(line, list));
         }
         return list;
+    }
+
+    private static void addMeters(RaftNode node, RaftHost host, NameList list) {
+        try (RaftMeterBinder ofNode = new RaftMeterBinder(node);
+                RaftHostMeterBinder ofHost = new RaftHostMeterBinder(host)) {
+            addMeters("node", ofNode, list);
+            addMeters("host", ofHost, list);
+        }
     }
 
     private static void addMeters(String owner, MeterBinder binder, NameList list) {

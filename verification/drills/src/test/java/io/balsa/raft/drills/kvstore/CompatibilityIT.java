@@ -2,6 +2,7 @@ package io.balsa.raft.drills.kvstore;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.balsa.raft.examples.kvstore.client.KvClient;
@@ -80,6 +81,15 @@ class CompatibilityIT {
     @Test
     @DisplayName("opens the release's data directory after a crash, with a snapshot and a log tail, and appends to it")
     void opensDataDirectoryAfterACrash() throws Exception {
+        assumeFalse(isMiddleRelease(), "the soak covers the releases between the first and the latest");
+        opensDataDirectory(Stop.SIGKILL);
+    }
+
+    @Test
+    @Tag("soak")
+    @DisplayName("does so for the releases between the first and the latest")
+    void opensAMiddleReleasesDirectoryAfterACrash() throws Exception {
+        assumeTrue(isMiddleRelease());
         opensDataDirectory(Stop.SIGKILL);
     }
 
@@ -163,6 +173,11 @@ class CompatibilityIT {
     @DisplayName("replaces the release node by node under writes, with an old and a new leader, and can be rolled back")
     void rollingUpgradeWithTls() throws Exception {
         rollingUpgrade("https");
+    }
+
+    private boolean isMiddleRelease() {
+        List<Path> jars = releasedJars().toList();
+        return !isFirstRelease() && jars.indexOf(oldJar) < jars.size() - 1;
     }
 
     private boolean isFirstRelease() {
