@@ -14,6 +14,9 @@ public interface BatchStateMachine extends StateMachine {
      * results must equal those of calling {@link #apply} on each command in order, as the default does. Session commands always
      * go to {@code apply}, because a duplicate needs the earlier result.
      *
+     * <p>A call gets the committed commands that wait, also in a replay, up to about 4,096 commands or 1 MiB. It ends before an entry
+     * of another kind, such as a session command or a record of the log time.
+     *
      * <p>Iterate with {@code commands.forEach}: each command then counts as progress for the health check, and an exception is
      * reported with its command's index. Any other exception is reported with the batch's index range, unless it is an
      * {@link ApplyFailedException}. Every exception stops the node.

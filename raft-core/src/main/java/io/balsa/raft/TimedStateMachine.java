@@ -43,7 +43,7 @@ public interface TimedStateMachine extends StateMachine {
      * Once several thousand have overtaken others and are not applied yet, more are refused as overloaded.
      *
      * <p>Unlike the other methods, this one is called on any thread, like a {@link CommandValidator}, and must not use the state. An
-     * exception refuses the command as invalid.
+     * exception counts as false.
      *
      * @param command read-only, and valid during the call
      */

@@ -30,7 +30,7 @@ class RaftConfigTest {
                                 + " checkQuorum=true, maxCommandBytes=1048576, maxBatchBytes=1048576,"
                                 + " batching=BatchConfig[maxCommands=1000, maxBytes=262144, maxDelay=PT0S],"
                                 + " pipelining=PipelineConfig[maxMessages=256, maxEntries=1000000],"
-                                + " maxInflightBytes=16777216, maxPendingBytes=67108864, maxPendingReads=65536,"
+                                + " maxInflightBytes=16777216, maxPendingBytes=67108864, maxQueueDelay=PT0S, maxPendingReads=65536,"
                                 + " maxInboxBytes=67108864, logCacheBytes=16777216, memoryBudget=352321536, idleStrategy=PARK,"
                                 + " snapshots=SnapshotConfig[everyEntries=100000, everyBytes=67108864,"
                                 + " trailingEntries=10000, pieceBytes=1048576, bytesPerSecond=67108864, compress=false, minLogPercent=100],"
@@ -218,6 +218,7 @@ class RaftConfigTest {
                 .pipelining(new PipelineConfig(1004, 1005))
                 .maxInflightBytes(2004)
                 .maxPendingBytes(2005)
+                .maxQueueDelay(millis(700))
                 .maxPendingReads(2006)
                 .maxInboxBytes(9_000_000)
                 .logCacheBytes(2007)
@@ -245,7 +246,7 @@ class RaftConfigTest {
                         + " preVote=false, checkQuorum=false, maxCommandBytes=2001, maxBatchBytes=2002,"
                         + " batching=BatchConfig[maxCommands=1001, maxBytes=1002, maxDelay=PT0.103S],"
                         + " pipelining=PipelineConfig[maxMessages=1004, maxEntries=1005],"
-                        + " maxInflightBytes=2004, maxPendingBytes=2005, maxPendingReads=2006,"
+                        + " maxInflightBytes=2004, maxPendingBytes=2005, maxQueueDelay=PT0.7S, maxPendingReads=2006,"
                         + " maxInboxBytes=9000000, logCacheBytes=2007, memoryBudget=9000001, idleStrategy=SPIN,"
                         + " snapshots=SnapshotConfig[everyEntries=3001, everyBytes=3002, trailingEntries=3003,"
                         + " pieceBytes=3004, bytesPerSecond=3005, compress=true, minLogPercent=100], leaseReads=false,"

@@ -468,6 +468,10 @@ final class Leader extends Role {
         transfer.ranking().onDead(peer);
     }
 
+    boolean pausesCommands() {
+        return transfer.pausesCommands();
+    }
+
     boolean isTransferring() {
         return transfer.isInProgress();
     }

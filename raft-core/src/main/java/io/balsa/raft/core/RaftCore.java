@@ -279,6 +279,15 @@ public final class RaftCore implements Input.Handler {
         return !disk.isFull() && !disk.isSlow(nowNanos);
     }
 
+    public boolean isDiskFull() {
+        return disk.isFull();
+    }
+
+    /** Whether this server leads, is not handing over, and has space in its cache for another message of commands. */
+    public boolean hasSpaceForCommands() {
+        return role instanceof Leader leader && !leader.pausesCommands() && !log.isDiskBehind();
+    }
+
     /** How long the oldest write has waited for {@link Input.Persisted}; 0 if there is none. */
     public long syncWaitNanos() {
         return disk.waitNanos(nowNanos);

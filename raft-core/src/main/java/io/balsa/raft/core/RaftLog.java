@@ -208,6 +208,11 @@ final class RaftLog {
         return recent.bytes() / 2 > recent.maxBytes();
     }
 
+    /** Whether entries that wait for the disk have grown the cache beyond its limit. */
+    boolean isDiskBehind() {
+        return recent.bytes() > recent.maxBytes() && durableIndex() < lastIndex();
+    }
+
     /** Whether the runs contain commands that the log lacks. A log that has a run's last entry has the whole run. */
     boolean wouldAppendCommands(List<EntryRun> runs) {
         return runs.stream()

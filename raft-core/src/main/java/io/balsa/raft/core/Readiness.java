@@ -7,7 +7,7 @@ package io.balsa.raft.core;
 public enum Readiness {
     /** The server can serve, or it runs an older release that does not report readiness. */
     READY,
-    /** The server can serve, but its host is being drained, and is transferring the leadership of its groups to other hosts. */
+    /** The server can serve, but should not lead: its host is being drained, or it was recently too slow as the leader. */
     DRAINING,
     /** The server's state machine is restoring a snapshot, stalled, or far behind the log. */
     BEHIND,

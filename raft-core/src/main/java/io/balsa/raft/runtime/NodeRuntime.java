@@ -703,9 +703,17 @@ public final class NodeRuntime implements RaftNode, Watchable, RemoteIntake, Mea
 
     @Override
     public RaftMetrics metrics() {
+        return meter.read(status(), members(), queues());
+    }
+
+    private RaftMetrics.Queues queues() {
         RunningNode node = running;
-        return meter.read(
-                status(), members(), node == null ? 0 : node.pendingBytes(), node == null ? 0 : node.waitingReads());
+        if (node == null) {
+            return meter.queues(status(), 0, 0, 0, 0);
+        }
+        long lagNanos = hasStopped() ? 0 : node.replica.lag.lagNanos();
+        return meter.queues(
+                status(), node.pendingBytes(), node.waitingReads(), lagNanos, node.replica.queueDelayNanos());
     }
 
     @Override
@@ -724,13 +732,7 @@ public final class NodeRuntime implements RaftNode, Watchable, RemoteIntake, Mea
         List<RaftHealth.Problem> known = new ArrayList<>(node.replica.problems());
         known.addAll(clients.problems());
         stateMeter.heapProblem(Runtime.getRuntime().maxMemory()).ifPresent(known::add);
-        return node.healthCheck(status())
-                .judge(
-                        meter.queues(status(), node.pendingBytes(), node.waitingReads()),
-                        members(),
-                        divergences(),
-                        known,
-                        placement.stall());
+        return node.healthCheck(status()).judge(queues(), members(), divergences(), known, placement.stall());
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.balsa.raft.runtime;
 
+import io.balsa.raft.BatchStateMachine;
 import io.balsa.raft.DurableStateMachine;
 import io.balsa.raft.Levels;
 import io.balsa.raft.RaftHealth;
@@ -19,6 +20,7 @@ import io.balsa.raft.runtime.agent.Sender;
 import io.balsa.raft.runtime.agent.StoreMark;
 import io.balsa.raft.runtime.apply.AppliedPosition;
 import io.balsa.raft.runtime.apply.ApplyAgent;
+import io.balsa.raft.runtime.apply.ApplyPace;
 import io.balsa.raft.runtime.apply.CommittedEntries;
 import io.balsa.raft.runtime.apply.Database;
 import io.balsa.raft.runtime.apply.LocalSnapshots;
@@ -27,17 +29,19 @@ import io.balsa.raft.runtime.apply.Restorer;
 import io.balsa.raft.runtime.apply.SnapshotTrigger;
 import io.balsa.raft.runtime.apply.StateHome;
 import io.balsa.raft.runtime.apply.Watches;
-import io.balsa.raft.runtime.consensus.ApplyPace;
 import io.balsa.raft.runtime.consensus.ConsensusAgent;
 import io.balsa.raft.runtime.consensus.ConsensusMonitor;
 import io.balsa.raft.runtime.consensus.Cycle;
 import io.balsa.raft.runtime.consensus.Duty;
 import io.balsa.raft.runtime.consensus.Features;
 import io.balsa.raft.runtime.consensus.FollowerLoader;
+import io.balsa.raft.runtime.consensus.LagMonitor;
 import io.balsa.raft.runtime.consensus.LeaderMonitor;
 import io.balsa.raft.runtime.consensus.MemberPublisher;
 import io.balsa.raft.runtime.consensus.MessageGate;
+import io.balsa.raft.runtime.consensus.Pacer;
 import io.balsa.raft.runtime.consensus.Peers;
+import io.balsa.raft.runtime.consensus.ProposalQueue;
 import io.balsa.raft.runtime.consensus.ReadinessCheck;
 import io.balsa.raft.runtime.consensus.ReadyDispatcher;
 import io.balsa.raft.runtime.consensus.Requests;
@@ -47,6 +51,7 @@ import io.balsa.raft.runtime.feature.divergence.DivergenceLog;
 import io.balsa.raft.runtime.feature.divergence.DivergenceMonitor;
 import io.balsa.raft.runtime.feature.forwarding.ForwardedIntake;
 import io.balsa.raft.runtime.feature.forwarding.Forwarder;
+import io.balsa.raft.runtime.feature.handover.SlowLeaderMonitor;
 import io.balsa.raft.runtime.feature.history.BootstrapGuard;
 import io.balsa.raft.runtime.feature.history.Evidence;
 import io.balsa.raft.runtime.feature.history.FirstEntries;
@@ -111,6 +116,7 @@ final class ReplicaAssembly {
 
     final NodeIdentity identity;
     final Hosting.Budgets budgets;
+    final CommandCheck commandCheck;
     final ReadSlots readSlots;
     final WatchSlots watchSlots;
     final DroppedFrameLog droppedFrames;
@@ -136,6 +142,7 @@ final class ReplicaAssembly {
     final MemberPublisher members;
     final LeaderMonitor leaders;
     final Watchdog watchdog;
+    final LagMonitor lag;
     final CatchUpMonitor catchUp = new CatchUpMonitor();
 
     // The features that take requests.
@@ -156,10 +163,14 @@ final class ReplicaAssembly {
     private final FollowerLoader loader;
     private final Requests requests;
     private final Leadership leadership;
+    private final ProposalQueue unappended;
+    private final Pacer pacer;
+    private final SlowLeaderMonitor slowLeader;
     private final Runnable wakeConsensus = this::requestUpkeep; // shared, because a host has thousands of replicas
 
     // These are set once, during the construction.
     private Optional<Rebuild> rebuild = Optional.empty(); // present if there is a database
+    private Optional<ProposalQueue> unforwarded = Optional.empty();
     /** Only a self-managed node reads join frames. */
     private BiConsumer<NodeId, ByteBuffer> joinFrames = (from, payload) -> {};
 
@@ -184,6 +195,7 @@ final class ReplicaAssembly {
         this.database = database;
         identity = stored.identity();
         budgets = placement.budgets();
+        commandCheck = new CommandCheck(parts);
         Bootstrap bootstrap = Bootstrap.of(stored, parts, levels);
         // The time serves as the first incarnation id, because it differs from the ids of earlier incarnations.
         quarantine = new Quarantine(seams.clock().nanoTime());
@@ -213,7 +225,19 @@ final class ReplicaAssembly {
         watchdog = watchdog();
         leadership = new Leadership(seams.clock(), this::retryRead);
         loader = new FollowerLoader(load, leadership, quarantine, publisher, this::step, seams.hosting());
-        requests = new Requests(peers, apply, completer, budgets.pending(), leadership);
+        requests = new Requests(peers, apply, completer, budgets.pending(), leadership, catchUp);
+        unappended = new ProposalQueue(parts.config(), seams.clock(), requests);
+        pacer = new Pacer(core, parts.config(), apply.pace(), quarantine, requests, unappended, wakeConsensus);
+        lag = new LagMonitor(
+                core, apply, catchUp, members, requests, quarantine, seams.clock(), watchdog.thresholdNanos());
+        slowLeader = new SlowLeaderMonitor(
+                core,
+                parts,
+                apply.pace(),
+                lag,
+                pacer,
+                watchdog.thresholdNanos(),
+                seams.clock().nanoTime());
         groupState = new GroupStateCoordinator(core, groupLog, history, peers, apply, parts.config(), seams.clock());
         removal = new RemovalMonitor(core, sender, parts.config());
         divergence = divergenceMonitor();
@@ -236,10 +260,10 @@ final class ReplicaAssembly {
         plugInForwarding(features);
         SnapshotFetcher fetcher = snapshotFetcher();
         SnapshotDonor donor = snapshotDonor();
-        features.duties().addAll(List.of(divergence, fetcher, donor, removal));
-        features.messageFilters().addAll(List.of(divergence, fetcher, donor));
+        features.duties().addAll(List.of(divergence, fetcher, donor, removal, pacer, lag, slowLeader));
+        features.messageFilters().addAll(List.of(divergence, fetcher, donor, slowLeader));
         if (placement instanceof Placement.Hosted hosted) {
-            plugInQuiescence(features, hosted.host(), List.of(divergence, fetcher), stepUnobserved);
+            plugInQuiescence(features, hosted.host(), List.of(divergence, fetcher, pacer, slowLeader), stepUnobserved);
         }
         if (isSelfManaged()) {
             plugInSelfManagement(features);
@@ -260,13 +284,22 @@ final class ReplicaAssembly {
      * set.
      */
     private void plugInForwarding(Features features) {
-        ForwardedIntake intake = new ForwardedIntake(
-                core, quarantine, new CommandCheck(parts), budgets.pending(), sender, wakeConsensus);
+        ForwardedIntake intake =
+                new ForwardedIntake(core, quarantine, commandCheck, budgets.pending(), sender, wakeConsensus);
         features.duties().add(intake);
         features.messageFilters().add(intake);
         if (parts.config().forwardProposals()) {
+            unforwarded = Optional.of(new ProposalQueue(parts.config(), seams.clock(), requests));
             Forwarder forwarder = new Forwarder(
-                    core, seams.random().nextLong(), parts.config(), sender, apply, requests, peers, budgets.pending());
+                    core,
+                    seams.random().nextLong(),
+                    parts.config(),
+                    sender,
+                    apply,
+                    requests,
+                    peers,
+                    budgets.pending(),
+                    unforwarded.get());
             features.duties().add(forwarder);
             features.messageFilters().add(forwarder);
             features.proposalFilters().add(forwarder);
@@ -330,9 +363,14 @@ final class ReplicaAssembly {
     }
 
     private ReadinessCheck readinessCheck() {
-        ApplyPace pace = new ApplyPace(parts.config().electionTimeout().toNanos());
         return new ReadinessCheck(
-                core, apply::appliedIndex, watchdog, quarantine, seams.clock(), placement::readiness, pace);
+                core,
+                lag,
+                parts.config().electionTimeout().toNanos(),
+                watchdog,
+                quarantine,
+                placement::readiness,
+                () -> slowLeader.backsOff(seams.clock().nanoTime()));
     }
 
     private DivergenceMonitor divergenceMonitor() {
@@ -391,6 +429,13 @@ final class ReplicaAssembly {
         return problems;
     }
 
+    /** How long the oldest command that is neither appended nor forwarded has waited. Called by any thread. */
+    long queueDelayNanos() {
+        return Math.max(
+                unappended.delayNanos(),
+                unforwarded.map(ProposalQueue::delayNanos).orElse(0L));
+    }
+
     // --- consensus ---
 
     private RaftCore core(StoredState state, Bootstrapping bootstrapping) {
@@ -409,7 +454,7 @@ final class ReplicaAssembly {
     }
 
     private ConsensusAgent consensusAgent() {
-        history.announce(readinessCheck()::sample);
+        history.announce(readinessCheck()::sample, slowLeader::load);
         ConsensusMonitor monitor = monitor();
         ReadyDispatcher dispatcher = new ReadyDispatcher(
                 core,
@@ -429,7 +474,15 @@ final class ReplicaAssembly {
         Cycle cycle = new Cycle(core, dispatcher, requests, features.observers());
         Upkeep upkeep = new Upkeep(core, cycle, requests, gate, features, monitor, watchSlots::isInUse);
         ConsensusAgent agent = new ConsensusAgent(
-                core, seams.clock(), budgets.inbox(), parts.config().batching(), dispatcher, requests, gate, upkeep);
+                core,
+                seams.clock(),
+                budgets.inbox(),
+                parts.config().batching(),
+                dispatcher,
+                requests,
+                gate,
+                upkeep,
+                pacer);
         seams.hosting().ifPresent(host -> host.whenChanged(agent::requestUpkeep));
         return agent;
     }
@@ -541,10 +594,21 @@ final class ReplicaAssembly {
                         applied, committed, () -> status.read().term(), rebuild.orElseThrow(), seams.probe()))
                 .orElse(StateHome.MEMORY);
         Watches.Factory watches = ParkedReads.at(new WatchPace(seams.clock(), budgets.watches()));
+        boolean batches = home.hasTransactions() || parts.stateMachine() instanceof BatchStateMachine;
+        ApplyPace pace =
+                new ApplyPace(seams.clock(), parts.config().electionTimeout().toNanos(), batches, placement.isShared());
         ApplyAgent agent = new ApplyAgent(
-                applied, committed, this::loadForApply, completer, budgets.pending(), seams.probe(), home, watches);
+                applied,
+                committed,
+                this::loadForApply,
+                completer,
+                budgets.pending(),
+                seams.probe(),
+                home,
+                watches,
+                pace);
         agent.sliceReads(seams.clock());
-        if (placement.isShared()) {
+        if (placement.isShared() || !home.hasTransactions()) {
             agent.takeTurns(seams.clock());
         }
         return agent;

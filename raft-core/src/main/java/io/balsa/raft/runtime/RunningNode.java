@@ -162,7 +162,7 @@ public final class RunningNode implements Transport.Receiver {
     /** Queues the proposal; returns false if the byte budget is exhausted. */
     boolean propose(Proposal proposal) {
         if (replica.budgets.unsynced().isCrowdedOut()
-                || !replica.budgets.pending().tryReserve(proposal.sizeBytes())) {
+                || !replica.commandCheck.reserve(proposal, replica.budgets.pending())) {
             return false;
         }
         replica.consensus.propose(proposal);

@@ -122,6 +122,7 @@ final class ArchitectureTest {
             Map.entry("feature.history", Set.of("agent", "request", "snapshot", "state", "apply", "consensus")),
             Map.entry("feature.forwarding", Set.of("agent", "request", "state", "apply", "consensus")),
             Map.entry("feature.divergence", Set.of("snapshot", "state", "consensus")),
+            Map.entry("feature.handover", Set.of("agent", "health", "apply", "consensus")),
             Map.entry("feature.removal", Set.of("agent", "consensus")),
             Map.entry("feature.replacement", Set.of("agent", "snapshot", "consensus")),
             Map.entry("feature.selfmanaged", Set.of("agent", "health", "state", "consensus", "feature.history")),

@@ -23,6 +23,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
@@ -112,6 +113,47 @@ final class ApplyAllTest {
         assertThat(reports)
                 .extracting(HashReport::hash)
                 .containsOnly(reports.get(0).hash());
+    }
+
+    @Test
+    void aBacklogIsOneCallLiveAndInAReplay() {
+        propose(0);
+        batch = commands -> IntStream.range(0, commands.size())
+                .mapToObj(i -> commands.get(i).data())
+                .toList();
+        cluster.server(2).agents.block("apply");
+        List<CompletableFuture<Applied>> futures = IntStream.range(0, 40)
+                .mapToObj(i -> cluster.propose(2, "c" + i))
+                .toList();
+        cluster.advance(Duration.ofMillis(200));
+        batchSizes.clear();
+
+        cluster.server(2).agents.unblock("apply");
+        cluster.stop(3);
+        cluster.start(3);
+        cluster.advance(Duration.ofSeconds(1));
+
+        assertThat(batchSizes).containsExactly(40, 40);
+        for (int i = 0; i < futures.size(); i++) {
+            assertThat(futures.get(i).getNow(null).result()).isEqualTo(bytes("c" + i));
+        }
+        assertThat(cluster.node(2).divergences()).isEmpty();
+    }
+
+    @Test
+    void aCallEndsOnceItHasAMebibyte() {
+        propose(0);
+        cluster.server(2).agents.block("apply");
+        for (int i = 0; i < 6; i++) {
+            var unused = cluster.propose(2, "x".repeat(300_000));
+        }
+        cluster.advance(Duration.ofMillis(200));
+        batchSizes.clear();
+
+        cluster.server(2).agents.unblock("apply");
+        cluster.settle();
+
+        assertThat(batchSizes).containsExactly(4, 2);
     }
 
     @Test

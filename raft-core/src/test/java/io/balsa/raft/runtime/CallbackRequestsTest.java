@@ -74,17 +74,20 @@ class CallbackRequestsTest {
     @Test
     @DisplayName("are submitted after 64 callbacks, without waiting for the rest of a large batch")
     void doNotWaitForAll() {
-        assertThat(appendsOf(100, () -> {})).containsExactly("append 2..101", "append 102..165", "append 166..201");
+        node.warmUp();
+
+        assertThat(appendsOf(100, () -> {})).containsExactly("append 202..301", "append 302..365", "append 366..401");
     }
 
     @Test
     @DisplayName("are appended in batches of 64 if the leader does not hold proposals")
     void goOnInParts() {
+        node.warmUp();
         node.node.batching(new BatchConfig(1, 1, Duration.ZERO));
 
         assertThat(appendsOf(200, () -> {}))
                 .containsExactly(
-                        "append 2..201", "append 202..265", "append 266..329", "append 330..393", "append 394..401");
+                        "append 202..401", "append 402..465", "append 466..529", "append 530..593", "append 594..601");
     }
 
     @Test

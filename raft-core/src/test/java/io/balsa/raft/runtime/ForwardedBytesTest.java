@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.Applied;
 import io.balsa.raft.OutcomeUnknownException;
-import io.balsa.raft.ProposalRefusedException;
-import io.balsa.raft.ProposalRefusedException.Reason;
 import io.balsa.raft.message.ForwardedProposal;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -17,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class ForwardedBytesTest {
 
     @Test
-    @DisplayName("are limited to a quarter of maxInflightBytes, and the excess is refused as not applied")
+    @DisplayName("are limited to a quarter of maxInflightBytes, and the excess waits")
     void isBounded() {
         try (SteppedCluster cluster = new SteppedCluster(
                 3,
@@ -36,16 +34,13 @@ class ForwardedBytesTest {
             cluster.settle();
 
             assertThat(first).isNotDone();
-            assertThat(failureOf(second))
-                    .isInstanceOfSatisfying(
-                            ProposalRefusedException.class,
-                            e -> assertThat(e.reason()).isEqualTo(Reason.OVERLOADED));
+            assertThat(cluster.sent(ForwardedProposal.class)).hasSize(1);
+            assertThat(second).isNotDone();
+
+            cluster.loses = message -> false;
             cluster.advance(Duration.ofSeconds(10));
             assertThat(failureOf(first)).isInstanceOf(OutcomeUnknownException.class);
-            cluster.loses = message -> false;
-            CompletableFuture<Applied> third = node.propose(new byte[1000]);
-            cluster.advance(Duration.ofMillis(500));
-            assertThat(third).isCompleted();
+            assertThat(second).isCompleted();
             cluster.assertNothingWaits();
         }
     }

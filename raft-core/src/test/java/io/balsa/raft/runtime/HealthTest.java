@@ -198,15 +198,17 @@ class HealthTest {
     }
 
     @Test
-    @DisplayName("do not report a long batch that progresses, or an idle node")
+    @DisplayName(
+            "report no stall for an idle node or a long batch that progresses, although its lag ends readiness and leadership")
     void slowApply() {
         stepped.recorder.before = () -> block(3);
 
         commit(3);
         block(6);
 
-        assertThat(seen).hasSize(4).allMatch(health -> health.ready() && !health.has(RaftHealth.Kind.STALLED));
-        assertThat(transferTargets()).isEmpty();
+        assertThat(seen).noneMatch(health -> health.has(RaftHealth.Kind.STALLED));
+        assertThat(seen).extracting(RaftHealth::ready).containsExactly(true, false, false, true);
+        assertThat(transferTargets()).containsExactly(TWO);
     }
 
     @Test

@@ -276,6 +276,16 @@ public final class SteppedNode implements AutoCloseable {
         return this;
     }
 
+    /** Applies 200 commands, after which a leader appends that many at once. */
+    void warmUp() {
+        for (int i = 0; i < 200; i++) {
+            var unused = propose("warm-up");
+            agents.runAll();
+            acknowledge();
+        }
+        trace.clear();
+    }
+
     /** Another server has everything this leader has. */
     public void acknowledge() {
         if (status().membership().members().size() > 1) {

@@ -71,6 +71,7 @@ class WaitingForAnswersTest {
     @DisplayName("is batched with the proposals of all their callbacks, however many there are")
     void withCallbacks() {
         node.acknowledge();
+        node.warmUp();
         for (int i = 0; i < 100; i++) {
             var followed = node.propose("command").thenAccept(applied -> {
                 var unused = node.propose("next");
@@ -83,7 +84,7 @@ class WaitingForAnswersTest {
         node.agents.makeEager("consensus"); // as if it were awake before the next answer is given
         node.acknowledge();
 
-        assertThat(appends()).containsExactly("append 2..2", "append 3..102", "append 103..203");
+        assertThat(appends()).containsExactly("append 203..302", "append 303..403");
     }
 
     private void commitSixteen() {

@@ -10,6 +10,7 @@ public final class ByteBudget {
     /** The last quarter of a shared budget is kept for shares that hold less than this. */
     private static final long LIGHT_USE_BYTES = 64 << 10;
 
+    private static final int OVERDRAFT_DIVISOR = 16;
     private static final long DETACHED = Long.MIN_VALUE / 2;
 
     private static final VarHandle USED = AtomicFields.of(MethodHandles.lookup(), "used", long.class);
@@ -47,6 +48,19 @@ public final class ByteBudget {
             parent.release(bytes);
         }
         return fits;
+    }
+
+    /** Like {@link #tryReserve}, but may exceed the limit by a sixteenth, for requests that others must not crowd out. */
+    public boolean tryOverdraw(long bytes) {
+        if (!canOverdraw(bytes) || (parent != null && !parent.canOverdraw(bytes))) {
+            return tryReserve(bytes);
+        }
+        add(bytes);
+        return true;
+    }
+
+    private boolean canOverdraw(long bytes) {
+        return used() + bytes - limit <= limit / OVERDRAFT_DIVISOR;
     }
 
     private boolean yieldsToOthers() {

@@ -19,6 +19,8 @@ import io.balsa.raft.runtime.request.PendingRead;
 import io.balsa.raft.runtime.request.Proposal;
 import io.balsa.raft.runtime.state.Quarantine;
 import io.balsa.raft.runtime.state.ReplicatedState;
+import io.balsa.raft.runtime.state.RunSlice;
+import io.balsa.raft.runtime.state.TimeEntry;
 import io.balsa.raft.storage.EntryRun;
 import io.balsa.raft.storage.SnapshotInfo;
 import java.nio.file.Path;
@@ -45,12 +47,12 @@ import java.util.concurrent.ConcurrentLinkedQueue;
  */
 public final class ApplyAgent extends AbstractAgent {
 
-    // A transaction takes no further queued run once it has reached either bound.
+    // A transaction, or a call of applyAll, takes no further queued run once it has reached either bound.
     private static final int TRANSACTION_ENTRIES = 4096;
     private static final int TRANSACTION_BYTES = 1 << 20;
 
     private final StateHome home;
-    private final List<AppliedRun> uncommitted = new ArrayList<>();
+    private final List<AppliedRun> uncommitted = new ArrayList<>(1);
     private final ReplicatedState replicated;
     private final AppliedPosition position;
     private final Restorer restorer;
@@ -63,6 +65,7 @@ public final class ApplyAgent extends AbstractAgent {
     private final Completer completer;
     private final ByteBudget pendingBytes;
     private final Probe probe;
+    private final ApplyPace pace;
     private final Inbox<PendingBatch> committedBatches = new Inbox<>();
     private final Completions completions = new Completions();
     private final CallbackRequests callbackRequests;
@@ -101,8 +104,10 @@ public final class ApplyAgent extends AbstractAgent {
             ByteBudget pendingBytes,
             Probe probe,
             StateHome home,
-            Watches.Factory watchFactory) {
+            Watches.Factory watchFactory,
+            ApplyPace pace) {
         super("apply");
+        this.pace = pace;
         this.home = home;
         this.replicated = state.replicated;
         this.position = state.position;
@@ -120,7 +125,7 @@ public final class ApplyAgent extends AbstractAgent {
         this.probe = probe;
     }
 
-    /** Makes a cycle stop applying after a while, because other groups need the thread. Call it before the agent starts. */
+    /** Makes a cycle stop applying after a while, because callers or other groups wait. Call it before the agent starts. */
     public void takeTurns(Clock clock) {
         turn = new ApplyTurn(clock);
     }
@@ -138,6 +143,10 @@ public final class ApplyAgent extends AbstractAgent {
         return callbackRequests;
     }
 
+    public ApplyPace pace() {
+        return pace;
+    }
+
     public long appliedIndex() {
         return publishedIndex;
     }
@@ -146,6 +155,7 @@ public final class ApplyAgent extends AbstractAgent {
     public void resume() {
         if (home.resume()) {
             publishedIndex = position.index();
+            pace.onApplied(publishedIndex, 0);
             probe.onResumed(position.last());
             callbackRequests.end(position.index());
         }
@@ -270,6 +280,7 @@ public final class ApplyAgent extends AbstractAgent {
         if (stopped) {
             return 0; // abandoned: the state machine must not be used
         }
+        pace.continueWork();
         try {
             return cycle();
         } catch (RuntimeException e) {
@@ -278,6 +289,8 @@ public final class ApplyAgent extends AbstractAgent {
             }
             uncommitted.clear(); // their futures complete when the entries are applied again
             return 1;
+        } finally {
+            pace.onCycleEnd();
         }
     }
 
@@ -298,7 +311,7 @@ public final class ApplyAgent extends AbstractAgent {
     }
 
     private int fullCycle() {
-        int work = completions.isEmpty() ? 0 : completions.runAll(this::onProgress);
+        int work = completions.isEmpty() ? 0 : runCompletions();
         long commitIndex = committed.commitIndex();
         committedBatches.drainTo(batches);
         reads.collect(position.index());
@@ -320,7 +333,7 @@ public final class ApplyAgent extends AbstractAgent {
             return work + rejectPending(divergence.get());
         }
         long limit = reads.limit(Math.max(position.index(), publishedIndex));
-        work += applyLoaded(limit);
+        work += applyLoaded(Math.min(commitIndex, limit));
         work += applyUpTo(Math.min(commitIndex, limit));
         if (!isCurrent()) {
             return work;
@@ -337,11 +350,19 @@ public final class ApplyAgent extends AbstractAgent {
         return work;
     }
 
+    private int runCompletions() {
+        long workNanos = pace.interruptWork(committed.commitIndex());
+        int count = completions.runAll(this::onProgress);
+        pace.resumeWork(workNanos);
+        return count;
+    }
+
     /** A cycle applies only one run, so after a long slice the reads sit out several cycles. */
     private int serveQueries(long commitIndex) {
         if (!reads.hasReady() || (readSlice.yieldsTo(position.index(), commitIndex) && canApply())) {
             return 0;
         }
+        pace.pauseWork();
         return reads.serve(position.index(), replicated.group().valueFormat(), readSlice, this::onProgress);
     }
 
@@ -377,6 +398,7 @@ public final class ApplyAgent extends AbstractAgent {
         position.jump(snapshot);
         home.onRestored();
         publishedIndex = Math.max(publishedIndex, position.index());
+        pace.onApplied(publishedIndex, 0);
         probe.onSnapshot(Probe.SnapshotStage.RESTORED, snapshot);
         if (restorer.hasReplaced()) {
             snapshots.adopt(snapshot);
@@ -418,7 +440,8 @@ public final class ApplyAgent extends AbstractAgent {
             if (runs.get(i).firstIndex() > position.index() + 1) {
                 break; // beyond the limit, or requested before a rebuild
             }
-            apply(runs.get(i), Math.min(runs.get(i).lastIndex(), limit));
+            apply(runs.get(i), runs.get(i).lastIndex(), limit, runs.subList(i + 1, runs.size()));
+            pace.continueWork();
             work++;
             if (turn.isOver()) {
                 loads.putBack(List.copyOf(runs.subList(i, runs.size())));
@@ -451,7 +474,7 @@ public final class ApplyAgent extends AbstractAgent {
         return 1;
     }
 
-    /** Applies one run at a time, so that reads can interleave. */
+    /** Applies one run or batch at a time, so that reads can interleave. */
     private int applyQueued(long commitIndex) {
         long appliedIndex = position.index();
         if (appliedIndex >= commitIndex || isLoading() || turn.isOver()) {
@@ -460,7 +483,7 @@ public final class ApplyAgent extends AbstractAgent {
         CommittedEntries.Part part = committed.at(appliedIndex + 1);
         if (part != null) {
             // A run queued during this cycle may extend beyond the futures taken so far.
-            apply(part.run(), Math.min(part.lastIndex(), commitIndex));
+            apply(part.run(), part.lastIndex(), commitIndex, List.of());
             return 1;
         }
         long loadable = committed.loadableIndex();
@@ -471,45 +494,72 @@ public final class ApplyAgent extends AbstractAgent {
         return 0;
     }
 
-    /** Applies the rest of a run up to an index. Its futures complete now, or when the transaction commits. */
-    private void apply(EntryRun run, long lastIndex) {
-        long first = position.index() + 1;
-        if (lastIndex < first) {
+    /**
+     * Applies the rest of a run up to {@code committedIndex}, but nothing beyond the limit. A batch continues with the following
+     * runs, loaded or queued. The futures complete now, or when the transaction commits.
+     */
+    private void apply(EntryRun run, long committedIndex, long limit, List<EntryRun> loaded) {
+        RunSlice slice = new RunSlice(run, position.index() + 1, Math.min(committedIndex, limit));
+        if (slice.last() < slice.first()) {
             return;
         }
-        assert run.contains(first) : run + " does not follow " + position.last();
-        probe.onApplying(run, first, lastIndex);
-        List<byte[]> results =
-                replicated.isBatch(run) ? applyAll(run, first, lastIndex) : applyEach(run, first, lastIndex);
-        if (stopped) {
-            return; // abandoned meanwhile
-        }
-        long last = results.isEmpty() ? lastIndex : first + results.size() - 1; // the turn may have ended earlier
-        position.advance(run, last);
-        AppliedRun applied = new AppliedRun(run, first, last, results);
-        if (home.hasTransactions()) {
-            uncommitted.add(applied);
+        assert run.contains(slice.first()) : run + " does not follow " + position.last();
+        if (replicated.isBatch(run)) {
+            applyAll(batchFrom(slice, limit, loaded));
         } else {
-            complete(List.of(applied));
+            probe.onApplying(run, slice.first(), slice.last());
+            advance(slice, applyEach(run, slice.first(), slice.last()));
+        }
+        if (!home.hasTransactions() && !stopped) {
+            complete(uncommitted);
+            uncommitted.clear();
         }
     }
 
-    private List<byte[]> applyAll(EntryRun run, long first, long last) {
+    private List<RunSlice> batchFrom(RunSlice first, long limit, List<EntryRun> loaded) {
+        // A turn cannot end during a call, so a call on a shared thread is also limited in time.
+        long maxEntries = pace.sharesThread() ? Math.min(TRANSACTION_ENTRIES, pace.affordable(0)) : TRANSACTION_ENTRIES;
+        NextCall call = new NextCall(first, home.applicableIndex(limit), maxEntries, TRANSACTION_BYTES);
+        for (EntryRun run : loaded) {
+            if (!call.offer(run, run.lastIndex())) {
+                return call.slices();
+            }
+        }
+        committed.offerTo(call);
+        return call.slices();
+    }
+
+    private void applyAll(List<RunSlice> slices) {
+        slices.forEach(slice -> probe.onApplying(slice.run(), slice.first(), slice.last()));
         List<byte[]> results;
         try {
-            results = replicated.applyAll(run, first, last, this::afterCommand);
+            results = replicated.applyAll(slices, this::afterCommand);
         } catch (CancellationException e) {
             if (stopped) {
-                return List.of();
+                return;
             }
             throw e;
         }
         onProgress();
         turn.checkTime();
-        for (int i = 0; i < results.size(); i++) {
-            probe.onApplied(run, first + i, results.get(i));
+        int offset = 0;
+        for (RunSlice slice : slices) {
+            for (int i = 0; i < slice.count(); i++) {
+                probe.onApplied(slice.run(), slice.first() + i, results.get(offset + i));
+            }
+            advance(slice, results.subList(offset, offset + slice.count()));
+            offset += slice.count();
         }
-        return results;
+    }
+
+    private void advance(RunSlice slice, List<byte[]> results) {
+        if (stopped) {
+            return; // abandoned meanwhile
+        }
+        // The turn may have ended before the slice did.
+        long last = results.isEmpty() ? slice.last() : slice.first() + results.size() - 1;
+        position.advance(slice.run(), last);
+        uncommitted.add(new AppliedRun(slice.run(), slice.first(), last, results));
     }
 
     private void afterCommand() {
@@ -539,6 +589,7 @@ public final class ApplyAgent extends AbstractAgent {
     private void complete(List<AppliedRun> runs) {
         long lastIndex = Math.max(publishedIndex, position.index());
         publishedIndex = lastIndex;
+        pace.onApplied(lastIndex, commandsIn(runs));
         for (int i = 0; i < runs.size(); i++) {
             AppliedRun applied = runs.get(i);
             probe.onAllApplied(applied.run, applied.first, applied.last);
@@ -548,6 +599,15 @@ public final class ApplyAgent extends AbstractAgent {
             }
         }
         callbackRequests.end(lastIndex);
+    }
+
+    private static int commandsIn(List<AppliedRun> runs) {
+        int commands = 0;
+        for (int i = 0; i < runs.size(); i++) {
+            AppliedRun applied = runs.get(i);
+            commands += TimeEntry.isAt(applied.run, applied.first) ? 0 : applied.results.size();
+        }
+        return commands;
     }
 
     private void completeProposals(EntryRun run, long first, List<byte[]> results) {

@@ -3,7 +3,7 @@ package io.balsa.raft.runtime.apply;
 import io.balsa.raft.runtime.agent.Clock;
 import java.util.concurrent.TimeUnit;
 
-/** Limits how long one cycle applies commands, so that a slow group's backlog does not hold a shared thread. Apply thread only. */
+/** Limits how long one cycle applies commands, so that a long run delays neither results nor other groups. Apply thread only. */
 final class ApplyTurn {
 
     /** Long compared with a database's commit, which ends each turn. */
@@ -21,7 +21,7 @@ final class ApplyTurn {
         this.clock = clock;
     }
 
-    /** For an agent that has its own thread. */
+    /** For a database with its own thread, whose transactions should be large. */
     static ApplyTurn endless() {
         return new ApplyTurn(() -> 0);
     }

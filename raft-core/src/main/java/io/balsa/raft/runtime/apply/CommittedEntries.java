@@ -66,6 +66,16 @@ public final class CommittedEntries {
         }
     }
 
+    /** Offers the queued parts in order, until the call refuses one. Called by the apply agent. */
+    void offerTo(NextCall call) {
+        queued.drainTo(waiting);
+        for (Part part : waiting) {
+            if (!call.offer(part.run, part.lastIndex)) {
+                return;
+            }
+        }
+    }
+
     /** The part that has the entry at {@code index}; null if it is to be loaded. Called by the apply agent. */
     @Nullable
     Part at(long index) {

@@ -52,6 +52,7 @@ public final class ConsensusAgent extends AbstractAgent {
     private final Inbox<Arrived> frames = new Inbox<>();
     private final ProposalInbox proposals = new ProposalInbox();
     private final ProposalBatcher batching;
+    private final Pacer pacer;
     private final CallbackRequests callbacks;
 
     private boolean steady; // the last upkeep left nothing in progress
@@ -78,8 +79,10 @@ public final class ConsensusAgent extends AbstractAgent {
             ReadyDispatcher dispatcher,
             Requests requests,
             MessageGate gate,
-            Upkeep upkeep) {
+            Upkeep upkeep,
+            Pacer pacer) {
         super("consensus");
+        this.pacer = pacer;
         this.core = core;
         this.clock = clock;
         this.inboxBytes = inboxBytes;
@@ -262,6 +265,7 @@ public final class ConsensusAgent extends AbstractAgent {
     private int routineCycle(List<Arrived> arrived, long nowNanos) {
         dispatcher.step(new Input.TimePassed(nowNanos));
         for (int i = 0; i < arrived.size(); i++) {
+            gate.onRoutine(arrived.get(i).message);
             dispatcher.step(new Input.Received(arrived.get(i).message));
         }
         int work = leads ? append(takeProposals(), nowNanos) : 0;
@@ -282,8 +286,7 @@ public final class ConsensusAgent extends AbstractAgent {
         takenProposals = routed;
         if ((!routed.isEmpty() || !batching.isEmpty()) && upkeep.holds(routed)) {
             batching.hold(routed);
-            takenProposals = List.of();
-            proposals.wakeAt(batching.missingCommands(), batching.missingBytes());
+            appendPaced(List.of(), nowNanos);
         } else {
             // Only a leader with no admin request pending lets a batch wait. A non-leader rejects the batch anyway, and
             // a transfer would reject it later. An election takes more than one cycle, so no batch waits into a later
@@ -291,6 +294,9 @@ public final class ConsensusAgent extends AbstractAgent {
             boolean mayWait = core.role() == RaftRole.LEADER && !upkeep.hasAdminRequests();
             if (!mayWait && !(routed.isEmpty() && batching.isEmpty())) {
                 batching.release();
+            }
+            if (upkeep.hasAdminRequests()) {
+                pacer.beforeAdminRequest();
             }
             append(routed, nowNanos);
         }
@@ -345,16 +351,18 @@ public final class ConsensusAgent extends AbstractAgent {
         return taken;
     }
 
-    /**
-     * Gives the due batch to the core. Consecutive proposals of one kind become one input, and so one run of entries,
-     * one write and one message per follower.
-     */
     private int append(List<Proposal> arrived, long nowNanos) {
         batching.onCommitIndex(core.commitIndex(), nowNanos);
-        if (arrived.isEmpty() && batching.isEmpty()) {
-            return 0;
-        }
-        List<Proposal> batch = batching.due(arrived, nowNanos, core.lastIndex());
+        boolean idle = arrived.isEmpty() && batching.isEmpty();
+        return appendPaced(idle ? arrived : batching.due(arrived, nowNanos, core.lastIndex()), nowNanos);
+    }
+
+    /**
+     * Gives the core what the pacer admits. Consecutive proposals of one kind become one input, and so one run of entries,
+     * one write and one message per follower.
+     */
+    private int appendPaced(List<Proposal> due, long nowNanos) {
+        List<Proposal> batch = pacer.admit(due, nowNanos);
         takenProposals = batch;
         if (!batch.isEmpty()) {
             upkeep.beforeProposals(nowNanos);
@@ -393,7 +401,7 @@ public final class ConsensusAgent extends AbstractAgent {
         return !frames.isEmpty()
                 || proposals.needsAgent()
                 || (lastSync != steppedSync && !syncsCanWait)
-                || (mayHoldBatch() && batching.hasWork())
+                || (mayHoldBatch() && (batching.hasWork() || pacer.hasWork()))
                 || ((upkeepRequested || !steady) && upkeep.hasWork());
     }
 

@@ -113,6 +113,11 @@ public final class MemberPublisher {
         return view.followers;
     }
 
+    /** When the followers' progress was last published. */
+    long publishedNanos() {
+        return view.nanos;
+    }
+
     private static boolean isCommitted(RaftCore core) {
         return core.membershipIndex() <= core.commitIndex();
     }

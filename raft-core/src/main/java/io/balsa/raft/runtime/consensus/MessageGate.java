@@ -91,6 +91,11 @@ public final class MessageGate {
         }
     }
 
+    /** Sees a message that a routine cycle steps. */
+    void onRoutine(Message message) {
+        catchUp.onMessage(message);
+    }
+
     void afterMessages(Cycle cycle) {
         for (MessageFilter filter : filters) {
             filter.afterMessages(cycle);

@@ -150,6 +150,7 @@ public final class ReadyDispatcher {
     private void commit(Ready ready) {
         committed.loadableUpTo(loadableIndex); // in case publishDurableIndex withheld this index
         if (ready.commitIndex() > committed.commitIndex()) {
+            apply.pace().beforeCommit(committed.commitIndex());
             committed.commit(ready.commitIndex(), ready.committed());
             apply.wake();
         }

@@ -11,6 +11,7 @@ import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.core.Ready;
 import io.balsa.raft.runtime.agent.ByteBudget;
 import io.balsa.raft.runtime.apply.ApplyAgent;
+import io.balsa.raft.runtime.health.CatchUpMonitor;
 import io.balsa.raft.runtime.request.CallbackRequests;
 import io.balsa.raft.runtime.request.Completer;
 import io.balsa.raft.runtime.request.Leadership;
@@ -37,6 +38,7 @@ public final class Requests {
     private final ByteBudget pendingBytes;
     private final Leadership leadership;
     private final AdminRequests admin;
+    private final CatchUpMonitor catchUp;
     // Only the consensus agent uses these collections, unless the agent hangs: see failAll.
     private final Map<Long, List<PendingRead<?>>> reads = new ConcurrentSkipListMap<>();
     private final Deque<PendingBatch> appended =
@@ -54,7 +56,13 @@ public final class Requests {
     }
 
     public Requests(
-            Peers peers, ApplyAgent apply, Completer completer, ByteBudget pendingBytes, Leadership leadership) {
+            Peers peers,
+            ApplyAgent apply,
+            Completer completer,
+            ByteBudget pendingBytes,
+            Leadership leadership,
+            CatchUpMonitor catchUp) {
+        this.catchUp = catchUp;
         this.peers = peers;
         this.apply = apply;
         this.completer = completer;
@@ -77,6 +85,7 @@ public final class Requests {
         }
         for (int i = 0; i < notices.size(); i++) {
             admin.onNotice(notices.get(i));
+            catchUp.onNotice(notices.get(i));
         }
     }
 
@@ -229,7 +238,7 @@ public final class Requests {
     }
 
     /** Fails requests that never reached the core. */
-    void failQueued(List<Proposal> proposals, List<PendingRead<?>> unseenReads) {
+    public void failQueued(List<Proposal> proposals, List<PendingRead<?>> unseenReads) {
         fail(proposals, stopped());
         failReads(unseenReads, stopped());
     }

@@ -31,6 +31,8 @@ import java.util.List;
  *     With the vote request of an operator's bootstrap, this field holds the history that the operator has given up
  * @param initialMembers in an empty member's reply to a survey, the {@linkplain #hashOf hash} of its initial members;
  *     otherwise 0, and left out
+ * @param load the share of its time that a ready sender spends applying, from 1 to {@link #FULL_LOAD}; 0 if unknown. It travels as
+ *     a code of readiness that earlier releases do not know, and therefore take for ready
  */
 public record Stamp(
         History history,
@@ -42,7 +44,12 @@ public record Stamp(
         Readiness readiness,
         LogPosition voterLast,
         long heardOf,
-        long initialMembers) {
+        long initialMembers,
+        int load) {
+    public static final int FULL_LOAD = 200;
+
+    /** The code of a load is the load plus this, which leaves codes for further kinds of readiness. */
+    private static final int LOAD_OFFSET = 32;
 
     /** The size of the fields from the levels to the enrolled store. */
     private static final int TAIL_BYTES = 5 * Integer.BYTES + 2 * Long.BYTES;
@@ -70,7 +77,7 @@ public record Stamp(
             long storeId,
             long enrolledStore,
             Readiness readiness) {
-        this(history, established, levels, supported, storeId, enrolledStore, readiness, LogPosition.ZERO, 0, 0);
+        this(history, established, levels, supported, storeId, enrolledStore, readiness, LogPosition.ZERO, 0, 0, 0);
     }
 
     public Stamp forVote(LogPosition last) {
@@ -87,7 +94,22 @@ public record Stamp(
 
     private Stamp withOptional(LogPosition last, long heard, long members) {
         return new Stamp(
-                history, established, levels, supported, storeId, enrolledStore, readiness, last, heard, members);
+                history, established, levels, supported, storeId, enrolledStore, readiness, last, heard, members, load);
+    }
+
+    public Stamp withLoad(int measured) {
+        return new Stamp(
+                history,
+                established,
+                levels,
+                supported,
+                storeId,
+                enrolledStore,
+                readiness,
+                voterLast,
+                heardOf,
+                initialMembers,
+                readiness == Readiness.READY ? measured : 0);
     }
 
     /**
@@ -123,7 +145,7 @@ public record Stamp(
     public ByteBuffer encode() {
         boolean hasHeardOf = initialMembers != 0 || heardOf != 0;
         boolean hasPosition = hasHeardOf || !voterLast.equals(LogPosition.ZERO);
-        boolean hasReadiness = hasPosition || readiness != Readiness.READY;
+        boolean hasReadiness = hasPosition || readiness != Readiness.READY || load != 0;
         int length = history.sizeBytes() + 1 + TAIL_BYTES + (hasReadiness ? 1 : 0) + (hasPosition ? POSITION_BYTES : 0);
         // Only a sender whose history has no forks sets these two fields, so the stamp has space for them.
         length += (hasHeardOf ? Long.BYTES : 0) + (initialMembers == 0 ? 0 : Long.BYTES);
@@ -134,7 +156,7 @@ public record Stamp(
         out.putInt(supported.maxLibrary()).putInt(supported.minApplication()).putInt(supported.maxApplication());
         out.putLong(storeId).putLong(enrolledStore);
         if (hasReadiness) {
-            out.put((byte) READINESS.indexOf(readiness));
+            out.put((byte) (load == 0 ? READINESS.indexOf(readiness) : LOAD_OFFSET + load));
         }
         if (hasPosition) {
             out.putLong(voterLast.index()).putInt((int) Math.min(voterLast.term(), Integer.MAX_VALUE));
@@ -167,7 +189,9 @@ public record Stamp(
                     new SupportedLevels(in.getInt(), in.getInt(), in.getInt()),
                     in.getLong(),
                     in.getLong(),
-                    readReadiness(in));
+                    readinessOf(nextCode(in)));
+            int load = in.hasRemaining() ? Byte.toUnsignedInt(in.get()) - LOAD_OFFSET : 0;
+            stamp = load > 0 && load <= FULL_LOAD ? stamp.withLoad(load) : stamp;
             if (in.remaining() < POSITION_BYTES) {
                 return stamp;
             }
@@ -197,9 +221,12 @@ public record Stamp(
         return in.remaining() < Long.BYTES ? 0 : in.getLong();
     }
 
+    private static int nextCode(ByteBuffer in) {
+        return in.hasRemaining() ? Byte.toUnsignedInt(in.get(in.position())) : 0;
+    }
+
     /** An unknown code counts as ready: it is ignored, like any field that a later release adds. */
-    private static Readiness readReadiness(ByteBuffer in) {
-        int code = in.hasRemaining() ? Byte.toUnsignedInt(in.get()) : 0;
+    private static Readiness readinessOf(int code) {
         return code < READINESS.size() ? READINESS.get(code) : Readiness.READY;
     }
 }

@@ -1,26 +1,52 @@
 package io.balsa.raft.runtime.health;
 
+import io.balsa.raft.core.Notice;
 import io.balsa.raft.message.AppendEntries;
 import io.balsa.raft.message.InstallSnapshot;
 import io.balsa.raft.message.Message;
 
 /**
  * Tells a follower that it is still catching up, which its own indexes do not show. It must reach what the leader had committed at
- * their first contact, and any snapshot that it is sent. Later gaps in the log close too quickly to take a node out of service.
+ * their first contact, and any snapshot that it is sent. Later gaps count only if they last.
  */
 public final class CatchUpMonitor {
 
     private boolean contacted;
     private volatile long goal;
+    private long leaderCommit;
+    private volatile boolean readsTimeOut;
 
     /** Called on the consensus thread. */
     public void onMessage(Message message) {
         if (message instanceof InstallSnapshot chunk) {
             goal = Math.max(goal, chunk.snapshot().index());
-        } else if (!contacted && message instanceof AppendEntries append) {
-            contacted = true;
-            goal = Math.max(goal, append.leaderCommit());
+        } else if (message instanceof AppendEntries append) {
+            leaderCommit = Math.max(leaderCommit, append.leaderCommit());
+            if (!contacted) {
+                contacted = true;
+                goal = Math.max(goal, append.leaderCommit());
+            }
         }
+    }
+
+    /** Learns from the outcome of a read. Called on the consensus thread. */
+    public void onNotice(Notice notice) {
+        if (notice instanceof Notice.ReadReady ready) {
+            leaderCommit = Math.max(leaderCommit, ready.index());
+            readsTimeOut = false;
+        } else if (notice instanceof Notice.ReadFailed failed) {
+            readsTimeOut = failed.reason() == Notice.Refusal.TIMED_OUT;
+        }
+    }
+
+    /** The highest commit index that a leader has named, even beyond this node's log. Called on the consensus thread. */
+    public long leaderCommit() {
+        return leaderCommit;
+    }
+
+    /** Whether the leader did not reply to the last request for a read index. Called by any thread. */
+    public boolean readsTimeOut() {
+        return readsTimeOut;
     }
 
     /** A committed index that this node must reach before it is ready. Called by any thread. */

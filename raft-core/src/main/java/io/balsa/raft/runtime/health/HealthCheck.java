@@ -22,9 +22,6 @@ public final class HealthCheck {
     public static final Problem OBSOLETE = new Problem(
             Kind.NO_MEMBER, "this server was removed from the group, so its replica is obsolete and can be deleted");
 
-    /** A backlog up to this size clears quickly and does not affect readiness. */
-    private static final long MANY_ENTRIES = 10_000;
-
     private final RaftStatus status;
     private final NodeParts parts;
     private final Watchdog watchdog;
@@ -66,13 +63,14 @@ public final class HealthCheck {
             report(Kind.DISK_FULL, "the disk is full; commands are rejected until space is freed");
         }
         Duration oldestWrite = parts.options().counts() ? queues.oldestWrite() : watchdog.currentWrite();
-        if (oldestWrite.compareTo(parts.config().maxSyncDelay()) >= 0) {
+        boolean diskStalled = oldestWrite.compareTo(parts.config().maxSyncDelay()) >= 0;
+        if (diskStalled) {
             report(Kind.DISK_STALLED, "the disk has been stalled for " + oldestWrite.toMillis() + " ms");
         }
         for (Divergence divergence : divergences) {
             report(Kind.DIVERGED, "the state machine of " + divergence.server() + " has diverged: " + divergence);
         }
-        boolean current = checkProgress(queues.entriesToApply());
+        boolean current = checkProgress() && !diskStalled;
         members.forEach(this::checkPeer);
         watchdog.stalls().forEach(stall -> report(Kind.STALLED, stall));
         AddressReport.problems(parts, status).forEach(problem -> report(Kind.ADDRESS, problem));
@@ -102,8 +100,7 @@ public final class HealthCheck {
     }
 
     /** Whether the state machine is recent enough to serve. */
-    private boolean checkProgress(long toApply) {
-        int known = problems.size();
+    private boolean checkProgress() {
         if (status.commitIndex() < catchUpGoal) {
             report(
                     Kind.BEHIND,
@@ -112,13 +109,11 @@ public final class HealthCheck {
         } else if (status.lastIndex() == 0 && status.leader().isPresent()) {
             report(Kind.BEHIND, "this server has heard from the leader, but has no entries yet");
         }
-        if (toApply > MANY_ENTRIES) {
-            report(Kind.BEHIND, toApply + " committed entries are not applied yet");
-        }
+
         if (watchdog.isRestoring()) {
             report(Kind.BEHIND, "the state machine is being restored from a snapshot");
         }
-        return problems.size() == known;
+        return problems.stream().noneMatch(problem -> problem.kind() == Kind.BEHIND);
     }
 
     private void checkPeer(MemberStatus member) {
@@ -129,9 +124,6 @@ public final class HealthCheck {
                 .filter(contact -> contact.compareTo(parts.config().silenceThreshold()) >= 0)
                 .ifPresent(contact ->
                         report(Kind.PEER_SILENT, member.id() + " has been silent for " + contact.toMillis() + " ms"));
-        if (member.lag().orElse(0) > MANY_ENTRIES) {
-            report(Kind.PEER_LAGS, member.id() + " lags by " + member.lag().orElse(0) + " entries");
-        }
     }
 
     private void report(Kind kind, String sentence) {

@@ -27,7 +27,7 @@ import java.util.function.BooleanSupplier;
 public final class Watchdog {
 
     /** Admin requests are numbered from 1, so no future waits for this one. */
-    private static final long OWN_REQUEST = 0;
+    public static final long OWN_REQUEST = 0;
 
     private record Sample(long position, long nanos) {}
 
@@ -125,6 +125,11 @@ public final class Watchdog {
                 .filter(id -> core.membership().voters().contains(id))
                 .toList();
         return voters.isEmpty() ? Optional.empty() : Optional.of(voters.get(Math.floorMod(transfers++, voters.size())));
+    }
+
+    /** How long the node may be stalled, slow or behind before that has consequences. */
+    public long thresholdNanos() {
+        return thresholdNanos;
     }
 
     /** The consensus agent will run again by this time. */

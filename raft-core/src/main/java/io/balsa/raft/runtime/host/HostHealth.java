@@ -40,6 +40,7 @@ final class HostHealth {
         host.parts().transport().failingTasks().forEach(task -> problems.add(new Problem(Kind.TASK_FAILING, task)));
         if (host.workers().isDiskStalled()) {
             problems.add(new Problem(Kind.DISK_STALLED, "the host's log is stalled"));
+            serves = false;
         }
         host.network().directory.conflicts().forEach(conflict -> problems.add(new Problem(Kind.ADDRESS, conflict)));
         host.network().directory.duplicateIds().forEach(id -> problems.add(new Problem(Kind.DUPLICATE_ID, id)));

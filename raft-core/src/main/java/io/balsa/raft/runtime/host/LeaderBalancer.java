@@ -181,7 +181,7 @@ final class LeaderBalancer {
     private static String explain(ChangeRefusal reason) {
         return switch (reason) {
             case LAGS -> "its replica is still catching up";
-            case NO_SUCCESSOR -> "it is draining or down, or its replica has a health problem";
+            case NO_SUCCESSOR -> "it is draining or down, or its replica has a health problem or was recently too slow";
             default -> "its replica did not respond in time";
         };
     }

@@ -3,6 +3,8 @@ package io.balsa.raft.runtime.request;
 import io.balsa.raft.CommandValidator;
 import io.balsa.raft.ProposalRefusedException;
 import io.balsa.raft.ProposalRefusedException.Reason;
+import io.balsa.raft.TimedStateMachine;
+import io.balsa.raft.runtime.agent.ByteBudget;
 import io.balsa.raft.runtime.agent.NodeParts;
 import io.balsa.raft.session.SessionRequest;
 import io.balsa.raft.storage.EntryKind;
@@ -11,15 +13,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** Checks the size and validity of local and forwarded proposals before they are queued. Thread-safe. */
 public final class CommandCheck {
 
     private final int maxCommandBytes;
     private final List<CommandValidator> validators;
+    private final @Nullable TimedStateMachine timed;
 
     public CommandCheck(NodeParts parts) {
         maxCommandBytes = parts.config().maxCommandBytes();
+        timed = parts.stateMachine() instanceof TimedStateMachine machine ? machine : null;
         validators = new ArrayList<>(parts.options().validators());
         if (parts.stateMachine() instanceof CommandValidator own) {
             validators.add(own);
@@ -38,6 +43,32 @@ public final class CommandCheck {
         return SessionRequest.decode(ByteBuffer.wrap(payload)) instanceof SessionRequest.Command
                 ? check(payload, SessionRequest.COMMAND_AT)
                 : Optional.empty();
+    }
+
+    /** Marks a valid proposal if it is a renewal, and reserves its bytes. Returns false if they do not fit. */
+    public boolean reserve(Proposal proposal, ByteBudget pendingBytes) {
+        if (!isRenewal(proposal)) {
+            return pendingBytes.tryReserve(proposal.sizeBytes());
+        }
+        proposal.queueAs(Proposal.Queueing.RENEWAL);
+        return pendingBytes.tryOverdraw(proposal.sizeBytes());
+    }
+
+    private boolean isRenewal(Proposal proposal) {
+        if (proposal.kind() == EntryKind.SESSION && SessionRequest.isOpen(proposal.command())) {
+            return true; // a renewal may need the session, and opening one costs the state machine nothing
+        }
+        int offset = proposal.kind() == EntryKind.SESSION ? SessionRequest.COMMAND_AT : 0;
+        int size = proposal.command().length - offset; // negative for the session requests that are not commands
+        try {
+            return timed != null
+                    && size >= 0
+                    && timed.isRenewal(ByteBuffer.wrap(proposal.command())
+                            .slice(offset, size)
+                            .asReadOnlyBuffer());
+        } catch (Throwable e) { // no command may stop the leader
+            return false;
+        }
     }
 
     private Optional<ProposalRefusedException> check(byte[] payload, int offset) {

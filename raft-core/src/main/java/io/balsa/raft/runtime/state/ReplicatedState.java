@@ -215,11 +215,14 @@ public final class ReplicatedState {
         return run.kind() == EntryKind.COMMAND && stateMachine instanceof BatchStateMachine;
     }
 
-    /** Applies plain commands with one call of the state machine, and returns their results. */
-    public List<byte[]> applyAll(EntryRun run, long first, long last, Runnable afterEach) {
+    /** Applies consecutive plain commands of one term with one call of the state machine, and returns their results. */
+    public List<byte[]> applyAll(List<RunSlice> slices, Runnable afterEach) {
+        long term = slices.get(0).run().term();
+        long first = slices.get(0).first();
+        long last = slices.get(slices.size() - 1).last();
         requireMinimumLevel();
-        time.enter(run.term());
-        CommandBatch commands = new CommandBatch(run, first, last, time.now(), afterEach);
+        time.enter(term);
+        CommandBatch commands = new CommandBatch(slices, time.now(), afterEach);
         List<byte[]> results;
         enterScope();
         try {
@@ -239,9 +242,11 @@ public final class ReplicatedState {
         } finally {
             ApplyScope.leave();
         }
-        lastTerm = run.term();
-        for (long index = first; index <= last; index++) {
-            hashes.add(run, index, requireResult(results.get((int) (index - first)), index));
+        lastTerm = term;
+        for (RunSlice slice : slices) {
+            for (long index = slice.first(); index <= slice.last(); index++) {
+                hashes.add(slice.run(), index, requireResult(results.get((int) (index - first)), index));
+            }
         }
         return results;
     }

@@ -226,7 +226,7 @@ public final class Meter implements Probe {
 
     // --- reading; called by any thread ---
 
-    public RaftMetrics read(RaftStatus status, List<MemberStatus> members, long commandBytes, int waitingReads) {
+    public RaftMetrics read(RaftStatus status, List<MemberStatus> members, RaftMetrics.Queues queues) {
         long nowNanos = clock.nanoTime();
         RaftMetrics.Log log = readLog();
         return new RaftMetrics(
@@ -242,7 +242,7 @@ public final class Meter implements Probe {
                 new RaftMetrics.Snapshots(
                         takeTime.read().count(), sum(Count.SNAPSHOTS_RECEIVED), takeTime.read(), restoreTime.read()),
                 new RaftMetrics.Messages(sum(Count.SENT), sum(Count.RECEIVED)),
-                queues(status, commandBytes, waitingReads),
+                queues,
                 members.stream()
                         .filter(member -> !member.id().equals(status.identity().node()))
                         .map(member -> new RaftMetrics.Peer(
@@ -251,12 +251,15 @@ public final class Meter implements Probe {
     }
 
     /** The part that a health check needs. It reads no histogram, because a host checks thousands of nodes. */
-    public RaftMetrics.Queues queues(RaftStatus status, long commandBytes, int waitingReads) {
+    public RaftMetrics.Queues queues(
+            RaftStatus status, long commandBytes, int waitingReads, long lagNanos, long queueNanos) {
         return new RaftMetrics.Queues(
                 commandBytes,
                 waitingReads,
                 status.commitIndex() - status.appliedIndex(),
-                Duration.ofNanos(toWrite.oldestNanos(clock.nanoTime())));
+                Duration.ofNanos(toWrite.oldestNanos(clock.nanoTime())),
+                Duration.ofNanos(lagNanos),
+                Duration.ofNanos(queueNanos));
     }
 
     private RaftMetrics.Commands readCommands(long nowNanos) {

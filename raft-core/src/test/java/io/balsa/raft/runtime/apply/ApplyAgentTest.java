@@ -55,7 +55,8 @@ class ApplyAgentTest {
                 budget,
                 Probe.NONE,
                 StateHome.MEMORY,
-                ParkedReads.at(new WatchPace(() -> 0, new TimeBudget())));
+                ParkedReads.at(new WatchPace(() -> 0, new TimeBudget())),
+                new ApplyPace(() -> 0, 1_000_000_000, false, false));
     }
 
     private ApplyAgent agent(CommittedEntries committed) {

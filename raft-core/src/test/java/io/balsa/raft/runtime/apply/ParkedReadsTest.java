@@ -52,7 +52,8 @@ class ParkedReadsTest {
             new ByteBudget(1 << 20),
             Probe.NONE,
             StateHome.MEMORY,
-            ParkedReads.at(new WatchPace(() -> nowNanos, new TimeBudget())));
+            ParkedReads.at(new WatchPace(() -> nowNanos, new TimeBudget())),
+            new ApplyPace(() -> 0, 1_000_000_000, false, false));
     private final ReadSlots readSlots = new ReadSlots(1000, agent::onReadCancelled);
     private final WatchSlots watchSlots = new WatchSlots(readSlots, agent::onWatchCancelled);
 

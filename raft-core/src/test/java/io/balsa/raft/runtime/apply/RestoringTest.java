@@ -112,7 +112,8 @@ class RestoringTest {
                 new ByteBudget(1 << 20),
                 Probe.NONE,
                 StateHome.MEMORY,
-                ParkedReads.at(new WatchPace(() -> 0, new TimeBudget())));
+                ParkedReads.at(new WatchPace(() -> 0, new TimeBudget())),
+                new ApplyPace(() -> 0, 1_000_000_000, false, false));
     }
 
     @Test

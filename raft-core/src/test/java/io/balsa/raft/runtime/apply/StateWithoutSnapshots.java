@@ -65,6 +65,7 @@ public final class StateWithoutSnapshots {
                 budget,
                 Probe.NONE,
                 StateHome.MEMORY,
-                ParkedReads.at(new WatchPace(() -> 0, new TimeBudget())));
+                ParkedReads.at(new WatchPace(() -> 0, new TimeBudget())),
+                new ApplyPace(() -> 0, 1_000_000_000, false, false));
     }
 }

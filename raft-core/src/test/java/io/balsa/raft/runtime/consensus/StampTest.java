@@ -33,6 +33,20 @@ final class StampTest {
         assertThat(matches).isGreaterThan(100);
     }
 
+    @Test
+    void aLoadTravelsAsACodeOfReadiness() {
+        Stamp ready = Stamp.ABSENT.withLoad(0);
+
+        for (int load = 1; load <= Stamp.FULL_LOAD; load++) {
+            ByteBuffer frame =
+                    ByteBuffer.allocate(300).put(ready.withLoad(load).encode()).clear();
+
+            assertThat(Byte.toUnsignedInt(frame.get(ready.encode().remaining())))
+                    .isEqualTo(32 + load);
+            assertThat(Stamp.of(frame)).isEqualTo(ready.withLoad(load));
+        }
+    }
+
     private static boolean decodesTo(ByteBuffer frame, long history, Levels levels) {
         try {
             Stamp stamp = Stamp.of(frame);

@@ -39,7 +39,7 @@ class ApplyScopeTest {
             }
         };
 
-        List<byte[]> results = stateOf(machine).applyAll(RUN, 1, 1, () -> {});
+        List<byte[]> results = stateOf(machine).applyAll(List.of(new RunSlice(RUN, 1, 1)), () -> {});
 
         assertThat(results.get(0)).containsExactly(1);
         assertThat(ApplyScope.libraryLevel()).isEqualTo(ApplyScope.OUTSIDE);

@@ -131,7 +131,7 @@ public final class ForwardedIntake implements Duty, MessageFilter, ProposalFilte
             reply(ForwardedFailure.invalid(term, self, request.from(), request.id()));
         } else if (refusal.isPresent()) {
             fail(request, Reason.TOO_LARGE, Optional.empty());
-        } else if (!pendingBytes.tryReserve(command.sizeBytes())) {
+        } else if (!check.reserve(command, pendingBytes)) {
             fail(request, Reason.OVERLOADED, Optional.empty());
         } else {
             taken.add(command);

@@ -6,6 +6,7 @@ import io.balsa.raft.OutcomeUnknownException;
 import io.balsa.raft.ProposalRefusedException;
 import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftException;
+import io.balsa.raft.RaftHealth;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.RaftRole;
 import io.balsa.raft.core.RaftCore;
@@ -22,6 +23,7 @@ import io.balsa.raft.runtime.consensus.Duty;
 import io.balsa.raft.runtime.consensus.MessageFilter;
 import io.balsa.raft.runtime.consensus.Peers;
 import io.balsa.raft.runtime.consensus.ProposalFilter;
+import io.balsa.raft.runtime.consensus.ProposalQueue;
 import io.balsa.raft.runtime.consensus.Requests;
 import io.balsa.raft.runtime.consensus.Stamp;
 import io.balsa.raft.runtime.request.PendingRead;
@@ -35,7 +37,8 @@ import java.util.concurrent.ConcurrentSkipListMap;
 /**
  * The follower's side of forwarding: sends each proposal to the leader once, without retries. The future completes when
  * this node has applied the command too, so callers read their own writes. After a leader change, or two election
- * timeouts without a reply, the outcome is unknown. Runs on the consensus thread.
+ * timeouts without a reply, the outcome is unknown. Proposals beyond the limit on bytes in flight wait in order.
+ * Runs on the consensus thread.
  */
 public final class Forwarder implements Duty, MessageFilter, ProposalFilter {
 
@@ -50,7 +53,11 @@ public final class Forwarder implements Duty, MessageFilter, ProposalFilter {
     private final Peers peers;
     private final ByteBudget pendingBytes;
     private final NavigableMap<Long, Waiting> waiting = new ConcurrentSkipListMap<>(); // in deadline order
+    private final ProposalQueue unsent; // empty unless some proposal is in flight
+    private long unsentTerm;
+    private int retriedInFlight;
     private long lastNumber;
+    private long patientUntilNanos; // a leader that replies in order is working through its queue
 
     private record Waiting(Proposal proposal, NodeId leader, long term, long giveUpNanos) {}
 
@@ -63,7 +70,9 @@ public final class Forwarder implements Duty, MessageFilter, ProposalFilter {
             ApplyAgent apply,
             Requests requests,
             Peers peers,
-            ByteBudget pendingBytes) {
+            ByteBudget pendingBytes,
+            ProposalQueue unsent) {
+        this.unsent = unsent;
         this.core = core;
         self = core.self();
         this.incarnation = incarnation;
@@ -91,6 +100,9 @@ public final class Forwarder implements Duty, MessageFilter, ProposalFilter {
     @Override
     public boolean admits(Message message, Stamp stamp, Cycle cycle) {
         if (message instanceof ForwardedResult reply) {
+            if (!waiting.isEmpty() && reply.id().equals(new ForwardId(incarnation, waiting.firstKey()))) {
+                patientUntilNanos = cycle.nowNanos() + timeoutNanos;
+            }
             onResult(reply);
         } else if (message instanceof ForwardedFailure reply) {
             onFailure(reply);
@@ -101,17 +113,55 @@ public final class Forwarder implements Duty, MessageFilter, ProposalFilter {
     }
 
     private void forward(List<Proposal> proposals, NodeId leader, long term, long nowNanos) {
+        if (waiting.isEmpty()) {
+            patientUntilNanos = nowNanos;
+        }
+        unsentTerm = term;
+        long before = lastNumber;
+        sendUnsent(leader, term, nowNanos);
         for (Proposal proposal : proposals) {
-            if (!inFlight.tryReserve(proposal.sizeBytes())) {
-                fail(proposal, refused(ProposalRefusedException.Reason.OVERLOADED, "forwarding queue is full"));
+            // The leader cannot tell that a forwarded command is a remote client's, so this node's own pace decides.
+            if (proposal.queueing() == Proposal.Queueing.RETRIED
+                    && unsent.isExcess(retriedInFlight, apply.pace(), nowNanos)) {
+                unsent.refuse(List.of(proposal), nowNanos);
                 continue;
             }
-            long number = ++lastNumber;
-            waiting.put(number, new Waiting(proposal, leader, term, nowNanos + timeoutNanos));
-            sender.send(new ForwardedProposal(
-                    term, self, leader, new ForwardId(incarnation, number), proposal.kind(), proposal.command()));
+            boolean fits = proposal.queueing() == Proposal.Queueing.RENEWAL
+                    ? inFlight.tryOverdraw(proposal.sizeBytes())
+                    : unsent.isEmpty() && reserve(proposal);
+            if (fits) {
+                send(proposal, leader, term, nowNanos);
+            } else {
+                unsent.add(proposal, nowNanos);
+            }
         }
-        sender.flush();
+        if (lastNumber != before) {
+            sender.flush();
+        }
+    }
+
+    private void sendUnsent(NodeId leader, long term, long nowNanos) {
+        unsent.refuseExpired(nowNanos);
+        for (Proposal next = unsent.pollIf(this::reserve); next != null; next = unsent.pollIf(this::reserve)) {
+            send(next, leader, term, nowNanos);
+        }
+    }
+
+    private boolean reserve(Proposal proposal) {
+        return inFlight.tryReserve(proposal.sizeBytes());
+    }
+
+    private void release(Proposal proposal) {
+        inFlight.release(proposal.sizeBytes());
+        retriedInFlight -= proposal.queueing() == Proposal.Queueing.RETRIED ? 1 : 0;
+    }
+
+    private void send(Proposal proposal, NodeId leader, long term, long nowNanos) {
+        retriedInFlight += proposal.queueing() == Proposal.Queueing.RETRIED ? 1 : 0;
+        long number = ++lastNumber;
+        waiting.put(number, new Waiting(proposal, leader, term, nowNanos + timeoutNanos));
+        sender.send(new ForwardedProposal(
+                term, self, leader, new ForwardId(incarnation, number), proposal.kind(), proposal.command()));
     }
 
     /**
@@ -171,13 +221,25 @@ public final class Forwarder implements Duty, MessageFilter, ProposalFilter {
             return Optional.empty();
         }
         waiting.remove(id.number());
-        inFlight.release(asked.proposal.sizeBytes());
+        release(asked.proposal);
         return Optional.of(asked.proposal);
     }
 
-    /** Fails proposals that timed out or were sent to a former leader. */
     @Override
     public void poll(Cycle cycle) {
+        failUnanswered(cycle);
+        if (unsent.isEmpty()) {
+            return;
+        }
+        if (unsentTerm == core.currentTerm() && core.leader().isPresent()) {
+            forward(List.of(), core.leader().get(), unsentTerm, cycle.nowNanos());
+        } else {
+            requests.fail(unsent.takeAll(), peers.notLeader());
+        }
+    }
+
+    /** Fails proposals that timed out or were sent to a former leader. */
+    private void failUnanswered(Cycle cycle) {
         if (waiting.isEmpty()) {
             return;
         }
@@ -187,7 +249,7 @@ public final class Forwarder implements Duty, MessageFilter, ProposalFilter {
             failAll("the leader was lost before it replied to the forwarded command");
             return;
         }
-        while (!waiting.isEmpty() && cycle.nowNanos() - waiting.firstEntry().getValue().giveUpNanos >= 0) {
+        while (!waiting.isEmpty() && cycle.nowNanos() - giveUpNanos() >= 0) {
             giveUp(
                     waiting.pollFirstEntry().getValue().proposal,
                     "the leader did not reply to the forwarded command in time");
@@ -209,12 +271,23 @@ public final class Forwarder implements Duty, MessageFilter, ProposalFilter {
         if (waiting.isEmpty()) {
             return deadlineNanos;
         }
-        long giveUp = waiting.firstEntry().getValue().giveUpNanos;
+        long giveUp = giveUpNanos();
         return giveUp - deadlineNanos < 0 ? giveUp : deadlineNanos;
+    }
+
+    private long giveUpNanos() {
+        long nanos = waiting.firstEntry().getValue().giveUpNanos;
+        return nanos - patientUntilNanos < 0 ? patientUntilNanos : nanos;
+    }
+
+    @Override
+    public List<RaftHealth.Problem> problems() {
+        return unsent.problems("commands arrive faster than this server can forward them");
     }
 
     @Override
     public void stop() {
+        requests.failQueued(unsent.takeAll(), List.of());
         failAll("the node stopped; the command may still commit");
     }
 
@@ -224,7 +297,7 @@ public final class Forwarder implements Duty, MessageFilter, ProposalFilter {
     }
 
     private void giveUp(Proposal proposal, String message) {
-        inFlight.release(proposal.sizeBytes());
+        release(proposal);
         fail(proposal, new OutcomeUnknownException(message));
     }
 

@@ -41,6 +41,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -68,14 +69,20 @@ public final class HistoryGate implements MessageFilter, InputObserver {
 
     /** The facts about the log and this node that senders on other threads need to build a stamp. */
     private record View(
-            GroupState latest, Levels committed, boolean established, boolean alwaysStamp, Readiness readiness) {
+            GroupState latest,
+            Levels committed,
+            boolean established,
+            boolean alwaysStamp,
+            Readiness readiness,
+            int load) {
         @SuppressWarnings("ReferenceEquality") // an unchanged state is the same object
         boolean isSameAs(View other) {
             return latest == other.latest
                     && committed == other.committed
                     && established == other.established
                     && alwaysStamp == other.alwaysStamp
-                    && readiness == other.readiness;
+                    && readiness == other.readiness
+                    && load == other.load;
         }
 
         Optional<String> historyId() {
@@ -127,6 +134,7 @@ public final class HistoryGate implements MessageFilter, InputObserver {
     private long steadyHistory;
     private long steadyLevels;
     private Supplier<Readiness> readiness = () -> Readiness.READY;
+    private IntSupplier load = () -> 0;
     private long nextRoundNanos;
 
     public HistoryGate(
@@ -184,9 +192,10 @@ public final class HistoryGate implements MessageFilter, InputObserver {
         bootstrapHealth.update(cycle.nowNanos());
     }
 
-    /** Sets the source of the readiness that stamps report. Each {@link #onReady} reads that source. */
-    public void announce(Supplier<Readiness> own) {
+    /** Sets the sources of the readiness and the load that stamps report. Each {@link #onReady} reads them. */
+    public void announce(Supplier<Readiness> own, IntSupplier ownLoad) {
         readiness = own;
+        load = ownLoad;
     }
 
     /** Must run before the Ready's messages are sent, unless the gate is steady and the Ready only replicates commands. */
@@ -206,7 +215,8 @@ public final class HistoryGate implements MessageFilter, InputObserver {
                 log.committed().levels(),
                 log.isEstablished(),
                 binding.requiresHistoryIds() && log.latest().history().exists(),
-                readiness.get());
+                readiness.get(),
+                core.role() == RaftRole.FOLLOWER ? load.getAsInt() : 0);
     }
 
     /**
@@ -256,7 +266,7 @@ public final class HistoryGate implements MessageFilter, InputObserver {
                 return each.stamp;
             }
         }
-        byte[] stamp = stamp(now, peer).encode().array();
+        byte[] stamp = stamp(now, peer).withLoad(now.load).encode().array();
         encoded = new Encoded(now, peer.value(), stamp, count < MAX_ENCODED ? first : null);
         return stamp;
     }

@@ -1,0 +1,51 @@
+package io.balsa.raft.runtime.apply;
+
+import io.balsa.raft.runtime.state.RunSlice;
+import io.balsa.raft.storage.EntryKind;
+import io.balsa.raft.storage.EntryRun;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Collects the consecutive runs for one call of {@code applyAll}. Apply thread only. */
+final class NextCall {
+    private final List<RunSlice> slices = new ArrayList<>();
+    private final long limitIndex;
+    private long entriesLeft;
+    private long bytesLeft;
+
+    /** The call takes no further run once it has reached either maximum, and no entry beyond {@code limitIndex}. */
+    NextCall(RunSlice first, long limitIndex, long maxEntries, long maxBytes) {
+        this.limitIndex = limitIndex;
+        entriesLeft = maxEntries;
+        bytesLeft = maxBytes;
+        add(first);
+    }
+
+    /** Adds the run's entries up to this index, unless the call has them already. Returns false if the call ends before the run. */
+    boolean offer(EntryRun run, long lastIndex) {
+        RunSlice previous = slices.get(slices.size() - 1);
+        long next = previous.last() + 1;
+        if (lastIndex < next) {
+            return true;
+        }
+        boolean continues = run.contains(next)
+                && run.kind() == EntryKind.COMMAND
+                && run.term() == previous.run().term();
+        if (!continues || next > limitIndex || entriesLeft <= 0 || bytesLeft <= 0) {
+            return false;
+        }
+        add(new RunSlice(run, next, Math.min(lastIndex, limitIndex)));
+        return true;
+    }
+
+    private void add(RunSlice slice) {
+        slices.add(slice);
+        entriesLeft -= slice.count();
+        bytesLeft -=
+                (long) slice.run().sizeBytes() * slice.count() / slice.run().count();
+    }
+
+    List<RunSlice> slices() {
+        return slices;
+    }
+}

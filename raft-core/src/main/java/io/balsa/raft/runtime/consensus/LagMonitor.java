@@ -1,0 +1,144 @@
+package io.balsa.raft.runtime.consensus;
+
+import io.balsa.raft.RaftHealth.Kind;
+import io.balsa.raft.RaftHealth.Problem;
+import io.balsa.raft.core.Input;
+import io.balsa.raft.core.PeerProgress;
+import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.runtime.agent.Clock;
+import io.balsa.raft.runtime.apply.ApplyAgent;
+import io.balsa.raft.runtime.apply.ApplyPace;
+import io.balsa.raft.runtime.health.CatchUpMonitor;
+import io.balsa.raft.runtime.state.Quarantine;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Measures in time how far this replica is behind the group, whether its state machine, its disk or its link is the cause. A leader also
+ * measures its followers' logs. The consensus thread polls; any thread reads.
+ */
+public final class LagMonitor implements Duty {
+    /** A replay of up to this many entries is treated like any other backlog. */
+    private static final int SHORT_REPLAY = 64;
+
+    private final RaftCore core;
+    private final ApplyAgent apply;
+    private final CatchUpMonitor catchUp;
+    private final MemberPublisher members;
+    private final Requests requests;
+    private final Quarantine quarantine;
+    private final Clock clock;
+    private final long thresholdNanos;
+    private final long recoveredIndex;
+    private final IndexAges unapplied = new IndexAges();
+    private final IndexAges unreplicated = new IndexAges();
+    private long lastRead;
+
+    /** @param thresholdNanos the lag that health reports */
+    public LagMonitor(
+            RaftCore core,
+            ApplyAgent apply,
+            CatchUpMonitor catchUp,
+            MemberPublisher members,
+            Requests requests,
+            Quarantine quarantine,
+            Clock clock,
+            long thresholdNanos) {
+        this.core = core;
+        this.apply = apply;
+        this.catchUp = catchUp;
+        this.members = members;
+        this.requests = requests;
+        this.quarantine = quarantine;
+        this.clock = clock;
+        this.thresholdNanos = thresholdNanos;
+        recoveredIndex = core.lastIndex();
+    }
+
+    /** How long the oldest unapplied entry has been known to be committed, or the time to apply the backlog if that is longer. */
+    public long lagNanos() {
+        long nowNanos = clock.nanoTime();
+        long commitIndex = apply.committed().commitIndex();
+        long appliedIndex = apply.appliedIndex();
+        ApplyPace pace = apply.pace();
+        long ageNanos =
+                Math.max(unapplied.nanosSincePassed(appliedIndex, nowNanos), pace.stalledNanos(commitIndex, nowNanos));
+        // The estimate for a young backlog comes from other commands.
+        return ageNanos < pace.targetNanos() ? ageNanos : Math.max(ageNanos, pace.nanosFor(commitIndex - appliedIndex));
+    }
+
+    /** Whether the node is still applying what was committed before it started. The time that this takes is unknown at first. */
+    public boolean isReplaying() {
+        return isReplaying(apply.committed().commitIndex());
+    }
+
+    boolean isReplaying(long commitIndex) {
+        return Math.min(commitIndex, Math.max(recoveredIndex, catchUp.goal())) - apply.appliedIndex() > SHORT_REPLAY;
+    }
+
+    @Override
+    public void poll(Cycle cycle) {
+        unapplied.update(Math.max(core.commitIndex(), catchUp.leaderCommit()), apply.appliedIndex(), cycle.nowNanos());
+        long replicatedIndex = core.commitIndex();
+        List<PeerProgress> followers = members.followers();
+        for (int i = 0; i < followers.size(); i++) {
+            replicatedIndex = Math.min(replicatedIndex, followers.get(i).matchIndex());
+        }
+        unreplicated.update(core.commitIndex(), replicatedIndex, cycle.nowNanos());
+
+        // A node that is not ready gets no reads, so it must find out by itself when they work again.
+        if (catchUp.readsTimeOut() && !requests.isReading(lastRead)) {
+            lastRead = requests.read(List.of());
+            cycle.step(new Input.ReadRequested(lastRead));
+            cycle.dispatch();
+        }
+    }
+
+    @Override
+    public List<Problem> problems() {
+        List<Problem> problems = new ArrayList<>();
+        if (!quarantine.isImposed()) {
+            whyBehind().ifPresent(sentence -> problems.add(new Problem(Kind.BEHIND, sentence)));
+        }
+        long publishedNanos = members.publishedNanos(); // read first, so that the progress is no older
+        for (PeerProgress peer : members.followers()) {
+            long nanos = unreplicated.nanosSincePassed(peer.matchIndex(), publishedNanos);
+            if (nanos >= thresholdNanos && peer.silentNanos() < thresholdNanos) {
+                problems.add(new Problem(
+                        Kind.PEER_LAGS, peer.id() + " lags by " + TimeUnit.NANOSECONDS.toMillis(nanos) + " ms"));
+            }
+        }
+        return problems;
+    }
+
+    private Optional<String> whyBehind() {
+        long nanos = lagNanos();
+        if (nanos >= thresholdNanos || isReplaying()) {
+            long entries = apply.committed().commitIndex() - apply.appliedIndex();
+            return Optional.of("this server lags by " + TimeUnit.NANOSECONDS.toMillis(nanos) + " ms: "
+                    + (entries > 0
+                            ? entries + " committed entries are not applied yet"
+                            : "its log lacks committed entries; check its disk and its link to the leader"));
+        }
+        return catchUp.readsTimeOut()
+                ? Optional.of("the leader does not confirm this server's reads; check the link to the leader")
+                : Optional.empty();
+    }
+
+    @Override
+    public boolean isSteady() {
+        return true;
+    }
+
+    @Override
+    public boolean hasWork() {
+        return false;
+    }
+
+    @Override
+    public long earlierDeadline(long deadlineNanos) {
+        return deadlineNanos;
+    }
+}

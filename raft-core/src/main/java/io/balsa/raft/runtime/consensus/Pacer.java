@@ -1,0 +1,189 @@
+package io.balsa.raft.runtime.consensus;
+
+import io.balsa.raft.ProposalRefusedException;
+import io.balsa.raft.ProposalRefusedException.Reason;
+import io.balsa.raft.RaftConfig;
+import io.balsa.raft.RaftHealth;
+import io.balsa.raft.cluster.RaftRole;
+import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.runtime.apply.ApplyPace;
+import io.balsa.raft.runtime.request.Proposal;
+import io.balsa.raft.runtime.request.Proposal.Queueing;
+import io.balsa.raft.runtime.state.Quarantine;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Lets a leader append only as many commands as its state machine can apply soon (ADR 122). The others wait before the log, where they
+ * delay no read and can still be refused. The library's own entries do not pass through here. Consensus thread only, unless noted.
+ */
+public final class Pacer implements Duty {
+    /** How many renewals may overtake before the first of them is applied. None may wait, because a time entry would overtake it. */
+    private static final int MAX_OVERTAKING = 4096;
+
+    private final RaftCore core;
+    private final RaftConfig config;
+    private final ApplyPace pace;
+    private final Quarantine quarantine;
+    private final Requests requests;
+    private final ProposalQueue queue;
+    private final Runnable wake;
+
+    private long nowNanos;
+    private long commitNanos; // how long the last timed entry took to commit
+    private long timedIndex; // 0 if no entry is being timed
+    private long timedSinceNanos;
+    private int overtaking;
+    private long overtakingIndex;
+    private boolean draining;
+    private boolean flushing;
+
+    /** @param wake wakes the consensus agent */
+    public Pacer(
+            RaftCore core,
+            RaftConfig config,
+            ApplyPace pace,
+            Quarantine quarantine,
+            Requests requests,
+            ProposalQueue queue,
+            Runnable wake) {
+        this.core = core;
+        this.config = config;
+        this.pace = pace;
+        this.quarantine = quarantine;
+        this.requests = requests;
+        this.queue = queue;
+        this.wake = wake;
+    }
+
+    /** Adds the arrivals, and returns the proposals that the core should get now. */
+    List<Proposal> admit(List<Proposal> arrived, long nanos) {
+        nowNanos = nanos;
+        if (timedIndex != 0 && core.commitIndex() >= timedIndex) {
+            commitNanos = Math.min(
+                    nowNanos - timedSinceNanos, config.electionTimeout().toNanos());
+            timedIndex = 0;
+        }
+        boolean allFit = queue.isEmpty() && (arrived.isEmpty() || arrived.size() <= space() || failsEverything());
+        List<Proposal> admitted = allFit ? arrived : throughQueue(arrived);
+        flushing = false;
+        if (timedIndex == 0 && !admitted.isEmpty() && core.hasSpaceForCommands()) {
+            timedIndex = core.lastIndex() + 1;
+            timedSinceNanos = nowNanos;
+        }
+        return admitted;
+    }
+
+    private List<Proposal> throughQueue(List<Proposal> arrived) {
+        pace.onProgress(wake); // before space() is read, so that no progress is missed
+        List<Proposal> renewals = new ArrayList<>();
+        long space = space();
+        for (Proposal proposal : arrived) {
+            if (proposal.queueing() != Queueing.RENEWAL) {
+                queue.add(proposal, nowNanos);
+            } else if (renewals.size() < space || mayOvertake()) {
+                renewals.add(proposal);
+            } else {
+                requests.fail(
+                        List.of(proposal),
+                        new ProposalRefusedException(Reason.OVERLOADED, "too many renewals wait to be applied"));
+            }
+        }
+        queue.refuseExpired(nowNanos);
+        boolean releasesAll = failsEverything()
+                || (flushing
+                        && pace.nanosFor(queue.size())
+                                <= config.electionTimeout().toNanos());
+        List<Proposal> admitted = releasesAll ? queue.takeAll() : takeDue();
+        admitted.addAll(renewals);
+        queue.refuseExcess(pace, nowNanos);
+        if (queue.isEmpty()) {
+            pace.onProgress(null);
+            draining = false;
+        }
+        return admitted;
+    }
+
+    private boolean mayOvertake() {
+        if (pace.appliedIndex() >= overtakingIndex) {
+            overtakingIndex = core.lastIndex() + 1;
+            overtaking = 0;
+        }
+        overtaking = Math.min(overtaking, MAX_OVERTAKING) + 1;
+        return overtaking <= MAX_OVERTAKING;
+    }
+
+    /** Takes about one message of commands at most, because the core would refuse what its cache cannot hold. */
+    private List<Proposal> takeDue() {
+        List<Proposal> due = new ArrayList<>();
+        long count = dueCount();
+        for (long bytes = 0; due.size() < count && bytes < config.maxBatchBytes(); ) {
+            Proposal next = queue.pollIf(any -> true);
+            if (next == null) {
+                break;
+            }
+            due.add(next);
+            bytes += next.sizeBytes();
+        }
+        return due;
+    }
+
+    private long dueCount() {
+        if (!core.hasSpaceForCommands()) {
+            return 0;
+        }
+        return draining ? queue.size() : space();
+    }
+
+    private long space() {
+        return pace.window(commitNanos, nowNanos) - (core.lastIndex() - pace.appliedIndex());
+    }
+
+    /** Whether every command is going to fail, so that none should wait for that. */
+    private boolean failsEverything() {
+        return core.role() != RaftRole.LEADER || core.isDiskFull() || quarantine.isImposed();
+    }
+
+    /** An admin request may end the leadership, so the next call of {@link #admit} releases the whole queue if it is short. */
+    void beforeAdminRequest() {
+        flushing = true;
+    }
+
+    /**
+     * Prepares a transfer that no caller has asked for, and returns whether it may begin. Such a transfer must not fail a bulk load,
+     * so commands that may not be refused are appended first.
+     */
+    public boolean drain() {
+        draining = queue.hasUnrefusable();
+        return !draining;
+    }
+
+    /** Does nothing, because every cycle of a leader calls {@link #admit}. */
+    @Override
+    public void poll(Cycle cycle) {}
+
+    @Override
+    public boolean isSteady() {
+        return queue.isEmpty();
+    }
+
+    @Override
+    public boolean hasWork() {
+        return !queue.isEmpty() && (dueCount() > 0 || failsEverything());
+    }
+
+    @Override
+    public long earlierDeadline(long deadlineNanos) {
+        return deadlineNanos;
+    }
+
+    @Override
+    public List<RaftHealth.Problem> problems() {
+        return queue.problems("commands arrive faster than the leader can commit and apply them");
+    }
+
+    @Override
+    public void stop() {
+        requests.failQueued(queue.takeAll(), List.of());
+    }
+}

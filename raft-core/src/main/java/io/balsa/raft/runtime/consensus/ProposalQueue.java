@@ -1,0 +1,187 @@
+package io.balsa.raft.runtime.consensus;
+
+import io.balsa.raft.ProposalRefusedException;
+import io.balsa.raft.ProposalRefusedException.Reason;
+import io.balsa.raft.RaftConfig;
+import io.balsa.raft.RaftHealth;
+import io.balsa.raft.runtime.agent.Clock;
+import io.balsa.raft.runtime.apply.ApplyPace;
+import io.balsa.raft.runtime.request.Proposal;
+import io.balsa.raft.runtime.request.Proposal.Queueing;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.Iterator;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Proposals that wait, in order, to be appended or forwarded. The node's budget of pending bytes bounds the queue. The consensus
+ * thread owns it; the lock is for health checks, and for the closing thread if that agent hangs.
+ */
+public final class ProposalQueue {
+    /** Without {@code maxQueueDelay}, the waiting commands of remote clients may be worth this much time. */
+    private static final long RETRIED_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    private record Waiting(Proposal proposal, long sinceNanos) {}
+
+    private final RaftConfig config;
+    private final Clock clock;
+    private final Requests requests;
+
+    private @Nullable Deque<Waiting> waiting; // null while empty, which frees what a burst has allocated
+    private volatile int size;
+    private int refusable;
+    private long standingSinceNanos;
+    private long refusingUntilNanos;
+
+    public ProposalQueue(RaftConfig config, Clock clock, Requests requests) {
+        this.config = config;
+        this.clock = clock;
+        this.requests = requests;
+        refusingUntilNanos = clock.nanoTime();
+    }
+
+    public boolean isEmpty() {
+        return size == 0;
+    }
+
+    int size() {
+        return size;
+    }
+
+    /** Whether some caller has not agreed to a refusal, neither by setting a limit nor by retrying. */
+    synchronized boolean hasUnrefusable() {
+        return refusable < size;
+    }
+
+    public synchronized void add(Proposal proposal, long nowNanos) {
+        if (waiting == null) {
+            waiting = new ArrayDeque<>();
+            standingSinceNanos = nowNanos;
+        }
+        waiting.add(new Waiting(proposal, nowNanos));
+        size++;
+        refusable += isRefusable(proposal) ? 1 : 0;
+    }
+
+    /** Removes the oldest proposal if it passes the test; otherwise returns null. */
+    public synchronized @Nullable Proposal pollIf(Predicate<Proposal> test) {
+        return waiting != null && test.test(waiting.getFirst().proposal) ? removed(waiting.removeFirst()) : null;
+    }
+
+    public synchronized List<Proposal> takeAll() {
+        List<Proposal> all = new ArrayList<>();
+        while (waiting != null) {
+            all.add(removed(waiting.removeFirst()));
+        }
+        return all;
+    }
+
+    private synchronized Proposal removed(Waiting entry) {
+        refusable -= isRefusable(entry.proposal) ? 1 : 0;
+        if (--size == 0) {
+            waiting = null;
+        }
+        return entry.proposal;
+    }
+
+    private boolean isRefusable(Proposal proposal) {
+        return hasLimit() || proposal.queueing() == Queueing.RETRIED;
+    }
+
+    private boolean hasLimit() {
+        return !config.maxQueueDelay().isZero();
+    }
+
+    /** The time that the refusable proposals may be worth. */
+    private long limitNanos() {
+        return hasLimit() ? config.maxQueueDelay().toNanos() : RETRIED_NANOS;
+    }
+
+    /** Refuses the proposals that have waited for more than {@code maxQueueDelay}. */
+    public void refuseExpired(long nowNanos) {
+        if (hasLimit() && !isEmpty()) {
+            refuse(takeExpired(nowNanos), nowNanos);
+        }
+    }
+
+    private synchronized List<Proposal> takeExpired(long nowNanos) {
+        List<Proposal> expired = new ArrayList<>();
+        while (waiting != null && nowNanos - waiting.getFirst().sinceNanos > limitNanos()) {
+            expired.add(removed(waiting.removeFirst()));
+        }
+        return expired;
+    }
+
+    /**
+     * Refuses the newest refusable proposals while they are too many. An estimate can be wrong, so nothing is refused until the queue
+     * has lasted for half of the limit.
+     */
+    void refuseExcess(ApplyPace pace, long nowNanos) {
+        refuse(takeExcess(pace, nowNanos), nowNanos);
+    }
+
+    /** Whether this many refusable commands are worth more than the limit. */
+    public boolean isExcess(long commands, ApplyPace pace, long nowNanos) {
+        return pace.nanosFor(commands) > limitNanos() && commands > pace.window(0, nowNanos);
+    }
+
+    private synchronized List<Proposal> takeExcess(ApplyPace pace, long nowNanos) {
+        if (waiting == null || nowNanos - standingSinceNanos < limitNanos() / 2) {
+            return List.of();
+        }
+        List<Proposal> excess = new ArrayList<>();
+        for (Iterator<Waiting> newest = waiting.descendingIterator();
+                refusable > 0 && isExcess(refusable, pace, nowNanos); ) {
+            Waiting entry = newest.next();
+            if (isRefusable(entry.proposal)) {
+                newest.remove();
+                excess.add(removed(entry));
+            }
+        }
+        Collections.reverse(excess);
+        return excess;
+    }
+
+    /** Fails proposals that are not in the queue, and lets health report that. */
+    public void refuse(List<Proposal> proposals, long nowNanos) {
+        if (proposals.isEmpty()) {
+            return;
+        }
+        synchronized (this) {
+            refusingUntilNanos = nowNanos + config.silenceThreshold().toNanos();
+        }
+        requests.fail(
+                proposals,
+                new ProposalRefusedException(Reason.OVERLOADED, "the command cannot start within " + describeLimit()));
+    }
+
+    private String describeLimit() {
+        return TimeUnit.NANOSECONDS.toMillis(limitNanos())
+                + (hasLimit() ? " ms (maxQueueDelay)" : " ms (the limit for remote clients)");
+    }
+
+    /** How long the oldest proposal has waited. */
+    public synchronized long delayNanos() {
+        return waiting == null ? 0 : Math.max(0, clock.nanoTime() - waiting.getFirst().sinceNanos);
+    }
+
+    /** Reports a long wait or recent refusals, and names this cause. */
+    public synchronized List<RaftHealth.Problem> problems(String cause) {
+        long delayNanos = delayNanos();
+        String effect;
+        if (delayNanos >= config.electionTimeout().toNanos()) {
+            effect = size + " commands have waited for up to " + TimeUnit.NANOSECONDS.toMillis(delayNanos) + " ms"
+                    + (hasLimit() ? "" : "; set maxQueueDelay to refuse those that cannot start in time");
+        } else if (clock.nanoTime() - refusingUntilNanos < 0) {
+            effect = "those that cannot start within " + describeLimit() + " are refused";
+        } else {
+            return List.of();
+        }
+        return List.of(new RaftHealth.Problem(RaftHealth.Kind.OVERLOADED, cause + ": " + effect));
+    }
+}

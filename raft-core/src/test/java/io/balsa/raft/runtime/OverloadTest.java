@@ -1,0 +1,370 @@
+package io.balsa.raft.runtime;
+
+import static io.balsa.raft.runtime.SteppedNode.bytes;
+import static io.balsa.raft.runtime.SteppedNode.failureOf;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.raft.Applied;
+import io.balsa.raft.Command;
+import io.balsa.raft.NodeStoppedException;
+import io.balsa.raft.NotLeaderException;
+import io.balsa.raft.ProposalRefusedException.Reason;
+import io.balsa.raft.RaftConfig;
+import io.balsa.raft.RaftHealth;
+import io.balsa.raft.RaftHealth.Kind;
+import io.balsa.raft.RaftStatus;
+import io.balsa.raft.TimedStateMachine;
+import io.balsa.raft.cluster.ChangeRefusal;
+import io.balsa.raft.cluster.NodeId;
+import io.balsa.raft.message.AppendEntries;
+import io.balsa.raft.runtime.agent.NodeParts;
+import io.balsa.raft.session.SessionRequest;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Three nodes whose state machines take virtual time. */
+class OverloadTest {
+    private static final int TICK_MILLIS = 10;
+
+    private final int[] costMillis = {0, 10, 10, 10};
+    private final long[] busyMillis = new long[4];
+    private final List<CompletableFuture<Applied>> writes = new ArrayList<>();
+    private final NavigableSet<Long> runEnds = new TreeSet<>(Set.of(Long.MAX_VALUE));
+    private SteppedCluster cluster;
+    private int leader;
+    private long term;
+    private int perSecond;
+    private long nowMillis;
+    private long slowestMillis;
+
+    @AfterEach
+    void close() {
+        costMillis[leader] = 0;
+        cluster.close();
+    }
+
+    @Test
+    void aBulkLoadSucceedsInOrderWhileReadsStayFast() {
+        start(SteppedNode.config());
+        propose(leader, 1500);
+        run(3000, 0);
+
+        CompletableFuture<Long> read = cluster.node(leader).readIndex();
+        run(600, 0);
+
+        assertThat(read).isCompleted();
+        RaftHealth health = cluster.node(leader).health();
+        assertThat(health.ready()).isTrue();
+        assertThat(health.problems()).singleElement().satisfies(problem -> {
+            assertThat(problem.kind()).isEqualTo(Kind.OVERLOADED);
+            assertThat(problem.sentence()).contains("set maxQueueDelay");
+        });
+        assertThat(cluster.node(leader).metrics().queues().queueDelay())
+                .isBetween(Duration.ofMillis(3500), Duration.ofMillis(3800));
+        run(13_000, 0);
+        assertAllSucceededInOrder();
+        assertThat(cluster.node(leader).status().term()).isEqualTo(term);
+        assertThat(cluster.node(leader).health().problems()).isEmpty();
+    }
+
+    @Test
+    void withALimitTheCapacityIsServedInTimeAndTheRestIsRefused() {
+        start(SteppedNode.config().maxQueueDelay(Duration.ofSeconds(1)));
+
+        run(10_000, 1000);
+        assertThat(cluster.node(leader).health().has(Kind.OVERLOADED)).isTrue();
+        run(2000, 0);
+
+        assertThat(succeeded())
+                .isGreaterThan(950)
+                .isEqualTo(cluster.applied(leader).size());
+        assertThat(slowestMillis).isLessThan(2000);
+        writes.stream()
+                .filter(CompletableFuture::isCompletedExceptionally)
+                .forEach(write -> SteppedNode.assertRefused(write, Reason.OVERLOADED));
+        assertThat(cluster.node(leader).status().term()).isEqualTo(term);
+        cluster.assertNothingWaits();
+    }
+
+    @Test
+    void aRemoteCommandWaitsBehindALocalBulkLoadButAFloodOfThemIsRefused() {
+        start(SteppedNode.config());
+        propose(leader, 500);
+        run(3000, 0);
+
+        List<CompletableFuture<byte[]>> remote = IntStream.range(0, 500)
+                .mapToObj(i -> cluster.server(leader)
+                        .node
+                        .remoteSessions()
+                        .propose(new SessionRequest.KeepAlive(1, 0).encode()))
+                .toList();
+        run(4000, 0);
+
+        assertAllSucceededInOrder();
+        assertThat(remote.get(0)).isCompleted();
+        SteppedNode.assertRefused(remote.get(100), Reason.OVERLOADED);
+    }
+
+    @Test
+    void aRenewalPassesAFullQueue() {
+        TimedStateMachine leases = new TimedStateMachine() {
+            @Override
+            public byte[] apply(Command command) {
+                spendOneCommand();
+                return command.data();
+            }
+
+            @Override
+            public long nextDeadline() {
+                return NO_DEADLINE;
+            }
+
+            @Override
+            public void advance(long now) {}
+
+            @Override
+            public boolean isRenewal(ByteBuffer command) {
+                return command.get(0) == 'r';
+            }
+        };
+        start(
+                SteppedNode.config().maxCommandBytes(100).maxPendingBytes(64_000),
+                parts -> SteppedNode.replacing(parts, leases, parts.options()));
+        run(2000, 1000);
+        propose(leader, 100);
+        SteppedNode.assertRefused(writes.get(writes.size() - 1), Reason.OVERLOADED);
+
+        CompletableFuture<Applied> renewal = cluster.node(leader).propose(bytes("renew"));
+        run(600, 0);
+
+        assertThat(renewal).isCompleted();
+    }
+
+    @Test
+    void aSlowLeaderHandsOverWithoutFailingABulkLoadAndBacksOff() {
+        start(SteppedNode.config());
+        Arrays.fill(costMillis, 1);
+        costMillis[leader] = 50;
+
+        propose(leader, 400);
+        run(10_000, 0);
+
+        long successor = cluster.awaitLeader();
+        assertThat(successor).isNotEqualTo(leader);
+        run(15_000, 0);
+        assertAllSucceededInOrder();
+        CompletableFuture<NodeId> early = cluster.node(successor).transferLeadership(leader);
+        run(15_000, 0);
+        SteppedNode.assertRefused(early, ChangeRefusal.NO_SUCCESSOR);
+        CompletableFuture<NodeId> late = cluster.node(successor).transferLeadership(leader);
+        run(1000, 0);
+        assertThat(late).isCompletedWithValue(NodeId.of(leader));
+    }
+
+    @Test
+    void aSlightlySlowerLeaderStays() {
+        start(SteppedNode.config());
+        costMillis[leader] = 14;
+
+        run(15_000, 200);
+
+        assertThat(cluster.node(leader).status().term()).isEqualTo(term);
+    }
+
+    @Test
+    void aTransferAppendsAShortQueue() {
+        start(SteppedNode.config());
+        run(1000, 100);
+        propose(leader, 60);
+
+        CompletableFuture<NodeId> transfer = cluster.node(leader).transferLeadership();
+        run(3000, 0);
+
+        assertThat(transfer).isCompleted();
+        assertAllSucceededInOrder();
+    }
+
+    @Test
+    void aTransferFailsALongQueueAsNotApplied() {
+        start(SteppedNode.config());
+        run(3000, 1000);
+
+        CompletableFuture<NodeId> transfer = cluster.node(leader).transferLeadership();
+        run(1000, 0);
+
+        assertThat(transfer).isCompleted();
+        assertThat(failureOf(writes.get(writes.size() - 1))).isInstanceOf(NotLeaderException.class);
+        assertThat(succeeded()).isEqualTo(cluster.applied(leader).size());
+        cluster.assertNothingWaits();
+    }
+
+    @Test
+    void aCloseFailsTheWaitingCommandsAsNotApplied() {
+        start(SteppedNode.config());
+        run(1000, 1000);
+
+        costMillis[leader] = 0;
+        cluster.stop(leader);
+
+        assertThat(writes).allMatch(CompletableFuture::isDone);
+        assertThat(failureOf(writes.get(writes.size() - 1))).isInstanceOf(NodeStoppedException.class);
+    }
+
+    @Test
+    void aForwardedBulkLoadOutlastsTheForwardingTimeout() {
+        start(SteppedNode.config().forwardProposals(true));
+
+        propose(follower(), 600);
+        run(8000, 0);
+
+        assertAllSucceededInOrder();
+    }
+
+    @Test
+    void aFollowerThatLacksAFewEntriesForLongIsNotReady() {
+        start(SteppedNode.config());
+        cluster.loses =
+                message -> message instanceof AppendEntries && message.to().value() == follower();
+        propose(leader, 3);
+        run(100, 0);
+
+        CompletableFuture<Long> read = cluster.node(follower()).readIndex();
+        run(5500, 0);
+
+        assertThat(read).isNotDone();
+        assertThat(cluster.node(follower()).metrics().queues().applyLag()).isGreaterThan(Duration.ofSeconds(5));
+        assertThat(cluster.node(leader).health().has(Kind.PEER_LAGS)).isTrue();
+        assertNotReadyUntilTheLinkHeals();
+    }
+
+    @Test
+    void aFollowerWhoseReadsTimeOutIsNotReady() {
+        start(SteppedNode.config());
+        cluster.loses = message -> message.from().value() == follower();
+
+        CompletableFuture<Long> read = cluster.node(follower()).readIndex();
+        run(6000, 0);
+
+        SteppedNode.assertRefused(read, Reason.TIMED_OUT);
+        assertNotReadyUntilTheLinkHeals();
+    }
+
+    @Test
+    void aFollowerWithAStalledDiskIsNotReady() {
+        start(SteppedNode.config());
+        cluster.server(follower()).agents.block("log");
+
+        propose(leader, 1);
+        run(5500, 0);
+
+        assertThat(cluster.node(follower()).health().has(Kind.DISK_STALLED)).isTrue();
+        assertThat(cluster.node(follower()).health().ready()).isFalse();
+    }
+
+    private void assertNotReadyUntilTheLinkHeals() {
+        assertThat(cluster.node(follower()).health().has(Kind.BEHIND)).isTrue();
+        assertThat(cluster.node(follower()).health().ready()).isFalse();
+        cluster.loses = message -> false;
+        run(3000, 0);
+        assertThat(cluster.node(follower()).health().ready()).isTrue();
+    }
+
+    private void assertAllSucceededInOrder() {
+        assertThat(succeeded()).isEqualTo(writes.size());
+        assertThat(writes.stream().map(write -> write.join().index()).toList()).isSorted();
+    }
+
+    private long succeeded() {
+        return writes.stream()
+                .filter(write -> write.isDone() && !write.isCompletedExceptionally())
+                .count();
+    }
+
+    private int follower() {
+        return leader % 3 + 1;
+    }
+
+    private void start(RaftConfig.Builder config) {
+        start(config, parts -> parts);
+    }
+
+    private void start(RaftConfig.Builder config, UnaryOperator<NodeParts> customize) {
+        cluster = new SteppedCluster(SteppedNode.voters(1, 2, 3), config.build(), customize);
+        leader = (int) cluster.awaitLeader();
+        cluster.advance(Duration.ofSeconds(2));
+        term = cluster.node(leader).status().term();
+        IntStream.rangeClosed(1, 3).forEach(id -> cluster.server(id).agents.block("apply"));
+        cluster.server(leader).recorder.before = this::spendOneCommand;
+    }
+
+    private void propose(int id, int count) {
+        long sentMillis = nowMillis;
+        for (int i = 0; i < count; i++) {
+            CompletableFuture<Applied> write = cluster.node(id).propose(bytes("w"));
+            var unused = write.thenRun(() -> slowestMillis = Math.max(slowestMillis, nowMillis - sentMillis));
+            writes.add(write);
+        }
+    }
+
+    private void run(int millis, int rate) {
+        perSecond = rate;
+        SteppedAgents agents = cluster.server(leader).agents;
+        for (long end = nowMillis + millis; nowMillis < end; ) {
+            if (agents.hasWork("apply")) {
+                agents.step("apply");
+            } else {
+                tick();
+            }
+        }
+    }
+
+    /** Everything else runs while the first leader is inside a command. */
+    private void spendOneCommand() {
+        for (busyMillis[leader] += costMillis[leader];
+                busyMillis[leader] >= TICK_MILLIS;
+                busyMillis[leader] -= TICK_MILLIS) {
+            tick();
+        }
+    }
+
+    private void tick() {
+        cluster.pause(Duration.ofMillis(TICK_MILLIS));
+        nowMillis += TICK_MILLIS;
+        propose(leader, perSecond * TICK_MILLIS / 1000);
+        IntStream.rangeClosed(1, 3).filter(id -> id != leader).forEach(this::tickFollower);
+        cluster.server(leader).agents.step("consensus");
+        cluster.settle();
+    }
+
+    /** A follower applies a run once the time for all its entries has passed. */
+    private void tickFollower(int id) {
+        SteppedAgents agents = cluster.server(id).agents;
+        busyMillis[id] += TICK_MILLIS;
+        while (agents.hasWork("apply") && busyMillis[id] >= nextRunMillis(id)) {
+            busyMillis[id] -= nextRunMillis(id);
+            agents.step("apply");
+        }
+        busyMillis[id] = agents.hasWork("apply") ? busyMillis[id] : 0;
+        agents.step("consensus");
+    }
+
+    private long nextRunMillis(int id) {
+        cluster.sent(AppendEntries.class)
+                .forEach(append -> append.entries().forEach(run -> runEnds.add(run.lastIndex())));
+        cluster.sent.clear();
+        RaftStatus status = cluster.node(id).status();
+        return (Math.min(status.commitIndex(), runEnds.higher(status.appliedIndex())) - status.appliedIndex())
+                * costMillis[id];
+    }
+}
