@@ -58,6 +58,7 @@ nav:
       - operating/upgrades.md
       - Changelog: repository/CHANGELOG.md
       - operating/observability.md
+      - operating/overload.md
       - operating/verifying.md
       - operating/troubleshooting.md
       - operating/backup.md

@@ -360,8 +360,7 @@ class OverloadTest {
     }
 
     private long nextRunMillis(int id) {
-        cluster.sent(AppendEntries.class)
-                .forEach(append -> append.entries().forEach(run -> runEnds.add(run.lastIndex())));
+        cluster.sent(AppendEntries.class).forEach(append -> append.runs().forEach(run -> runEnds.add(run.lastIndex())));
         cluster.sent.clear();
         RaftStatus status = cluster.node(id).status();
         return (Math.min(status.commitIndex(), runEnds.higher(status.appliedIndex())) - status.appliedIndex())
