@@ -13,6 +13,7 @@ import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftHealth;
 import io.balsa.raft.RaftHealth.Kind;
 import io.balsa.raft.RaftStatus;
+import io.balsa.raft.StateMachine;
 import io.balsa.raft.TimedStateMachine;
 import io.balsa.raft.cluster.ChangeRefusal;
 import io.balsa.raft.cluster.NodeId;
@@ -118,11 +119,10 @@ class OverloadTest {
 
     @Test
     void aRenewalPassesAFullQueue() {
-        TimedStateMachine leases = new TimedStateMachine() {
+        UnaryOperator<StateMachine> leases = recorder -> new TimedStateMachine() {
             @Override
             public byte[] apply(Command command) {
-                spendOneCommand();
-                return command.data();
+                return recorder.apply(command);
             }
 
             @Override
@@ -140,7 +140,7 @@ class OverloadTest {
         };
         start(
                 SteppedNode.config().maxCommandBytes(100).maxPendingBytes(64_000),
-                parts -> SteppedNode.replacing(parts, leases, parts.options()));
+                parts -> SteppedNode.replacing(parts, leases.apply(parts.stateMachine()), parts.options()));
         run(2000, 1000);
         propose(leader, 100);
         SteppedNode.assertRefused(writes.get(writes.size() - 1), Reason.OVERLOADED);
