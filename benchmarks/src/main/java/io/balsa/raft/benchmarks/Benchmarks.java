@@ -8,6 +8,7 @@ import io.balsa.raft.benchmarks.cluster.FailoverCommand;
 import io.balsa.raft.benchmarks.cluster.GroupsCommand;
 import io.balsa.raft.benchmarks.cluster.KvStoreCommand;
 import io.balsa.raft.benchmarks.cluster.OpenLoopCommand;
+import io.balsa.raft.benchmarks.cluster.OverloadCommand;
 import io.balsa.raft.benchmarks.cluster.ReadsCommand;
 import io.balsa.raft.benchmarks.cluster.RemoteCommand;
 import io.balsa.raft.benchmarks.cluster.RestartCommand;
@@ -35,6 +36,7 @@ import picocli.CommandLine.Spec;
             ClusterCommand.class,
             ColdStartCommand.class,
             OpenLoopCommand.class,
+            OverloadCommand.class,
             ReadsCommand.class,
             RemoteCommand.class,
             CoordinationCommand.class,

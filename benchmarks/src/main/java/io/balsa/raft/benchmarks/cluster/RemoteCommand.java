@@ -8,6 +8,7 @@ import io.balsa.raft.benchmarks.report.Setting;
 import io.balsa.raft.benchmarks.report.WarmUp;
 import io.balsa.raft.benchmarks.support.Numbers;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -23,6 +24,7 @@ import picocli.CommandLine.Option;
 @Command(name = "remote", description = "Closed-loop commits through RaftClient, interleaved with in-process commits.")
 public final class RemoteCommand implements Callable<Integer> {
 
+    private static final Duration CLIENT_TIMEOUT = Duration.ofSeconds(30); // the default
     private static final String REMOTE = "remote";
     private static final String IN_PROCESS = "in-process";
     private static final List<String> COMPARED = ClusterUsage.comparedWithoutRoles();
@@ -66,7 +68,8 @@ public final class RemoteCommand implements Callable<Integer> {
             List<String> labels = new ArrayList<>();
             for (Contender build : contenders) {
                 ProcessGroup cluster = workplace.open(build, Set.of());
-                targets.add(new Target(build, cluster, workplace.startClient(cluster, Collections.max(concurrency))));
+                targets.add(new Target(
+                        build, cluster, workplace.startClient(cluster, Collections.max(concurrency), CLIENT_TIMEOUT)));
                 labels.add(build.named(REMOTE).label());
                 labels.add(build.named(IN_PROCESS).label());
             }

@@ -8,6 +8,7 @@ import io.balsa.raft.benchmarks.support.Directories;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -46,9 +47,11 @@ final class Workplace implements AutoCloseable {
     }
 
     /** Starts a remote client of a group, on the same build. */
-    synchronized ChildProcess startClient(ProcessGroup group, int maxPending) throws IOException, InterruptedException {
+    synchronized ChildProcess startClient(ProcessGroup group, int maxPending, Duration timeout)
+            throws IOException, InterruptedException {
         group.askAll("endpoint");
-        List<String> arguments = List.of(group.awaitLeader().ask("endpoint"), String.valueOf(maxPending));
+        List<String> arguments =
+                List.of(group.awaitLeader().ask("endpoint"), String.valueOf(maxPending), timeout.toString());
         return own(ChildProcess.start(
                 group.label() + "-client", options.jvm(), group.classPath(), ClientProcess.class, arguments));
     }

@@ -1,6 +1,7 @@
 package io.balsa.raft.benchmarks.node;
 
 import io.balsa.raft.ReadPolicy;
+import io.balsa.raft.benchmarks.load.Arrivals;
 import io.balsa.raft.benchmarks.load.ClosedLoop;
 import io.balsa.raft.benchmarks.load.Load;
 import io.balsa.raft.benchmarks.load.LoadKind;
@@ -10,9 +11,14 @@ import io.balsa.raft.benchmarks.measure.SyncMeter;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The child's side of the line-based control protocol. It ends when the parent closes the pipe. */
@@ -22,12 +28,14 @@ public final class Conversation {
     public static final String ANSWER = "> ";
 
     private static final int FILLING_CONCURRENCY = 1024;
+    private static final int OFFERED_BYTES = 256;
     private static final long LOOK_AGAIN_MILLIS = 10;
     private static final long CATCH_UP_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final Server server;
     private final SyncMeter meter;
     private final Allocations allocations = new Allocations();
+    private final Map<String, CompletableFuture<String>> offered = new HashMap<>();
     private @Nullable Load load;
     private @Nullable FirstCommit firstCommit;
 
@@ -63,6 +71,7 @@ public final class Conversation {
             case "counters" -> Counters.ofThisProcess(meter, allocations).toLine();
             case "memory" -> Memory.sample().toLine();
             case "end" -> load().end().toLine();
+            case "outcomes" -> Objects.requireNonNull(offered.remove(words[1])).join();
             case "first-commit" -> firstCommit == null ? "" : firstCommit.answer();
             default -> carryOut(words);
         };
@@ -74,6 +83,8 @@ public final class Conversation {
                 load = loadOf(words);
                 load.start();
             }
+            case "commit" -> server.propose(command(OFFERED_BYTES)).join();
+            case "offer" -> offer(words[1], Long.parseLong(words[2]), Arrivals.ofWord(words[3]));
             case "begin" -> load().begin();
             case "stop" -> load().stop();
             case "fill" -> fill(Integer.parseInt(words[1]), Integer.parseInt(words[2]));
@@ -106,6 +117,19 @@ public final class Conversation {
         return kind == LoadKind.OPEN
                 ? kind.create(number, () -> server.propose(command.clone()))
                 : kind.create(server.clients(number, command));
+    }
+
+    /** Plays a schedule of {@code reads} or {@code writes} in the background, and skips what is due while another process leads. */
+    private void offer(String kind, long startEpochMillis, Arrivals arrivals) {
+        CompletableFuture<?> skipped = CompletableFuture.failedFuture(new IllegalStateException("not the leader"));
+        Supplier<CompletableFuture<?>> request = kind.equals("reads")
+                ? () -> server.read(ReadPolicy.LINEARIZABLE)
+                : () -> server.propose(command(OFFERED_BYTES));
+        offered.put(
+                kind,
+                CompletableFuture.supplyAsync(
+                        () -> arrivals.play(startEpochMillis, () -> server.isLeader() ? request.get() : skipped),
+                        task -> new Thread(task, kind).start()));
     }
 
     /** Commits at least this many commands. */

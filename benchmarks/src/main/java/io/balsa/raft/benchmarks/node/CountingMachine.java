@@ -14,12 +14,18 @@ final class CountingMachine implements StateMachine {
 
     private static final byte[] NO_RESULT = {};
 
+    private final ApplyCost cost = new ApplyCost();
     private long commands;
 
     @Override
     public byte[] apply(Command command) {
+        cost.pay();
         commands++;
         return NO_RESULT;
+    }
+
+    ApplyCost cost() {
+        return cost;
     }
 
     /** How many it has applied; called where commands are applied. */

@@ -10,6 +10,8 @@ public enum NodeOption {
     COORDINATION,
     /** A peer starts without groups, and with settings for many. */
     MANY_GROUPS,
+    /** The leader refuses commands beyond a queue of one second, at 10 ms per command. */
+    QUEUE_LIMIT,
     /** The JVM logs its JIT compilations to a file. */
     COMPILATION_LOG,
     /** The node proposes as soon as it starts, so that it can report the time of its first commit. */

@@ -100,6 +100,9 @@ public final class NodeProcess {
         if (options.contains(NodeOption.COORDINATION)) {
             config.forwardProposals(true); // a Coordinator on a node requires it
         }
+        if (options.contains(NodeOption.QUEUE_LIMIT)) {
+            config.maxQueueDelay(Duration.ofSeconds(1));
+        }
         if (subject == Subject.BALSA_DELAYED) {
             config.batching(new BatchConfig(10, 1024, Duration.ofMillis(10)));
         } else if (subject == Subject.BALSA_ONE_BY_ONE) {

@@ -1,5 +1,6 @@
 package io.balsa.raft.benchmarks.node;
 
+import io.balsa.raft.RaftHealth;
 import io.balsa.raft.RaftNode;
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.ReadPolicy;
@@ -9,6 +10,7 @@ import io.balsa.raft.storage.file.FileStorage;
 import io.balsa.raft.storage.file.NioDisk;
 import io.balsa.raft.transport.http.HttpTransport;
 import io.balsa.raft.transport.http.Tls;
+import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -57,6 +59,11 @@ final class RaftServer implements Server {
     }
 
     @Override
+    public boolean isLeader() {
+        return node.status().isLeader();
+    }
+
+    @Override
     public CompletableFuture<?> propose(byte[] command) {
         return node.propose(command);
     }
@@ -72,6 +79,20 @@ final class RaftServer implements Server {
             endpoint = RaftEndpoint.builder(node).start();
         }
         return endpoint.uri().toString();
+    }
+
+    @Override
+    public String reply(String[] words) throws IOException, InterruptedException {
+        return switch (words[0]) {
+            case "cost" -> {
+                machine.cost().setMillis(Long.parseLong(words[1]));
+                yield "";
+            }
+            case "term" -> Long.toString(node.status().term());
+            case "ready" -> Boolean.toString(node.health().ready());
+            case "overloaded" -> Boolean.toString(node.health().has(RaftHealth.Kind.OVERLOADED));
+            default -> Server.super.reply(words);
+        };
     }
 
     @Override

@@ -14,6 +14,11 @@ public interface Server extends AutoCloseable {
     /** Whether this is where commands are to be proposed, now. */
     boolean leads();
 
+    /** Whether this process has the leader's role, even if it has a backlog. */
+    default boolean isLeader() {
+        return leads();
+    }
+
     /** Proposes a command, whose array belongs to the server from now on; completes when a majority has it on its disk. */
     default CompletableFuture<?> propose(byte[] command) {
         return CompletableFuture.failedFuture(new IllegalStateException("this subject does not support commands"));

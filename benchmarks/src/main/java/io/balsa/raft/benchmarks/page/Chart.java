@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.DoubleSummaryStatistics;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.DoubleUnaryOperator;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -18,8 +19,10 @@ final class Chart {
     static final String LATENCY_FILE = "performance.svg";
     static final String LATENCY_TITLE = "Commit latency against throughput";
     static final String WARM_UP_FILE = "performance-warm-up.svg";
-    static final String WARM_UP_TITLE = "Commit rate after a cold start";
+    static final String OVERLOAD_FILE = "performance-overload.svg";
 
+    private static final String WARM_UP_TITLE = "Commit rate after a cold start";
+    private static final String OVERLOAD_TITLE = "Useful commits against offered load";
     private static final List<String> COLORS =
             List.of("#666666", "#0072b2", "#56b4e9", "#d55e00", "#009e73", "#cc79a7");
     private static final int WIDTH = 900;
@@ -59,6 +62,8 @@ final class Chart {
         }
     }
 
+    record Plot(String title, String file, String svg) {}
+
     private record Point(double x, double y) {}
 
     private final List<Run.Row> rows;
@@ -86,19 +91,43 @@ final class Chart {
         chart.begin(LATENCY_TITLE);
         chart.latencyPanel(MARGIN, Run.P50, "p50 latency (ms)");
         chart.latencyPanel(MARGIN + WIDTH / 2, Run.P99, "p99 latency (ms)");
-        return chart.end("Logarithmic axes; lower right is better.");
+        return chart.end(chart.closedLoop() + "Logarithmic axes; lower right is better.");
+    }
+
+    /** The chart in a scenario's section, if it has one. */
+    static Optional<Plot> of(Run run) {
+        return run.scenario().filter(scenario -> !run.rows().isEmpty()).flatMap(scenario -> switch (scenario) {
+            case COLD_START -> Optional.of(new Plot(WARM_UP_TITLE, WARM_UP_FILE, ofWarmUp(run)));
+            case BURST -> Optional.of(new Plot(OVERLOAD_TITLE, OVERLOAD_FILE, ofOverload(run)));
+            default -> Optional.empty();
+        });
+    }
+
+    private static String ofOverload(Run run) {
+        List<Run.Row> rows = run.rows().stream()
+                .sorted(Comparator.comparingDouble(row -> row.value("rate")))
+                .toList();
+        Axis x = Axis.linear(rows.stream().mapToDouble(row -> row.value("rate")), MARGIN, WIDTH - MARGIN);
+        Axis y = Axis.linear(rows.stream().mapToDouble(row -> row.value(Run.USEFUL)), BOTTOM, TOP);
+        Chart chart = new Chart(rows);
+        chart.begin(OVERLOAD_TITLE);
+        chart.grid(x, "offered commands/s", y, "commits/s acknowledged within 3 s", 1);
+        chart.lines(x, y, row -> Stream.of(new Point(row.value("rate"), row.value(Run.USEFUL))));
+        return chart.end(
+                "Independent arrivals; the capacity is 100 commands/s. Subjects with equal results hide each other.");
     }
 
     /** The rate of a cold start over time. */
-    static String ofWarmUp(Run run) {
+    private static String ofWarmUp(Run run) {
         List<Point> points = run.rows().stream().flatMap(Chart::curve).toList();
         Axis x = Axis.linear(points.stream().mapToDouble(Point::x), MARGIN, WIDTH - MARGIN);
         Axis y = Axis.linear(points.stream().mapToDouble(Point::y), BOTTOM, TOP);
         Chart chart = new Chart(run.rows());
         chart.begin(WARM_UP_TITLE);
-        chart.grid(x, "seconds since the first command", y, "thousand commits/s");
+        chart.grid(x, "seconds since the first command", y, "thousand commits/s", 1000);
         chart.lines(x, y, Chart::curve);
-        return chart.end("Each point covers the " + RateCurve.STEP_SECONDS + " seconds before it.");
+        return chart.end(
+                chart.closedLoop() + "Each point covers the " + RateCurve.STEP_SECONDS + " seconds before it.");
     }
 
     private static Stream<Point> curve(Run.Row row) {
@@ -117,16 +146,16 @@ final class Chart {
         }
     }
 
-    private String end(String note) {
+    private String closedLoop() {
         String sizes = rows.stream()
                 .map(row -> Run.whole(row.value("concurrency")))
                 .distinct()
                 .collect(Collectors.joining(" / "));
-        text(
-                WIDTH / 2,
-                BOTTOM + 66,
-                "middle",
-                "One application thread with " + sizes + " commands outstanding. " + note);
+        return "One application thread with " + sizes + " commands outstanding. ";
+    }
+
+    private String end(String note) {
+        text(WIDTH / 2, BOTTOM + 66, "middle", note);
         return svg.append("</svg>\n").toString();
     }
 
@@ -136,7 +165,7 @@ final class Chart {
                 rows.stream().flatMapToDouble(row -> DoubleStream.of(row.value(Run.P50), row.value(Run.P99))),
                 BOTTOM,
                 TOP);
-        grid(x, "thousand commits/s", y, title);
+        grid(x, "thousand commits/s", y, title, 1000);
         lines(x, y, row -> Stream.of(new Point(thousands(row), row.value(latency))));
     }
 
@@ -144,8 +173,8 @@ final class Chart {
         return row.value(Run.RATE) / 1000;
     }
 
-    /** The vertical axis is labelled in thousands. */
-    private void grid(Axis x, String xTitle, Axis y, String yTitle) {
+    /** The vertical axis is labelled in multiples of {@code yUnit}. */
+    private void grid(Axis x, String xTitle, Axis y, String yTitle, int yUnit) {
         int left = x.from();
         int width = x.to() - left;
         text(left, TOP - 12, "start", yTitle);
@@ -156,7 +185,7 @@ final class Chart {
         }
         for (double tick : y.ticks()) {
             svg.append("<path d='M" + left + " " + y.at(tick) + "h" + width + "' stroke='#ddd'/>\n");
-            text(left - 8, y.at(tick) + 4, "end", Table.significant(tick / 1000));
+            text(left - 8, y.at(tick) + 4, "end", Table.significant(tick / yUnit));
         }
     }
 

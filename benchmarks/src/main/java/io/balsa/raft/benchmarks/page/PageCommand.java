@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import picocli.CommandLine.Command;
@@ -64,7 +65,9 @@ public final class PageCommand implements Callable<Integer> {
             List<Run> runs =
                     partial ? read(docs, results, spec.commandLine().getErr()::println) : steady(docs, results);
             Map<Path, String> files = render(docs, add ? addedToStored(runs) : runs);
-            Files.deleteIfExists(docs.resolve(Chart.WARM_UP_FILE)); // the new results may have no cold start
+            for (String chart : List.of(Chart.WARM_UP_FILE, Chart.OVERLOAD_FILE)) {
+                Files.deleteIfExists(docs.resolve(chart)); // the new results may lack its run
+            }
             for (Map.Entry<Path, String> file : files.entrySet()) {
                 Files.writeString(file.getKey(), file.getValue());
             }
@@ -145,10 +148,10 @@ public final class PageCommand implements Callable<Integer> {
         files.put(docs.resolve(DATA), Run.toJson(runs));
         files.put(docs.resolve(Chart.LATENCY_FILE), Chart.ofLatency(runs.get(0)));
         for (Run run : runs) {
-            if (run.isColdStart()
-                    && !run.rows().isEmpty()
-                    && files.put(docs.resolve(Chart.WARM_UP_FILE), Chart.ofWarmUp(run)) != null) {
-                throw new IllegalArgumentException("the page can show only one run of cold-start");
+            Optional<Chart.Plot> plot = Chart.of(run);
+            if (plot.isPresent()
+                    && files.put(docs.resolve(plot.get().file()), plot.get().svg()) != null) {
+                throw new IllegalArgumentException("the page can show only one run of " + run.command());
             }
         }
         files.put(page, text.substring(0, begin) + BEGIN + "\n\n" + Sections.of(runs) + text.substring(end));

@@ -29,6 +29,7 @@ import tools.jackson.databind.node.ObjectNode;
 record Run(String command, String machine, String work, String baseline, List<Row> rows, List<String> omitted) {
 
     static final String RATE = "commits/s";
+    static final String USEFUL = "useful commits/s";
     static final String P50 = "p50 us";
     static final String P99 = "p99 us";
     static final String CPU = "CPU s/million commits";
@@ -62,6 +63,8 @@ record Run(String command, String machine, String work, String baseline, List<Ro
             List.of("subject", SLOWEST, FASTEST, SPREAD, CALIBRATED, Rounds.DISTURBED, Rounds.FAILED_TRIES);
     private static final List<String> PARTS = List.of(
             "throughput against a one-group host",
+            "burst",
+            "slow-leader",
             "idle",
             "creation",
             "startup",
@@ -226,7 +229,7 @@ record Run(String command, String machine, String work, String baseline, List<Ro
         median.put(isTime ? FASTEST : SLOWEST, values[0]);
         median.put(isTime ? SLOWEST : FASTEST, values[values.length - 1]);
         // An open loop's rate is given, so only its latency can vary.
-        double spread = Spread.of(row.isOpenLoop() ? sorted(clean, P50) : values);
+        double spread = Spread.of(row.isOpenLoop() && figure.equals(RATE) ? sorted(clean, P50) : values);
         median.put(SPREAD, Math.round(spread * 1000) / 1000.0);
         median.put(
                 CALIBRATED,
@@ -304,8 +307,8 @@ record Run(String command, String machine, String work, String baseline, List<Ro
         return command.startsWith(CLUSTER);
     }
 
-    boolean isColdStart() {
-        return scenario().equals(Optional.of(Scenario.COLD_START));
+    boolean hasOwnSection() {
+        return scenario().filter(Scenario::hasOwnSection).isPresent();
     }
 
     boolean isCoordination() {

@@ -12,6 +12,17 @@ enum Scenario {
             "Cold start",
             Stream.concat(RateCurve.COMPARED.stream(), Stream.of(RateCurve.JIT_SECONDS))
                     .toList()),
+    BURST(
+            "overload burst",
+            "Overload",
+            List.of(
+                    Run.USEFUL,
+                    "p50 5 s after ms",
+                    "slowest read ms",
+                    "elections",
+                    "% of time OVERLOADED",
+                    "% of time all ready")),
+    SLOW_LEADER("overload slow-leader", "One slow leader", List.of(Run.USEFUL, "seconds to full service", "elections")),
     READS("reads", "Reads at the leader", List.of("reads/s", Run.P50, Run.P99)),
     FAILOVER("failover", "`kill -9` of the leader", List.of("first commit ms")),
     RESTART("restart", "Restart of all nodes", List.of("first commit ms")),
@@ -61,6 +72,11 @@ enum Scenario {
     /** Whether the page shows it in the section on coordination. */
     boolean isCoordination() {
         return command.startsWith("coordination ");
+    }
+
+    /** Whether the page gives it a heading, and a column for each subject. */
+    boolean hasOwnSection() {
+        return this == COLD_START || this == BURST || this == SLOW_LEADER;
     }
 
     String title() {

@@ -22,7 +22,7 @@ final class Sections {
         return "Subjects whose names end in `-tls` ran with mutual TLS, and all others in plaintext. The load `async, 64` keeps 64"
                 + " commands outstanding.\n\n"
                 + each(Run::isCluster, this::commits)
-                + each(Run::isColdStart, Sections::coldStart)
+                + each(Run::hasOwnSection, Sections::ownSection)
                 + each(run -> run.scenario().isEmpty() && !run.isCluster(), this::commits)
                 + scenarios() + coordination() + conditions();
     }
@@ -39,13 +39,16 @@ final class Sections {
         return heading(run.title()) + chart + CommitTables.of(run);
     }
 
-    private static String coldStart(Run run) {
-        return heading(run.title()) + image(Chart.WARM_UP_TITLE, Chart.WARM_UP_FILE) + Table.ofSubjects(run);
+    private static String ownSection(Run run) {
+        String chart =
+                Chart.of(run).map(plot -> image(plot.title(), plot.file())).orElse("");
+        return heading(run.title()) + chart + Table.ofSubjects(run);
     }
 
     private String scenarios() {
         String lines = each(
-                run -> run.scenario().isPresent() && !run.isCoordination() && !run.isColdStart(), Table::scenarioLines);
+                run -> run.scenario().isPresent() && !run.isCoordination() && !run.hasOwnSection(),
+                Table::scenarioLines);
         return lines.isEmpty()
                 ? ""
                 : heading("Reads, idle groups and recovery")

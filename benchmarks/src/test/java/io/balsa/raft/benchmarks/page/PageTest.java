@@ -294,6 +294,29 @@ final class PageTest {
         assertThat(docs.resolve(Chart.WARM_UP_FILE)).doesNotExist();
     }
 
+    @Test
+    @DisplayName("plots useful commits against the offered load, also where there are none")
+    void overload() throws IOException {
+        List<Map<String, Object>> rows = List.of(
+                Map.of("subject", "balsa", "rate", 1000, Run.USEFUL, 0, "CPU calibration ms", 20),
+                Map.of("subject", "balsa", "rate", 100, Run.USEFUL, 100, "CPU calibration ms", 20));
+        Map<String, Object> part = Map.of("medians", rows, "rounds", rows);
+        Map<String, Object> run =
+                Map.of("command", "overload", "machine", "", "work", "", "burst", part, "slow-leader", part);
+
+        assertThat(page(file(RESULT), file(JsonMapper.shared().writeValueAsString(run))))
+                .isZero();
+
+        assertThat(Files.readString(docs.resolve("performance.md")))
+                .containsSubsequence(
+                        "### Overload",
+                        Chart.OVERLOAD_FILE,
+                        "| rate 1,000 | useful commits/s | 0 |",
+                        "### One slow leader");
+        assertThat(docs.resolve(Chart.OVERLOAD_FILE)).content().contains("points='138,70 840,360'");
+        assertCurrent(docs);
+    }
+
     private String file(String result) throws IOException {
         return Files.writeString(Files.createTempFile(docs, "run", ".json"), result)
                 .toString();

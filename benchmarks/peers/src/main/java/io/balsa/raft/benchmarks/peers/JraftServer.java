@@ -7,6 +7,7 @@ import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.NodeManager;
 import com.alipay.sofa.jraft.RaftServiceFactory;
 import com.alipay.sofa.jraft.Status;
+import com.alipay.sofa.jraft.closure.ReadIndexClosure;
 import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.core.StateMachineAdapter;
@@ -20,6 +21,9 @@ import com.alipay.sofa.jraft.storage.impl.RocksDBLogStorage;
 import com.alipay.sofa.jraft.util.StorageOptionsFactory;
 import com.alipay.sofa.jraft.util.ThreadPoolsFactory;
 import com.alipay.sofa.jraft.util.Utils;
+import io.balsa.raft.ReadPolicy;
+import io.balsa.raft.benchmarks.load.Arrivals;
+import io.balsa.raft.benchmarks.node.ApplyCost;
 import io.balsa.raft.benchmarks.node.NodeOption;
 import io.balsa.raft.benchmarks.node.Server;
 import io.balsa.raft.benchmarks.node.ServerSetup;
@@ -33,6 +37,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -46,6 +51,11 @@ final class JraftServer implements Server {
     /** Far more tasks than the replicators of one process can queue. */
     private static final int MAX_QUEUED_TASKS = 65_536;
 
+    /** One second of work at 10 ms per command. */
+    private static final int LIMITED_TASKS = 100;
+
+    private final ApplyCost cost = new ApplyCost();
+    private final Semaphore permits = new Semaphore(LIMITED_TASKS);
     private final ServerSetup setup;
     private final List<PeerId> voters;
     private final PeerId self;
@@ -133,20 +143,46 @@ final class JraftServer implements Server {
     }
 
     @Override
+    public boolean isLeader() {
+        return groups.get(0).isLeader();
+    }
+
+    @Override
     public CompletableFuture<?> propose(byte[] command) {
-        return propose(groups.get(0), command);
+        if (!setup.options().contains(NodeOption.QUEUE_LIMIT)) {
+            return propose(groups.get(0), command);
+        }
+        // The library's own bound, disruptorBufferSize, counts events instead of unapplied commands.
+        return permits.tryAcquire()
+                ? propose(groups.get(0), command).whenComplete((result, failure) -> permits.release())
+                : CompletableFuture.failedFuture(new IllegalStateException("too many tasks are outstanding"));
     }
 
     private static CompletableFuture<?> propose(Node node, byte[] command) {
         CompletableFuture<Status> result = new CompletableFuture<>();
-        node.apply(new Task(ByteBuffer.wrap(command), status -> {
-            if (status.isOk()) {
-                result.complete(status);
-            } else {
-                result.completeExceptionally(new IllegalStateException(status.toString()));
-            }
-        }));
+        node.apply(new Task(ByteBuffer.wrap(command), status -> complete(result, status)));
         return result;
+    }
+
+    /** Always linearizable. */
+    @Override
+    public CompletableFuture<?> read(ReadPolicy policy) {
+        CompletableFuture<Status> result = new CompletableFuture<>();
+        groups.get(0).readIndex(new byte[0], new ReadIndexClosure(Arrivals.DEADLINE.toMillis()) {
+            @Override
+            public void run(Status status, long index, byte[] context) {
+                complete(result, status);
+            }
+        });
+        return result;
+    }
+
+    private static void complete(CompletableFuture<Status> result, Status status) {
+        if (status.isOk()) {
+            result.complete(status);
+        } else {
+            result.completeExceptionally(new IllegalStateException(status.toString()));
+        }
     }
 
     /** Clients are assigned to the groups in turn, and run in the process that leads their group. */
@@ -168,6 +204,11 @@ final class JraftServer implements Server {
                 }
                 yield "";
             }
+            case "cost" -> {
+                cost.setMillis(Long.parseLong(words[1]));
+                yield "";
+            }
+            case "term" -> call(groups.get(0), "getCurrentTerm");
             case "campaign" -> Boolean.toString(campaign());
             default -> Server.super.reply(words);
         };
@@ -178,21 +219,21 @@ final class JraftServer implements Server {
         boolean led = true;
         for (int group = setup.id() - 1; group < groups.size(); group += voters.size()) {
             if (!groups.get(group).isLeader()) {
-                elect(groups.get(group));
+                call(groups.get(group), "tryElectSelf");
                 led = false;
             }
         }
         return led;
     }
 
-    /** No public method starts an election before the timeout. */
-    private static void elect(Node node) {
+    /** No public method starts an election before the timeout, or returns the term. */
+    private static String call(Node node, String name) {
         try {
-            Method elect = NodeImpl.class.getDeclaredMethod("tryElectSelf");
-            elect.setAccessible(true);
-            elect.invoke(node);
+            Method method = NodeImpl.class.getDeclaredMethod(name);
+            method.setAccessible(true);
+            return String.valueOf(method.invoke(node));
         } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("cannot start an election: " + e, e);
+            throw new IllegalStateException("cannot call " + name + ": " + e, e);
         }
     }
 
@@ -210,11 +251,12 @@ final class JraftServer implements Server {
         groupTasks.shutdown();
     }
 
-    private static final class Acknowledger extends StateMachineAdapter {
+    private final class Acknowledger extends StateMachineAdapter {
 
         @Override
         public void onApply(Iterator entries) {
             for (; entries.hasNext(); entries.next()) {
+                cost.pay();
                 Closure done = entries.done();
                 if (done != null) {
                     done.run(Status.OK());
