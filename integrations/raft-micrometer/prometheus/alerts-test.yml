@@ -107,6 +107,27 @@ tests:
         exp_samples:
           - {labels: '{alertname="RaftStateMachineLags", instance="a"}', value: 1}
 
+  - name: lasting lag, queueing and overload are reported, but not a burst
+    interval: 30s
+    input_series:
+      - {series: 'raft_apply_lag_seconds{job="ledger", instance="a"}', values: 6+0x30}
+      - {series: 'raft_host_apply_lag_seconds{job="ledger", instance="b"}', values: 6+0x30}
+      - {series: 'raft_queue_delay_seconds{job="ledger", instance="c"}', values: 0+15x30}
+      - {series: 'raft_host_queue_delay_seconds{job="ledger", instance="d"}', values: 0+15x30}
+      - {series: 'raft_problem{job="ledger", instance="e", kind="overloaded"}', values: 1+0x30}
+      - {series: 'raft_apply_lag_seconds{job="ledger", instance="f"}', values: 6 0.25+0x29}
+      - {series: 'raft_queue_delay_seconds{job="ledger", instance="f"}', values: 6 1+0x29}
+      - {series: 'raft_problem{job="ledger", instance="f", kind="overloaded"}', values: 1 0+0x29}
+    promql_expr_test:
+      - expr: group by (alertname, instance) (max_over_time(ALERTS{alertstate="firing"}[1h]))
+        eval_time: 15m
+        exp_samples:
+          - {labels: '{alertname="RaftApplyLagHigh", instance="a"}', value: 1}
+          - {labels: '{alertname="RaftApplyLagHigh", instance="b"}', value: 1}
+          - {labels: '{alertname="RaftQueueDelayHigh", instance="c"}', value: 1}
+          - {labels: '{alertname="RaftQueueDelayHigh", instance="d"}', value: 1}
+          - {labels: '{alertname="RaftOverloaded", instance="e"}', value: 1}
+
   - name: a disk stalls
     interval: 30s
     input_series:

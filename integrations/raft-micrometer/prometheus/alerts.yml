@@ -61,6 +61,22 @@ groups:
         for: 1m
         annotations:
           summary: More than 10,000 committed entries are not applied.
+      - alert: RaftApplyLagHigh
+        expr: raft_apply_lag_seconds > 2 or raft_host_apply_lag_seconds > 2
+        for: 1m
+        annotations:
+          summary: A state machine is more than 2 seconds behind, so reads on this node are slow or stale.
+      - alert: RaftQueueDelayHigh
+        expr: raft_queue_delay_seconds > 2 or raft_host_queue_delay_seconds > 2
+        for: 1m
+        annotations:
+          summary: Commands wait more than 2 seconds to be appended; reduce the load, or set maxQueueDelay.
+      # A leader that sheds load keeps its queue delay short.
+      - alert: RaftOverloaded
+        expr: raft_problem{kind="overloaded"} == 1
+        for: 1m
+        annotations:
+          summary: Commands arrive faster than the group can take them; reduce the load, or make the state machine faster.
       - alert: RaftDiskStalls
         expr: raft_oldest_write_seconds > 1
         annotations:

@@ -38,6 +38,8 @@ record MetricNames(MetricVisitor visitor) {
         gauge("raft_waiting_reads", "Pending reads", (double) queues.reads());
         gauge("raft_entries_to_apply", "Entries committed and not applied", (double) queues.entriesToApply());
         gauge("raft_oldest_write_seconds", "Age of the oldest pending write", seconds(queues.oldestWrite()));
+        gauge("raft_apply_lag_seconds", "How far the state machine is behind", seconds(queues.applyLag()));
+        gauge("raft_queue_delay_seconds", "Wait of the oldest queued command", seconds(queues.queueDelay()));
         metrics.peers().forEach(this::visit);
     }
 

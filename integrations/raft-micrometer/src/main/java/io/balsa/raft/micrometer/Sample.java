@@ -9,6 +9,7 @@ import io.balsa.raft.RaftNode;
 import io.balsa.raft.RaftStatus;
 import io.balsa.raft.cluster.RaftRole;
 import io.balsa.raft.metrics.MetricVisitor;
+import io.balsa.raft.metrics.RaftMetrics;
 import io.balsa.raft.runtime.telemetry.Measured;
 import java.util.HashMap;
 import java.util.Locale;
@@ -63,13 +64,21 @@ final class Sample implements MetricVisitor {
                 status.appliedEntries());
         problems("raft_host_problem", "1 if the host or any group has this problem", host.health());
         MetricVisitor totals = new HostTotals();
+        long lagNanos = 0;
+        long delayNanos = 0;
         for (int group : host.groups()) {
             try {
-                visitStateMachine(host.group(group), totals);
+                RaftNode node = host.group(group);
+                visitStateMachine(node, totals);
+                RaftMetrics.Queues queues = node.metrics().queues();
+                lagNanos = Math.max(lagNanos, queues.applyLag().toNanos());
+                delayNanos = Math.max(delayNanos, queues.queueDelay().toNanos());
             } catch (GroupException | NodeStoppedException e) {
                 // The group is not open, so it has no state.
             }
         }
+        gauge("raft_host_apply_lag_seconds", "Longest apply lag of any group", Map.of(), lagNanos / 1e9);
+        gauge("raft_host_queue_delay_seconds", "Longest queue delay of any group", Map.of(), delayNanos / 1e9);
     }
 
     private static void visitStateMachine(RaftNode node, MetricVisitor visitor) {

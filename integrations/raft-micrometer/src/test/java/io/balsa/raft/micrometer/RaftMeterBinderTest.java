@@ -23,6 +23,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
@@ -192,6 +193,28 @@ class RaftMeterBinderTest {
             assertThat(registry.getMeters()).hasSize(series);
         }
         assertThat(registry.getMeters()).isEmpty();
+    }
+
+    @Test
+    @DisplayName("publishes the apply lag of a group, and the longest of its host")
+    void publishesLag() {
+        CompletableFuture<byte[]> result = new CompletableFuture<>();
+        RaftHost host = nodes.start(nodes.hostBuilder(8).stateMachines(group -> command -> result.join()));
+        for (int group = 1; group <= 2; group++) {
+            host.create(group, List.of(Member.of(8, "eight"))).join();
+        }
+        host.group(1).awaitLeader().join();
+        new RaftHostMeterBinder(host).bindTo(registry);
+        new RaftMeterBinder(host.group(1)).bindTo(registry);
+
+        var unused = host.group(1).propose(new byte[1]);
+
+        try {
+            await().until(() -> Stream.of("raft_apply_lag_seconds", "raft_host_apply_lag_seconds")
+                    .allMatch(name -> registry.get(name).gauge().value() > 0.1));
+        } finally {
+            result.complete(new byte[0]);
+        }
     }
 
     @Test

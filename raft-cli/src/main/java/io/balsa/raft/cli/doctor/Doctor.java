@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -56,7 +57,9 @@ public final class Doctor {
         SAFE_TO_STOP(0),
         UNSAFE_TO_STOP(25),
         /** Empty servers wait for an explicit bootstrap, and none knows of any data. */
-        AWAITS_BOOTSTRAP(29);
+        AWAITS_BOOTSTRAP(29),
+        /** Every server works, but commands wait long or are refused. */
+        OVERLOADED(30);
 
         private final int exitCode;
 
@@ -128,7 +131,7 @@ public final class Doctor {
                 .or(groups::missingReplica)
                 .or(this::wrongAddress)
                 .or(this::brokenLinks)
-                .or(() -> ownProblem("BEHIND", Finding.LAGGING, "wait for it, and do not stop another server"))
+                .or(this::behind)
                 .or(hosts.isEmpty() ? this::lag : () -> ownProblem("PEER_LAGS", Finding.LAGGING, "check that host"))
                 .or(() -> ownProblem("STALLED", Finding.UNHEALTHY, "see the log of that server"))
                 .or(groups::lag)
@@ -145,6 +148,7 @@ public final class Doctor {
                 .or(this::anyProblem)
                 .or(() -> policy.flatMap(PolicyFindings::belowTarget))
                 .or(this::unaskedVoters)
+                .or(this::overload)
                 .orElseGet(() -> new Diagnosis(Finding.HEALTHY, healthy()));
     }
 
@@ -156,15 +160,26 @@ public final class Doctor {
 
     /** Every problem that any server reports, including kinds that this version does not know. */
     List<String> problems() {
+        return problems(kind -> true);
+    }
+
+    private List<String> problems(Predicate<String> kinds) {
         List<String> lines = new ArrayList<>();
         for (ServerReport report : reports) {
-            report.problems().forEach((kind, text) -> lines.add("server " + report.id() + ": " + kind + ": " + text));
+            report.problems().forEach((kind, text) -> {
+                if (kinds.test(kind)) {
+                    lines.add("server " + report.id() + ": " + kind + ": " + text);
+                }
+            });
         }
         return lines;
     }
 
+    /** Overload is diagnosed last, because {@code --wait} accepts it. */
     private Optional<Diagnosis> anyProblem() {
-        return problems().stream().findFirst().map(line -> new Diagnosis(Finding.UNHEALTHY, line));
+        return problems(kind -> !kind.equals(ServerReport.OVERLOADED)).stream()
+                .findFirst()
+                .map(line -> new Diagnosis(Finding.UNHEALTHY, line));
     }
 
     /** Only a voter's own report counts: its peers do not see a stuck apply thread, and notice a crash late. */
@@ -289,6 +304,20 @@ public final class Doctor {
             }
         }
         return Optional.empty();
+    }
+
+    private Optional<Diagnosis> behind() {
+        return ownProblem(
+                "BEHIND",
+                Finding.LAGGING,
+                "wait for it, and do not stop another server; if its lag does not shrink, check its state machine and disk");
+    }
+
+    private Optional<Diagnosis> overload() {
+        return ownProblem(
+                ServerReport.OVERLOADED,
+                Finding.OVERLOADED,
+                "send fewer commands or make the state machine faster; a restart does not help");
     }
 
     private Optional<Diagnosis> lag() {

@@ -57,7 +57,8 @@ import tools.jackson.databind.JsonNode;
             "26:empty self-managed servers wait for an initial member",
             "27:a self-managed cluster has fewer voters than its policy wants",
             "28:two processes use one node id",
-            "29:empty servers wait for an explicit bootstrap"
+            "29:empty servers wait for an explicit bootstrap",
+            "30:every server works, but commands wait long or are refused; 0 with --wait"
         })
 public final class DoctorCommand extends Subcommand {
 
@@ -101,7 +102,9 @@ public final class DoctorCommand extends Subcommand {
         }
         for (long pause = FIRST_PAUSE_MILLIS; ; pause = Math.min(2 * pause, LONGEST_PAUSE_MILLIS)) {
             Examination result = examine(stopping);
-            int exitCode = result.diagnosis.finding().exitCode();
+            // Load must not hold up a rolling restart, whose new release may be the remedy.
+            boolean onlyBusy = result.diagnosis.finding() == Doctor.Finding.OVERLOADED && !wait.isZero();
+            int exitCode = onlyBusy ? 0 : result.diagnosis.finding().exitCode();
             if (exitCode == 0
                     || Duration.ofNanos(System.nanoTime() - beganNanos).compareTo(wait) >= 0) {
                 print(result.diagnosis, result.problems, result.notes, result.answers);
@@ -134,6 +137,7 @@ public final class DoctorCommand extends Subcommand {
         Optional<PolicyFindings> policy = PolicyFindings.of(survey.reports(), census);
         List<String> notes = new ArrayList<>(census.notes());
         policy.map(PolicyFindings::notes).ifPresent(notes::addAll);
+        survey.reports().forEach(report -> ServerReport.delaysIn(report).ifPresent(notes::add));
         Doctor doctor = new Doctor(reports.values(), failures.size(), census, policy);
         Doctor.Diagnosis diagnosis = doctor.diagnose();
         if (!stopping.isEmpty() && !BLIND.contains(diagnosis.finding())) {

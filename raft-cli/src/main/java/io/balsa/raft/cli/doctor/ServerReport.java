@@ -3,6 +3,7 @@ package io.balsa.raft.cli.doctor;
 import io.balsa.raft.cli.common.Survey;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -30,6 +31,10 @@ record ServerReport(
         Map<Long, BrokenLink> broken,
         Map<Long, Long> lags,
         Optional<Host> host) {
+
+    static final String OVERLOADED = "OVERLOADED";
+
+    private static final double NOTABLE_SECONDS = 0.1;
 
     /** What only a multi-group host reports. */
     record Host(boolean live) {}
@@ -82,6 +87,20 @@ record ServerReport(
                         .map(host -> new Host(host.path("live").asBoolean(false))));
     }
 
+    /** A note on the server's lag and queueing, unless both are negligible. Older releases report neither. */
+    static Optional<String> delaysIn(JsonNode json) {
+        double lag = json.path("applyLagSeconds").asDouble(0);
+        double delay = json.path("queueDelaySeconds").asDouble(0);
+        return Math.max(lag, delay) < NOTABLE_SECONDS
+                ? Optional.empty()
+                : Optional.of(String.format(
+                        Locale.ROOT,
+                        "server %d has an apply lag of %.1f s and a queue delay of %.1f s",
+                        json.path("id").asLong(),
+                        lag,
+                        delay));
+    }
+
     private static Map<String, String> problemsIn(JsonNode json) {
         Map<String, String> problems = new TreeMap<>();
         for (JsonNode problem : json.path("problems")) {
@@ -90,7 +109,8 @@ record ServerReport(
                         problem.path("kind").asString(), sentenceOf(problem), (first, next) -> first + "; " + next);
             }
         }
-        if (problems.isEmpty() && !json.path("ready").asBoolean(false)) {
+        if (Set.of(OVERLOADED).containsAll(problems.keySet())
+                && !json.path("ready").asBoolean(false)) {
             problems.put("NOT_READY", "it is not ready to serve");
         }
         return problems;

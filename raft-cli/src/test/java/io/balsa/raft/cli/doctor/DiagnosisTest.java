@@ -16,6 +16,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import tools.jackson.databind.JsonNode;
 
 /** Separates causes from their effects in a cluster with several problems. {@link DoctorTest} has real clusters. */
 @DisplayName("The doctor, from the servers' health reports,")
@@ -100,6 +101,38 @@ class DiagnosisTest {
         assertThat(doctor.diagnose().finding().exitCode()).isNotZero();
         assertThat(doctor.diagnose().sentence()).contains("server 2", "cause");
         assertThat(doctor.problems()).containsExactly("server 2: " + kind + ": cause");
+    }
+
+    @Test
+    @DisplayName("reports overload only if nothing else is wrong")
+    void overload() {
+        ServerReport busy = report(1, 1, Map.of("OVERLOADED", "commands wait"));
+        ServerReport unready = ServerReport.of(json("""
+                {"id": 3, "cluster": "balsa", "ready": false, "problems": [{"kind": "OVERLOADED", "sentence": "a"}]}"""));
+
+        assertThat(findingOf(busy, report(2, 1), report(3, 1))).isEqualTo(Finding.OVERLOADED);
+        assertThat(findingOf(busy, report(2, 1))).isEqualTo(Finding.INCOMPLETE);
+        assertThat(findingOf(busy, report(2, 1), report(3, 1, Map.of("NEW", "a"))))
+                .isEqualTo(Finding.UNHEALTHY);
+        assertThat(findingOf(busy, report(2, 1), unready)).isEqualTo(Finding.UNHEALTHY);
+    }
+
+    @Test
+    @DisplayName("notes lag and queueing in seconds, if the server reports them")
+    void delays() {
+        assertThat(ServerReport.delaysIn(json("{\"id\": 2, \"applyLagSeconds\": 0.24, \"queueDelaySeconds\": 12}")))
+                .contains("server 2 has an apply lag of 0.2 s and a queue delay of 12.0 s");
+        assertThat(ServerReport.delaysIn(json("{\"id\": 2}"))).isEmpty();
+    }
+
+    private static Finding findingOf(ServerReport... reports) {
+        return new Doctor(List.of(reports), 0, NO_REPLICAS, Optional.empty())
+                .diagnose()
+                .finding();
+    }
+
+    private static JsonNode json(String text) {
+        return StrictJson.readObject(text.getBytes(StandardCharsets.UTF_8));
     }
 
     @Test

@@ -73,6 +73,8 @@ public final class HostReports {
         json.put("live", health.live());
         json.put("ready", health.ready());
         json.put("totals", host.status());
+        json.putAll(StatusJson.delays(
+                ids.stream().flatMap(id -> groups.find(id).stream()).toList()));
         json.put("problems", StatusJson.problems(health));
         json.put("members", members(statuses.values()));
         json.put("leaderless", leaderless(statuses));
@@ -223,6 +225,7 @@ public final class HostReports {
         json.put("commitIndex", status.commitIndex());
         json.put("appliedIndex", status.appliedIndex());
         json.put("lastIndex", status.lastIndex());
+        json.putAll(StatusJson.delays(List.of(node)));
         json.put("historyId", node.historyId().orElse(null));
         json.put("membershipIndex", status.membershipIndex());
         json.put("changing", membership.isJoint() || status.membershipIndex() > status.commitIndex());

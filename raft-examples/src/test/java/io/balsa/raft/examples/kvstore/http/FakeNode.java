@@ -62,7 +62,7 @@ public final class FakeNode implements RaftNode {
             new RaftMetrics.Elections(0, 0, 0),
             new RaftMetrics.Snapshots(0, 0, Latencies.NONE, Latencies.NONE),
             new RaftMetrics.Messages(0, 0),
-            new RaftMetrics.Queues(0, 0, 100, Duration.ZERO),
+            new RaftMetrics.Queues(0, 0, 100, Duration.ZERO, Duration.ofMillis(250), Duration.ofMillis(1500)),
             List.of());
 
     private final StateMachine stateMachine;

@@ -147,7 +147,8 @@ class KvApiTest extends FakeServerFixture {
         assertThat(text(send("GET", "/stats")))
                 .isEqualTo("{\"id\":1,\"cluster\":\"test\",\"historyId\":null,"
                         + "\"role\":\"pre_candidate\",\"term\":4,\"leaderId\":null,\"leaderAddress\":null,"
-                        + "\"commitIndex\":0,\"appliedIndex\":0,\"lastIndex\":0,\"snapshotIndex\":0,\"levels\":null,"
+                        + "\"commitIndex\":0,\"appliedIndex\":0,\"lastIndex\":0,\"snapshotIndex\":0,"
+                        + "\"applyLagSeconds\":0.25,\"queueDelaySeconds\":1.5,\"levels\":null,"
                         + "\"configuration\":{\"index\":0,"
                         + "\"members\":[{\"id\":1,\"address\":\"http://raft-1:7001\",\"voter\":true},"
                         + "{\"id\":2,\"address\":\"http://raft-2:7002\",\"voter\":true},"

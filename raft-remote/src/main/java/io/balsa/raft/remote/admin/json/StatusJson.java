@@ -29,7 +29,7 @@ public final class StatusJson {
 
     /**
      * The body of {@code GET /stats}. Its values come from one status of the node, so they are consistent with each
-     * other. Only the newest snapshot, the members' state and the performance figures are read separately.
+     * other. Only the newest snapshot, the members' state, the delays and the performance figures are read separately.
      */
     public static Map<String, @Nullable Object> stats(
             RaftNode node, Function<NodeId, Optional<String>> clientAddresses) {
@@ -46,11 +46,27 @@ public final class StatusJson {
         json.put(
                 "snapshotIndex",
                 node.snapshots().latest().map(SnapshotInfo::index).orElse(0L));
+        json.putAll(delays(List.of(node)));
         json.put("levels", node.levels().map(AdminJson::levels).orElse(null));
         json.put("configuration", configuration(status));
         json.put("members", AdminJson.memberList(node.members(), status.membership(), clientAddresses));
         json.put("performance", performance(node.metrics()));
         node.membership().policy().ifPresent(policy -> json.put("policy", policy(policy, node.health())));
+        return json;
+    }
+
+    /** The longest apply lag and queue delay among these replicas. */
+    public static Map<String, Double> delays(List<RaftNode> nodes) {
+        long lagNanos = 0;
+        long delayNanos = 0;
+        for (RaftNode node : nodes) {
+            RaftMetrics.Queues queues = node.metrics().queues();
+            lagNanos = Math.max(lagNanos, queues.applyLag().toNanos());
+            delayNanos = Math.max(delayNanos, queues.queueDelay().toNanos());
+        }
+        Map<String, Double> json = new LinkedHashMap<>();
+        json.put("applyLagSeconds", lagNanos / 1e9);
+        json.put("queueDelaySeconds", delayNanos / 1e9);
         return json;
     }
 
