@@ -124,6 +124,7 @@ class StarterTest {
     void appliesSettings() {
         node(
                         "balsa.config.electionTimeout=1.5s",
+                        "balsa.config.max-queue-delay=750ms",
                         "balsa.config.max-command-bytes=64KiB",
                         "balsa.config.lease-reads=on",
                         "balsa.config.idle-strategy=park",
@@ -134,6 +135,7 @@ class StarterTest {
                 .run(context -> {
                     RaftConfig config = context.getBean(RaftConfig.class);
                     assertThat(config.electionTimeout()).hasMillis(1500);
+                    assertThat(config.maxQueueDelay()).hasMillis(750);
                     assertThat(config.maxCommandBytes()).isEqualTo(65_536);
                     assertThat(config.leaseReads()).isTrue();
                     assertThat(config.snapshots().everyEntries()).isEqualTo(5000);

@@ -26,6 +26,9 @@ final class HttpApi implements AutoCloseable {
 
     private static final int SHUTDOWN_GRACE_SECONDS = 5;
 
+    /** Generous, because {@code maxQueueDelay} does not limit the time that a request waits for a thread. */
+    private static final int THREADS = 256;
+
     private record Answer(int status, String text) {}
 
     /** Computes the response to a request. */
@@ -37,7 +40,7 @@ final class HttpApi implements AutoCloseable {
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private final RaftMeterBinder meters;
     private final JsonMapper json = new JsonMapper();
-    private final ExecutorService threads = Executors.newFixedThreadPool(16);
+    private final ExecutorService threads = Executors.newFixedThreadPool(THREADS);
     private final HttpListener listener;
 
     private HttpApi(RaftNode node, HttpListener listener) {
@@ -66,8 +69,8 @@ final class HttpApi implements AutoCloseable {
     }
 
     /**
-     * Issues the next number. After 503 the client can safely retry. After 504 a number may have been used, so a retry
-     * can leave a gap.
+     * Issues the next number. After 503, as when the leader is overloaded, the client can safely retry. After 504 a
+     * number may have been used, so a retry can leave a gap.
      */
     private Answer number() throws InterruptedException, ExecutionException {
         try {
@@ -125,6 +128,9 @@ final class HttpApi implements AutoCloseable {
 
     private static void send(HttpExchange exchange, Answer answer) throws IOException {
         byte[] bytes = answer.text.getBytes(UTF_8);
+        if (answer.status == 503) {
+            exchange.getResponseHeaders().set("Retry-After", "1");
+        }
         exchange.sendResponseHeaders(answer.status, bytes.length);
         exchange.getResponseBody().write(bytes);
     }

@@ -61,6 +61,7 @@ final class NumberService {
                         .build())
                 .config(RaftConfig.builder()
                         .electionTimeout(config.electionTimeout())
+                        .maxQueueDelay(config.maxQueueDelay())
                         .forwardProposals(true) // so that clients can use any server
                         .build())
                 .events(EventLogConfig.of(config.events()).create());

@@ -7,6 +7,7 @@ import java.math.BigDecimal;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.stream.Stream;
@@ -26,6 +27,7 @@ import tools.jackson.databind.util.StdConverter;
  * A server's configuration; {@code server.jsonc} explains each setting.
  *
  * @param members the initial members' addresses, by id
+ * @param maxQueueDelay zero, which is no limit, if the file omits it
  * @param events the event log's settings, in the format of {@link EventLogConfig#of}
  */
 record ServiceConfig(
@@ -40,9 +42,16 @@ record ServiceConfig(
         @JsonDeserialize(converter = DurationConverter.class)
         Duration electionTimeout,
 
+        @JsonDeserialize(converter = DurationConverter.class)
+        Duration maxQueueDelay,
+
         Map<String, Object> events) {
 
     private static final Logger LOG = LoggerFactory.getLogger(ServiceConfig.class);
+
+    ServiceConfig {
+        maxQueueDelay = Objects.requireNonNullElse(maxQueueDelay, Duration.ZERO);
+    }
 
     /** Peer credentials: three PEM files, or a secret, which takes precedence. */
     record Security(Optional<Path> certificate, Optional<Path> key, Optional<Path> authorities, Optional<Path> secret) {

@@ -6,6 +6,7 @@ import io.balsa.raft.remote.RaftEndpoint;
 import io.balsa.raft.storage.file.FileStorage;
 import io.balsa.raft.transport.http.HttpTransport;
 import java.nio.file.Path;
+import java.time.Duration;
 
 /** One server. Its arguments are its id, and the ports of all servers in the order of their ids. */
 final class StockServer {
@@ -19,7 +20,10 @@ final class StockServer {
                 .storage(FileStorage.open(Path.of("data-" + id)))
                 .transport(
                         HttpTransport.builder().listen("127.0.0.1:" + args[id]).build())
-                .config(RaftConfig.builder().forwardProposals(true).build());
+                .config(RaftConfig.builder()
+                        .forwardProposals(true)
+                        .maxQueueDelay(Duration.ofSeconds(1))
+                        .build());
         for (int member = 1; member < args.length; member++) {
             builder.member(member, "http://127.0.0.1:" + args[member]);
         }

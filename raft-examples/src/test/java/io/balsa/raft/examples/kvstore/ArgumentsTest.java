@@ -266,7 +266,7 @@ class ArgumentsTest {
                 new ServerSettings.Ports(
                         Endpoint.parse(listen), Endpoint.parse(http), new PeerSecurity(), new ClientSecurity()),
                 directory,
-                new ServerSettings.Timing(Duration.ofSeconds(1), Duration.ofMillis(100)),
+                new ServerSettings.Timing(Duration.ofSeconds(1), Duration.ofMillis(100), Duration.ZERO),
                 new ServerSettings.SnapshotSettings(0, 0, 0, Optional.empty()),
                 new ServerSettings.Serving(false, false, false),
                 EventLogConfig.none());

@@ -62,6 +62,13 @@ class ServiceConfigTest {
     }
 
     @Test
+    @DisplayName("limits the queue delay, unless the file omits that setting")
+    void queueDelayIsOptional() throws IOException {
+        assertThat(readWith("", "").maxQueueDelay()).hasSeconds(1);
+        assertThat(readWith("\"maxQueueDelay\"", "//").maxQueueDelay()).isZero();
+    }
+
+    @Test
     @DisplayName("names a file that holds only null, as jq prints for a missing key")
     void refusesNull() throws IOException {
         Path file = Files.writeString(directory.resolve("config"), "null\n");

@@ -84,6 +84,13 @@ public final class ServerCommand extends Subcommand {
     private Duration electionTimeout = Duration.ZERO;
 
     @Option(
+            names = "--max-queue-delay",
+            defaultValue = "0s",
+            paramLabel = "DURATION",
+            description = "Refuse a write with 503 if it cannot be appended in this time (default: no limit).")
+    private Duration maxQueueDelay = Duration.ZERO;
+
+    @Option(
             names = "--heartbeat",
             defaultValue = "100ms",
             paramLabel = "DURATION",
@@ -206,7 +213,7 @@ public final class ServerCommand extends Subcommand {
 
     private ServerSettings settings() {
         try {
-            Timing timing = new Timing(electionTimeout, heartbeat);
+            Timing timing = new Timing(electionTimeout, heartbeat, maxQueueDelay);
             SnapshotSettings snapshots = new SnapshotSettings(
                     snapshotEvery, snapshotBytes, snapshotTrailing, Optional.ofNullable(fromSnapshot));
             Serving serving = new Serving(leaseReads, forward, page);

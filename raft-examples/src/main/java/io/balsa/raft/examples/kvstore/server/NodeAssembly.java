@@ -64,6 +64,7 @@ final class NodeAssembly {
                 .limit(RaftConfig.builder())
                 .electionTimeout(settings.timing().electionTimeout())
                 .heartbeatInterval(settings.timing().heartbeat())
+                .maxQueueDelay(settings.timing().maxQueueDelay())
                 .maxCommandBytes(KvCodec.MAX_COMMAND_BYTES)
                 .snapshots(snapshots)
                 .leaseReads(settings.serving().leaseReads())

@@ -64,8 +64,8 @@ public record ServerSettings(
      */
     public record Serving(boolean leaseReads, boolean forward, boolean page) {}
 
-    /** How long a follower waits for the leader before an election, and how often the leader sends heartbeats. */
-    public record Timing(Duration electionTimeout, Duration heartbeat) {}
+    /** How long a follower waits for the leader before an election, how often the leader sends heartbeats, and how long writes may queue. */
+    public record Timing(Duration electionTimeout, Duration heartbeat, Duration maxQueueDelay) {}
 
     /**
      * When the server takes a snapshot, and how much of the log it keeps.

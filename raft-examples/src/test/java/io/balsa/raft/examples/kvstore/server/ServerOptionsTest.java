@@ -196,7 +196,7 @@ class ServerOptionsTest {
                         new PeerSecurity(),
                         CommandLine.populateCommand(new ClientSecurity(), options)),
                 directory.resolve("data"),
-                new ServerSettings.Timing(Duration.ofMillis(600), Duration.ofMillis(60)),
+                new ServerSettings.Timing(Duration.ofMillis(600), Duration.ofMillis(60), Duration.ZERO),
                 new ServerSettings.SnapshotSettings(0, 0, 0, Optional.empty()),
                 new ServerSettings.Serving(false, false, true),
                 EventLogConfig.none());
