@@ -13,6 +13,15 @@ public interface ServiceChannel {
     /** Proposes a command, taking ownership of the array; see {@link RaftNode#propose}. */
     CompletableFuture<Applied> propose(byte[] command);
 
+    /**
+     * Like {@link #propose}, for a command that the state machine {@linkplain io.balsa.raft.TimedStateMachine#isRenewal calls a renewal}.
+     * A channel that queues commands sends it ahead of them. The default implementation calls {@link #propose}, so a channel that wraps
+     * another should forward this call.
+     */
+    default CompletableFuture<Applied> proposeRenewal(byte[] command) {
+        return propose(command);
+    }
+
     /** Runs a query, taking ownership of the array; see {@link RaftNode#query}. */
     CompletableFuture<byte[]> read(ReadPolicy policy, byte[] query);
 

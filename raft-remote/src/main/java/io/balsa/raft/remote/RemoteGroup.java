@@ -58,6 +58,12 @@ public final class RemoteGroup implements ServiceChannel {
         return client.deliver(core.propose(id, Objects.requireNonNull(command, "command")));
     }
 
+    /** Like {@link #propose}, but overtakes the commands that wait in this client, and may use the reserve beyond its limits. */
+    @Override
+    public CompletableFuture<Applied> proposeRenewal(byte[] command) {
+        return client.deliver(core.proposeRenewal(id, Objects.requireNonNull(command, "command")));
+    }
+
     /** Runs a query on any node that can satisfy the policy, and retries it until the client's timeout. */
     @Override
     public CompletableFuture<byte[]> read(ReadPolicy policy, byte[] query) {

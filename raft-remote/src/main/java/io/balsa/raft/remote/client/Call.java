@@ -13,6 +13,9 @@ final class Call<T> {
     final long deadlineNanos;
     int failures;
 
+    /** Whether the command must not wait behind the client's other commands. */
+    boolean isUrgent;
+
     /** Travels with the first attempt of a command. */
     @Nullable
     FollowUp followUp;

@@ -37,6 +37,9 @@ public final class ClientCore {
     private static final int MAX_DIRECT_REPLIES = 8;
     private static final int MAX_DIRECT_BYTES = 4 << 10;
 
+    /** A group's spare session carries the renewals that would have to wait in its ordinary one. */
+    private record SessionKey(int group, boolean isSpare) {}
+
     private final ClientSettings settings;
     private final Environment environment;
     private final Tasks tasks;
@@ -52,7 +55,7 @@ public final class ClientCore {
     private volatile boolean servesLibrary;
 
     // Confined to the client's thread.
-    private final Map<Integer, GroupSession> sessions = new LinkedHashMap<>();
+    private final Map<SessionKey, GroupSession> sessions = new LinkedHashMap<>();
     private final Set<GroupSession> active = new LinkedHashSet<>();
     private boolean ticking;
 
@@ -77,11 +80,23 @@ public final class ClientCore {
 
     /** Applies a command exactly once. */
     public CompletableFuture<Applied> propose(int group, byte[] command) {
+        return propose(group, Traffic.COMMANDS, command);
+    }
+
+    /** Applies a command exactly once, ahead of those that wait in this client. */
+    public CompletableFuture<Applied> proposeRenewal(int group, byte[] command) {
+        return propose(group, Traffic.RENEWALS, command);
+    }
+
+    private CompletableFuture<Applied> propose(int group, Traffic traffic, byte[] command) {
         FollowUp followUp = LibraryRequests.isActive() ? FollowUp.take(command) : null;
-        CompletableFuture<Applied> result = admit(group, Traffic.COMMANDS, command, deadlineNanos(), call -> {
+        CompletableFuture<Applied> result = admit(group, traffic, command, deadlineNanos(), call -> {
             call.followUp = followUp;
-            GroupSession session = sessions.computeIfAbsent(
-                    group, id -> new GroupSession(id, settings, environment, delivery, origins));
+            call.isUrgent = traffic == Traffic.RENEWALS;
+            GroupSession session = sessionOf(new SessionKey(group, /* isSpare= */ false));
+            if (call.isUrgent && session.isBacklogged()) {
+                session = sessionOf(new SessionKey(group, /* isSpare= */ true));
+            }
             active.add(session);
             session.propose(call);
         });
@@ -95,6 +110,11 @@ public final class ClientCore {
         return result;
     }
 
+    private GroupSession sessionOf(SessionKey key) {
+        return sessions.computeIfAbsent(
+                key, absent -> new GroupSession(absent.group, settings, environment, delivery, origins));
+    }
+
     /** Runs a query, or appends a session request at most once. */
     public CompletableFuture<byte[]> send(Item item) {
         return admit(
@@ -102,7 +122,7 @@ public final class ClientCore {
                 item.isRead() ? Traffic.READS : Traffic.COMMANDS,
                 item.payload(),
                 deadlineNanos(),
-                call -> delivery.submit(item, call.deadlineNanos, call.future, call::complete, call::fail));
+                call -> delivery.submit(item, call, call::complete, call::fail));
     }
 
     /** Runs a linearizable query until its answer differs from the known one, or the wait is over. */

@@ -82,21 +82,35 @@ final class Delivery {
     }
 
     /** Exactly one of the callbacks runs, once, and never within this call. The operation leaves with a later flush. */
-    Operation submit(
+    void submit(
             Item item,
             long deadlineNanos,
             Future<?> caller,
             Consumer<byte[]> onResult,
             Consumer<RuntimeException> onFailure) {
-        Target target = targets.computeIfAbsent(
-                item.group(), group -> new Target(directory.pick(0, link -> !link.isDown), settings));
-        Operation operation = new Operation(item, target, deadlineNanos, caller, onResult, onFailure);
+        submit(new Operation(item, targetOf(item), deadlineNanos, caller, onResult, onFailure));
+    }
+
+    /** Submits an item with the deadline and the urgency of a call. */
+    Operation submit(Item item, Call<?> call, Consumer<byte[]> onResult, Consumer<RuntimeException> onFailure) {
+        Operation operation = new Operation(item, targetOf(item), call.deadlineNanos, call.future, onResult, onFailure);
+        operation.isUrgent = call.isUrgent;
+        submit(operation);
+        return operation;
+    }
+
+    private void submit(Operation operation) {
+        Target target = operation.target;
         pending.add(operation);
         if (target.link.isDown && directory.links().stream().anyMatch(link -> !link.isDown)) {
             move(target, target.next(directory));
         }
         enqueue(operation);
-        return operation;
+    }
+
+    private Target targetOf(Item item) {
+        return targets.computeIfAbsent(
+                item.group(), group -> new Target(directory.pick(0, link -> !link.isDown), settings));
     }
 
     /** Like {@link #submit}, for a read that a node holds while its answer is the known one. The result may be that answer. */
@@ -295,6 +309,9 @@ final class Delivery {
                 continue;
             }
             flight.onFollowUpReply(reply);
+            if (reply.status() == Reply.Status.BUSY) {
+                flight.discount(reply.item());
+            }
             Operation operation = flight.take(reply.item());
             if (operation != null) {
                 if (recovered && reply.status() == Reply.Status.OK && !operation.item.isRead()) {
@@ -385,7 +402,13 @@ final class Delivery {
 
     private void onBusy(Operation operation) {
         leaveIfStalled(operation, settings.attemptNanos());
-        backOff(operation);
+        Consumer<String> onBusy = operation.onBusy;
+        if (onBusy == null) {
+            backOff(operation);
+        } else {
+            finish(operation);
+            onBusy.accept(operation.lastProblem);
+        }
     }
 
     private void onUnknown(Operation operation) {

@@ -16,9 +16,7 @@ import io.balsa.raft.session.SessionAnswer;
 import io.balsa.raft.session.SessionRefusal;
 import io.balsa.raft.session.SessionRequest;
 import java.nio.ByteBuffer;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -52,10 +50,11 @@ final class GroupSession {
     private final Environment environment;
     private final Delivery delivery;
     private final IndexOrigins origins;
-    private final Deque<Call<Applied>> waiting = new ArrayDeque<>();
+    private final Backlog waiting = new Backlog();
     private final List<Retry> retries = new ArrayList<>();
     private @Nullable Session session;
     private String openProblem = "no endpoint replied";
+    private String refusal = ""; // the last one by a busy endpoint since the session was idle
     private boolean opening;
     private boolean closed;
     private int inFlight;
@@ -76,30 +75,40 @@ final class GroupSession {
         advance();
     }
 
+    /** Whether a further command would have to wait for others. */
+    boolean isBacklogged() {
+        return !waiting.isEmpty() || !hasCapacity();
+    }
+
+    private boolean hasCapacity() {
+        return waiting.allowsMoreThan(inFlight) && (session == null || !session.sequences.isFull());
+    }
+
     private void advance() {
-        while (!closed && !opening && !waiting.isEmpty()) {
+        while (!closed && !opening && !waiting.isEmpty() && hasCapacity()) {
             Session current = session;
-            if (waiting.element().isOver(environment.nanoTime())) {
-                waiting.remove().fail(notSent());
+            long nowNanos = environment.nanoTime();
+            Call<Applied> call = waiting.take(nowNanos);
+            if (call.isOver(nowNanos)) {
+                failUnsent(call);
             } else if (current == null) {
-                open(waiting.element());
-            } else if (current.sequences.isFull()) {
-                return;
+                waiting.addFirst(call);
+                open(call);
             } else {
-                new Command(waiting.remove(), current).send();
+                new Command(call, current, nowNanos).send();
             }
         }
     }
 
-    private ProposalRefusedException notSent() {
-        return Operation.timedOut(
-                session == null ? "cannot open a session: " + openProblem : "earlier commands are still pending");
+    private void failUnsent(Call<Applied> call) {
+        String problem = refusal.isEmpty() ? "earlier commands are still pending" : refusal;
+        call.fail(Operation.timedOut(session == null ? "cannot open a session: " + openProblem : problem));
     }
 
     private void open(Call<Applied> first) {
         opening = true;
         Item item = itemOf(new SessionRequest.Open(settings.sessionExpiryEntries()), Item.ASK);
-        delivery.submit(item, first.deadlineNanos, first.future, this::onOpened, this::onNotOpened);
+        delivery.submit(item, first, this::onOpened, this::onNotOpened);
     }
 
     /**
@@ -147,11 +156,14 @@ final class GroupSession {
         private final Call<Applied> call;
         private final Session owner;
         private final long sequence;
+        private final long startNanos;
+        private final int round = waiting.round();
         private boolean mayBeApplied; // by an attempt that has ended
 
-        Command(Call<Applied> call, Session owner) {
+        Command(Call<Applied> call, Session owner, long startNanos) {
             this.call = call;
             this.owner = owner;
+            this.startNanos = startNanos;
             sequence = owner.sequences.next();
         }
 
@@ -159,15 +171,29 @@ final class GroupSession {
             mostInFlight = Math.max(mostInFlight, ++inFlight);
             SessionRequest request = new SessionRequest.Command(
                     owner.id, sequence, owner.sequences.acknowledgedUpTo(), ByteBuffer.wrap(call.payload));
-            Operation operation = delivery.submit(
-                    itemOf(request, owner.history), call.deadlineNanos, call.future, this::onResult, this::onFailure);
+            Operation operation =
+                    delivery.submit(itemOf(request, owner.history), call, this::onResult, this::onFailure);
             operation.followUp = call.followUp;
             call.followUp = null;
+            if (!mayBeApplied && !call.isUrgent) {
+                operation.onBusy = this::onBusy;
+            }
+        }
+
+        /** No attempt was appended, so the command gives up its number and waits again. */
+        private void onBusy(String problem) {
+            refusal = problem;
+            owner.sequences.resolve(sequence);
+            waiting.onBusy(call, round, inFlight, environment.nanoTime());
+            onAttemptEnded();
         }
 
         private void onResult(byte[] payload) {
             SessionAnswer answer = answerOf(payload);
             if (answer instanceof SessionAnswer.Executed executed) {
+                if (!call.isUrgent) {
+                    waiting.onResult(environment.nanoTime() - startNanos);
+                }
                 owner.sequences.resolve(sequence);
                 origins.add(group, owner.history, executed.index());
                 call.complete(new Applied(executed.index(), executed.term(), executed.result()));
@@ -262,15 +288,16 @@ final class GroupSession {
         List<Retry> due = new ArrayList<>();
         retries.removeIf(retry -> (closed || nowNanos - retry.dueNanos >= 0) && due.add(retry));
         due.forEach(retry -> retry.action.run());
-        List<Call<Applied>> over = new ArrayList<>();
-        waiting.removeIf(call -> call.isOver(nowNanos) && over.add(call));
-        over.forEach(call -> call.fail(notSent()));
+        waiting.removeIf(call -> call.isOver(nowNanos)).forEach(this::failUnsent);
+        waiting.tick(nowNanos);
         advance();
         lastUseNanos = usedSinceTick ? nowNanos : lastUseNanos;
         usedSinceTick = false;
         if (inFlight > 0 || !waiting.isEmpty() || !retries.isEmpty()) {
             return true;
         }
+        waiting.onIdle();
+        refusal = "";
         if (!closed && session != null && mostInFlight > MAX_IDLE_RESULTS) {
             if (nowNanos - lastUseNanos < IDLE_NANOS) {
                 return true;
@@ -305,8 +332,6 @@ final class GroupSession {
     }
 
     private void failWaiting(Throwable failure) {
-        while (!waiting.isEmpty()) {
-            waiting.remove().fail(failure);
-        }
+        waiting.removeIf(call -> true).forEach(call -> call.fail(failure));
     }
 }

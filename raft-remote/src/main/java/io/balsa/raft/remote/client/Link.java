@@ -51,7 +51,7 @@ final class Link {
     private static final long FOLLOW_UP_NANOS = TimeUnit.MILLISECONDS.toNanos(2L * FollowUpItem.WAIT_MILLIS);
 
     /** Operations that tend to stall together. */
-    private record FlowKey(int group, Item.Kind kind, boolean awaitsIndex) {}
+    private record FlowKey(int group, Item.Kind kind, boolean awaitsIndex, boolean isUrgent) {}
 
     private static final class Flow {
         private final FlowKey key;
@@ -123,7 +123,8 @@ final class Link {
 
     void enqueue(Operation operation) {
         Item item = operation.item;
-        Flow flow = flows.computeIfAbsent(new FlowKey(item.group(), item.kind(), item.minIndex() > 0), Flow::new);
+        Flow flow = flows.computeIfAbsent(
+                new FlowKey(item.group(), item.kind(), item.minIndex() > 0, operation.isUrgent), Flow::new);
         boolean wasSendable = flow.isSendable();
         flow.queue.add(operation);
         if (!wasSendable && flow.isSendable()) {
@@ -372,6 +373,17 @@ final class Link {
             List<Operation> operations = operations();
             return operations.stream().allMatch(Operation::isDone)
                     && operations.stream().anyMatch(operation -> operation.item.isRead());
+        }
+
+        /** A refused item costs the cluster nothing, so the flow's next batch need not grow to match it. */
+        void discount(int index) {
+            Slot slot = index < slots.size() ? slots.get(index) : null;
+            Share share = slot == null ? null : slot.share;
+            if (share != null) {
+                share.size--;
+                share.flow.inFlight--;
+                update(share.flow);
+            }
         }
 
         /** The operation at this position; null if it was taken before or has timed out. */

@@ -39,6 +39,13 @@ final class Operation {
     @Nullable
     FollowUp followUp;
 
+    /** An urgent command has a flow of its own. */
+    boolean isUrgent;
+
+    /** If set, a busy endpoint ends the operation, and this gets the reason. Otherwise the operation backs off. */
+    @Nullable
+    Consumer<String> onBusy;
+
     State state = State.QUEUED;
     int failures;
     long retryNanos;

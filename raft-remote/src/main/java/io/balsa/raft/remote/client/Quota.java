@@ -20,6 +20,7 @@ final class Quota {
     /** A group has one share for each of these. */
     enum Traffic {
         COMMANDS,
+        RENEWALS,
         READS,
         WATCHES
     }

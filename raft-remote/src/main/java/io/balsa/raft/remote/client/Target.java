@@ -24,8 +24,8 @@ final class Target {
     Link leader;
 
     /**
-     * How long an endpoint waits for the group's commands. It doubles while the group is too slow for it, because each
-     * retry is another entry: with a fixed wait, the retries alone can keep the group too slow.
+     * How long an endpoint waits for the group's commands. It doubles while the group is too slow for it, because a
+     * retry at another endpoint, or at one of an earlier release, is another entry that keeps the group slow.
      */
     long commandWaitNanos;
 

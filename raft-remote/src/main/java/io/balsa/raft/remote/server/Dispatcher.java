@@ -49,6 +49,7 @@ public final class Dispatcher {
     private final Groups groups;
     private final Optional<GroupQueries> queries;
     private final FollowUps followUps;
+    private final PendingCommands commands = new PendingCommands();
     private final ReplyBudget replyBytes;
     private final int maxResultBytes;
     private volatile Listing listing = Listing.of(Map.of());
@@ -148,26 +149,22 @@ public final class Dispatcher {
     }
 
     private void propose(RunningBatch running, int index, Item item, RaftNode node) {
-        CompletableFuture<byte[]> proposal;
         try {
-            proposal = node.sessions().propose(item.payload());
+            commands.propose(
+                    node,
+                    item.payload(),
+                    (result, failure) -> running.add(
+                            failure == null ? applied(running, index, item, node, result) : failed(index, failure)));
         } catch (IllegalArgumentException e) {
             running.add(Reply.of(index, Status.INVALID, message(e)));
-            return;
         }
-        var unused = proposal.whenComplete((result, failure) -> {
-            if (failure != null) {
-                running.add(failed(index, failure));
-                return;
-            }
-            byte[] payload = HistoryCheck.payloadOf(node, item, result);
-            if (result.length > maxResultBytes || !running.reserveResult(payload.length)) {
-                running.add(
-                        Reply.of(index, Status.UNKNOWN, "no buffer space for a result of " + result.length + " bytes"));
-            } else {
-                running.add(new Reply(index, Status.OK, payload));
-            }
-        });
+    }
+
+    private Reply applied(RunningBatch running, int index, Item item, RaftNode node, byte[] result) {
+        byte[] payload = HistoryCheck.payloadOf(node, item, result);
+        return result.length > maxResultBytes || !running.reserveResult(payload.length)
+                ? Reply.of(index, Status.UNKNOWN, "no buffer space for a result of " + result.length + " bytes")
+                : new Reply(index, Status.OK, payload);
     }
 
     private void read(RunningBatch running, int index, Item item, RaftNode node, ReadPolicy policy) {
