@@ -22,6 +22,9 @@ import io.balsa.raft.TimedStateMachine;
  * }
  * }</pre>
  *
+ * <p>If commands postpone deadlines, override {@link #isRenewal}. It gets every command in its encoded form, so look at the first bytes if
+ * they show the type, and otherwise decode them with {@link #protocol}.
+ *
  * @param <C> commands
  * @param <R> results of commands
  * @param <Q> queries

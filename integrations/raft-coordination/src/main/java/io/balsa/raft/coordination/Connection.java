@@ -80,7 +80,10 @@ final class Connection {
 
     CompletableFuture<Reply> proposeOnce(Operation operation) {
         return Futures.map(
-                Futures.start(() -> channel.propose(operation.encode())), applied -> Reply.decode(applied.result()));
+                Futures.start(() -> operation instanceof Operation.Renew
+                        ? channel.proposeRenewal(operation.encode())
+                        : channel.propose(operation.encode())),
+                applied -> Reply.decode(applied.result()));
     }
 
     /**

@@ -135,6 +135,11 @@ public final class CoordinationStateMachine implements TimedStateMachine, QueryH
     }
 
     @Override
+    public boolean isRenewal(ByteBuffer command) {
+        return Operation.Renew.matches(command);
+    }
+
+    @Override
     public long nextDeadline() {
         LeaseRow first = tables.firstToExpire();
         return first == null ? NO_DEADLINE : first.deadline();

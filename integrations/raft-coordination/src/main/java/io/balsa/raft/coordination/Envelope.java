@@ -15,6 +15,11 @@ final class Envelope {
         return new Encoder().tag(VERSION).tag(type);
     }
 
+    /** Whether the bytes have this type and a body of this size. Leaves the buffer's position alone. */
+    static boolean matches(ByteBuffer in, int type, int bodyBytes) {
+        return in.remaining() == 2 + bodyBytes && in.get(in.position()) == VERSION && in.get(in.position() + 1) == type;
+    }
+
     /**
      * Decodes all of {@code in}, or throws {@link IllegalArgumentException}.
      *

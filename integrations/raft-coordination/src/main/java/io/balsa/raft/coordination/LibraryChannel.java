@@ -16,6 +16,11 @@ record LibraryChannel(ServiceChannel channel) implements ServiceChannel {
     }
 
     @Override
+    public CompletableFuture<Applied> proposeRenewal(byte[] command) {
+        return LibraryRequests.during(() -> channel.proposeRenewal(command));
+    }
+
+    @Override
     public CompletableFuture<byte[]> read(ReadPolicy policy, byte[] query) {
         return LibraryRequests.during(() -> channel.read(policy, query));
     }

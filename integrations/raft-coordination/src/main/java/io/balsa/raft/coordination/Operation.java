@@ -60,6 +60,10 @@ sealed interface Operation {
         public byte[] encode() {
             return Envelope.of(2).number(lease).bytes();
         }
+
+        static boolean matches(ByteBuffer command) {
+            return Envelope.matches(command, 2, Long.BYTES);
+        }
     }
 
     record Revoke(long lease) implements Operation {

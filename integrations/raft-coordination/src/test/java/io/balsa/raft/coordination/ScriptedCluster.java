@@ -41,6 +41,7 @@ final class ScriptedCluster implements ServiceChannel, Environment {
     /** The follow-ups that commands have offered, if {@link #takesFollowUps}. The test answers them. */
     final List<FollowUp> followUps = new ArrayList<>();
 
+    boolean prefersRenewals;
     boolean takesFollowUps;
     boolean answersQueries = true;
     boolean refusesWatches;
@@ -104,6 +105,11 @@ final class ScriptedCluster implements ServiceChannel, Environment {
             Optional.ofNullable(FollowUp.take(command)).ifPresent(followUps::add);
         }
         return onCommand.apply(operation);
+    }
+
+    @Override
+    public CompletableFuture<Applied> proposeRenewal(byte[] command) {
+        return prefersRenewals ? apply(Operation.decode(ByteBuffer.wrap(command))) : propose(command);
     }
 
     @Override

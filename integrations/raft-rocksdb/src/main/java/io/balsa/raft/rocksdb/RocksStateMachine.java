@@ -12,6 +12,7 @@ import io.balsa.raft.SnapshotFiles;
 import io.balsa.raft.StateContents;
 import io.balsa.raft.TimedStateMachine;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -95,6 +96,11 @@ public sealed class RocksStateMachine implements DurableStateMachine, FileSnapsh
     @Override
     public boolean usesTime() {
         return commands instanceof TimedRocksCommands;
+    }
+
+    @Override
+    public boolean isRenewal(ByteBuffer command) {
+        return commands instanceof TimedRocksCommands timed && timed.isRenewal(command);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.balsa.raft.rocksdb;
 
 import io.balsa.raft.TimedStateMachine;
+import java.nio.ByteBuffer;
 import org.rocksdb.RocksDBException;
 
 /**
@@ -21,4 +22,9 @@ public interface TimedRocksCommands extends RocksCommands {
      * called again soon.
      */
     void advance(RocksBatch batch, long now) throws RocksDBException;
+
+    /** See {@link TimedStateMachine#isRenewal}. It runs on any thread, and must not use the database. False by default. */
+    default boolean isRenewal(ByteBuffer command) {
+        return false;
+    }
 }

@@ -147,6 +147,11 @@ public sealed class SqliteStateMachine implements DurableStateMachine, FileSnaps
     }
 
     @Override
+    public boolean isRenewal(ByteBuffer command) {
+        return commands instanceof TimedSqliteCommands timed && timed.isRenewal(command);
+    }
+
+    @Override
     public synchronized long nextDeadline() {
         return commands instanceof TimedSqliteCommands timed
                 ? call("read the next deadline of", () -> writer().nextDeadline(timed))

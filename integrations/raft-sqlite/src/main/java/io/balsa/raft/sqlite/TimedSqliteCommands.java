@@ -1,6 +1,7 @@
 package io.balsa.raft.sqlite;
 
 import io.balsa.raft.TimedStateMachine;
+import java.nio.ByteBuffer;
 import java.sql.Connection;
 import java.sql.SQLException;
 
@@ -24,4 +25,9 @@ public interface TimedSqliteCommands extends SqliteCommands {
      * called again soon.
      */
     void advance(Connection db, long now) throws SQLException;
+
+    /** See {@link TimedStateMachine#isRenewal}. It runs on any thread, and must not use the database. False by default. */
+    default boolean isRenewal(ByteBuffer command) {
+        return false;
+    }
 }

@@ -114,6 +114,11 @@ final class CheckedMachine<M extends StateMachine>
     }
 
     @Override
+    public boolean isRenewal(ByteBuffer command) {
+        return machine instanceof TimedStateMachine timed && timed.isRenewal(command);
+    }
+
+    @Override
     public long nextDeadline() {
         return checker.nextDeadline(this);
     }

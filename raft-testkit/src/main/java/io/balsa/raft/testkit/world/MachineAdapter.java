@@ -16,6 +16,7 @@ import io.balsa.raft.testkit.coverage.Counter;
 import io.balsa.raft.testkit.coverage.Coverage;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 
@@ -73,6 +74,11 @@ public record MachineAdapter(
         @Override
         default boolean usesTime() {
             return adapter().machine instanceof TimedStateMachine timed && timed.usesTime();
+        }
+
+        @Override
+        default boolean isRenewal(ByteBuffer command) {
+            return adapter().machine instanceof TimedStateMachine timed && timed.isRenewal(command);
         }
 
         @Override
