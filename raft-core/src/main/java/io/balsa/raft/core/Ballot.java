@@ -20,6 +20,10 @@ final class Ballot {
         return Quorum.reached(membership, voter -> votes.getOrDefault(voter, false));
     }
 
+    boolean hasGranted(NodeId voter) {
+        return votes.getOrDefault(voter, false);
+    }
+
     /** The other voters that have not replied, if there is no quorum without them; otherwise none. */
     List<NodeId> missing(Membership membership, NodeId self) {
         List<NodeId> silent = membership.members().keySet().stream()

@@ -45,8 +45,12 @@ abstract sealed class Campaigner extends Role permits PreCandidate, Candidate {
 
     @Override
     void begin() {
+        requestVotes();
+    }
+
+    private void requestVotes() {
         for (NodeId member : log.membership().members().keySet()) {
-            if (log.membership().isVoter(member) && !member.equals(core.self())) {
+            if (log.membership().isVoter(member) && !member.equals(core.self()) && !ballot.hasGranted(member)) {
                 requestVote(member);
             }
         }
@@ -72,12 +76,24 @@ abstract sealed class Campaigner extends Role permits PreCandidate, Candidate {
     void onTimePassed() {
         if (core.nowNanos() - deadlineNanos >= 0) {
             core.candidacy().onFailed(ballot.missing(log.membership(), core.self()));
-            if (core.candidacy().mayCampaign()) {
+            if (extendsElection()) {
+                resetDeadline();
+                requestVotes();
+            } else if (core.candidacy().mayCampaign()) {
                 core.candidacy().campaign();
             } else {
                 core.becomeFollower(null);
             }
         }
+    }
+
+    /** Called when the timer expires. Returns whether to keep the votes so far, and ask the other voters again. */
+    boolean extendsElection() {
+        return false;
+    }
+
+    void expireDeadline() {
+        deadlineNanos = core.nowNanos();
     }
 
     void resetDeadline() {

@@ -19,6 +19,7 @@ final class Candidacy {
     private static final int CROWDED_DOUBLINGS = 2; // on a crowded host, pauses are doubled at least this often
     private static final int MAX_PRE_VOTES = 16; // per election timeout, while expedited
     private static final int MAX_DOUBLINGS = 4; // the longest pause is an election timeout
+    private static final int SLOW_VOTE_DIVISOR = 8; // a vote is slow after this fraction of an election timeout
 
     private static final int FULL_DISK_WAIT_TIMEOUTS = 2; // lets a node with free space win first
     private static final int FULL_DISK_BACKOFF_TIMEOUTS = 16; // gives the other nodes time to lead instead
@@ -151,7 +152,29 @@ final class Candidacy {
      * could still serve reads.
      */
     boolean mayCampaign() {
-        return isEligible() && !removed && !isBoundByLease() && (!core.disk().isFull() || mayLeadWhileFull());
+        return isEligible()
+                && !removed
+                && !isBoundByLease()
+                && !isVotingSlowly()
+                && (!core.disk().isFull() || mayLeadWhileFull());
+    }
+
+    /**
+     * Whether a slow disk is still writing this server's term or vote. The current election is then undecided, so the server neither
+     * starts the next one nor grants a pre-vote for it (ADR 124).
+     */
+    boolean isVotingSlowly() {
+        long slowNanos = core.settings().electionTimeoutNanos() / SLOW_VOTE_DIVISOR;
+        return awaitsSlowVotes() && core.disk().hardStateWaitNanos(core.nowNanos()) > slowNanos;
+    }
+
+    private boolean awaitsSlowVotes() {
+        return core.settings().options().voteWaitNanos() > 0;
+    }
+
+    /** Whether neither this term nor the previous one is known to have a leader. Every leader appends an entry of its term. */
+    boolean isProtracted() {
+        return core.leader().isEmpty() && core.currentTerm() - log.last().term() >= 2;
     }
 
     /** A node with a full disk waits longer, so that a node with free space usually wins first (ADR 84). */
@@ -253,7 +276,8 @@ final class Candidacy {
 
     /**
      * "If a follower receives no communication over a period of time …, it begins an election" (section 3.4), directly
-     * or after a pre-vote. An expedited campaign always uses a pre-vote, because the leader may be alive.
+     * or after a pre-vote. An expedited campaign always uses a pre-vote, because the leader may be alive. So does one
+     * after repeated failures, because a slow vote may be on its way.
      */
     void campaign() {
         if (core.settings().options().hosted() && !hasTurn && !isOnlyVoter()) {
@@ -262,7 +286,8 @@ final class Candidacy {
             core.becomeFollower(null);
             return;
         }
-        if ((core.settings().preVote() || isExpedited()) && !isOnlyVoter()) {
+        boolean maySpoilVote = awaitsSlowVotes() && isProtracted();
+        if ((maySpoilVote || core.settings().preVote() || isExpedited()) && !isOnlyVoter()) {
             core.become(new PreCandidate(core));
         } else {
             core.becomeCandidate(/* transfer= */ false);

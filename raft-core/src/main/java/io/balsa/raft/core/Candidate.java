@@ -2,6 +2,7 @@ package io.balsa.raft.core;
 
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.cluster.RaftRole;
+import io.balsa.raft.message.PreVote;
 import io.balsa.raft.message.RequestVote;
 import io.balsa.raft.message.RequestVoteReply;
 
@@ -10,6 +11,7 @@ final class Candidate extends Campaigner {
 
     private final boolean transfer;
     private final long ownVoteReadyNumber; // the Ready that persists the candidate's own vote
+    private final VoteWait wait;
     private boolean ownVoteDurable;
 
     /** Starts an election after a timeout or, with {@code transfer}, at the leader's request. */
@@ -17,6 +19,7 @@ final class Candidate extends Campaigner {
         super(core);
         this.transfer = transfer;
         ownVoteReadyNumber = core.nextReadyNumber();
+        wait = new VoteWait(core);
     }
 
     @Override
@@ -51,13 +54,26 @@ final class Candidate extends Campaigner {
     @Override
     public void onRequestVote(RequestVote request) {
         super.onRequestVote(request);
+        wait.onRival();
         if (!log.last().isAtLeastAsUpToDateAs(request.last())) {
             resetDeadline();
         }
     }
 
     @Override
+    public void onPreVote(PreVote request) {
+        super.onPreVote(request);
+        wait.onPreVote(request.from());
+    }
+
+    @Override
     public void onRequestVoteReply(RequestVoteReply reply) {
+        if (!reply.granted()) {
+            wait.onRefusal(reply.from());
+            if (wait.isOverdue()) {
+                expireDeadline();
+            }
+        }
         if (core.candidacy().provesVoterRemoval(reply.removedAt())) {
             core.candidacy().onRemoved();
         } else if (!hasLostStore(reply)) {
@@ -69,6 +85,11 @@ final class Candidate extends Campaigner {
     private boolean hasLostStore(RequestVoteReply reply) {
         long recordedStore = log.storeOf(reply.from());
         return recordedStore != 0 && reply.storeId() != 0 && reply.storeId() != recordedStore;
+    }
+
+    @Override
+    boolean extendsElection() {
+        return wait.extend();
     }
 
     @Override

@@ -5,7 +5,7 @@ package io.balsa.raft.core;
  *
  * @param leaseNanos the length of a leader's lease, counted from the sending of a heartbeat round that a quorum
  *     confirms. It is an election timeout minus the allowed clock drift; 0 disables leases (section 6.4.1)
- * @param maxSyncNanos how long a write may wait for the disk before a leader steps down
+ * @param maxSyncNanos how long the disk may complete none of its pending writes before a leader steps down
  * @param silenceNanos how long a peer may be silent before it is reported
  * @param catchUpNanos how long a new voter may take to catch up
  * @param trailingEntries how many entries covered by a snapshot to keep for lagging followers, until
@@ -54,4 +54,12 @@ public record CoreOptions(
             /* trailingEntries= */ 0,
             /* chunkBytes= */ 1 << 20,
             /* snapshotBytesPerSecond= */ 0);
+
+    /**
+     * How long a candidate may wait for slow votes: its own vote and then a voter's may each queue behind another write. It is 0 if
+     * writes have no time limit, and elections then take no account of slow disks.
+     */
+    long voteWaitNanos() {
+        return maxSyncNanos == DEFAULT.maxSyncNanos ? 0 : 4 * maxSyncNanos;
+    }
 }

@@ -4,7 +4,9 @@ package io.balsa.raft.core;
 final class DiskMonitor {
 
     private final PendingValues pending = new PendingValues(); // when each write began, by the number of its Ready
+    private final PendingValues hardStates = new PendingValues(); // the same, for writes of the term and vote
     private final long maxSyncNanos;
+    private long progressNanos; // when the disk last completed a write, or stopped being idle
     private boolean full;
 
     DiskMonitor(long maxSyncNanos) {
@@ -14,7 +16,11 @@ final class DiskMonitor {
     /** Starts timing the Ready's writes, if it has any. */
     void onReadyTaken(Ready ready, long nowNanos) {
         if (ready.mustSync()) {
+            progressNanos = pending.isEmpty() ? nowNanos : progressNanos;
             pending.add(ready.number(), nowNanos);
+        }
+        if (ready.hardState().isPresent()) {
+            hardStates.add(ready.number(), nowNanos);
         }
     }
 
@@ -32,10 +38,19 @@ final class DiskMonitor {
     }
 
     /** Records that the writes of all Readies up to this number are durable. */
-    void onPersisted(long number) {
+    void onPersisted(long number, long nowNanos) {
         while (pending.hasUpTo(number)) {
             pending.remove();
+            progressNanos = nowNanos;
         }
+        while (hardStates.hasUpTo(number)) {
+            hardStates.remove();
+        }
+    }
+
+    /** How long the oldest pending write of the term and vote has waited; 0 if there is none. */
+    long hardStateWaitNanos(long nowNanos) {
+        return hardStates.isEmpty() ? 0 : nowNanos - hardStates.firstValue();
     }
 
     /** How long the oldest pending write has waited; 0 if there is none. */
@@ -43,9 +58,9 @@ final class DiskMonitor {
         return pending.isEmpty() ? 0 : nowNanos - pending.firstValue();
     }
 
-    /** Whether the oldest pending write has exceeded the time limit. */
+    /** Whether the write in progress has exceeded the time limit. Its wait behind an earlier write does not count (ADR 124). */
     boolean isSlow(long nowNanos) {
-        return !pending.isEmpty() && nowNanos - pending.firstValue() >= maxSyncNanos;
+        return !pending.isEmpty() && nowNanos - progressNanos >= maxSyncNanos;
     }
 
     /** The earlier of {@code deadlineNanos} and the future time at which the disk will count as slow. */
@@ -53,7 +68,7 @@ final class DiskMonitor {
         if (pending.isEmpty() || isSlow(nowNanos)) {
             return deadlineNanos;
         }
-        long slow = pending.firstValue() + maxSyncNanos;
+        long slow = progressNanos + maxSyncNanos;
         return slow - deadlineNanos < 0 ? slow : deadlineNanos;
     }
 }

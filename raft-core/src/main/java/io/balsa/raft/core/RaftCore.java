@@ -411,7 +411,7 @@ public final class RaftCore implements Input.Handler {
     @Override
     public void onPersisted(Input.Persisted input) {
         log.onPersisted(input.number());
-        disk.onPersisted(input.number());
+        disk.onPersisted(input.number(), nowNanos);
         role.onPersisted(input.number());
         evictIfHosted();
     }

@@ -153,12 +153,14 @@ abstract sealed class Role implements Message.Handler permits Follower, Campaign
     /**
      * Replies whether this server would vote for the sender in the sender's next term. It refuses while it hears from a
      * leader: the sender is then partitioned, removed or slow, and an election would be disruptive (section 9.6). It
-     * also refuses while its log is under repair. If the sender is not a member, the reply reports its removal. That
-     * alone is no reason to refuse, because the local membership may be outdated.
+     * also refuses while its log is under repair, or its vote waits for a slow disk. If the sender is not a member, the reply
+     * reports its removal. That alone is no reason to refuse, because the local membership may be outdated.
      */
     @Override
     public void onPreVote(PreVote request) {
-        boolean granted = request.term() >= core.currentTerm() && wouldVoteFor(request.last());
+        boolean granted = request.term() >= core.currentTerm()
+                && wouldVoteFor(request.last())
+                && !core.candidacy().isVotingSlowly();
         core.send(new PreVoteReply(
                 core.currentTerm(), core.self(), request.from(), request.term(), granted, removedAt(request.from())));
     }

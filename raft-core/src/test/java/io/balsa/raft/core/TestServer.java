@@ -332,6 +332,11 @@ public final class TestServer {
         return !unsynced.isEmpty();
     }
 
+    /** Whether any pending Ready has something to write. The others only keep their place in the queue. */
+    boolean needsSync() {
+        return unsynced.stream().anyMatch(Ready::mustSync);
+    }
+
     /** How many Readies wait for the disk. */
     public int pendingWrites() {
         return unsynced.size();

@@ -28,7 +28,7 @@ final class CanonicalText {
 
     /** Classes that matter only for leases, membership changes and slow disks, which are not explored. */
     private static final Set<String> IGNORED_CLASSES =
-            Set.of("Lease", "CatchUp", "Candidacy", "StoreTracker", "DiskMonitor");
+            Set.of("Lease", "CatchUp", "Candidacy", "StoreTracker", "DiskMonitor", "VoteWait");
 
     /** Heartbeat rounds matter only for reads, which are not explored. */
     private static final Set<String> IGNORED_FIELDS = Set.of("round", "confirmedRound");

@@ -23,6 +23,7 @@ import io.balsa.raft.event.EventEmitter;
 import io.balsa.raft.message.AppendEntries;
 import io.balsa.raft.message.AppendEntriesAccepted;
 import io.balsa.raft.message.Message;
+import io.balsa.raft.message.PreVoteReply;
 import io.balsa.raft.message.ReadRequest;
 import io.balsa.raft.message.RequestVoteReply;
 import io.balsa.raft.runtime.agent.NodeParts;
@@ -261,6 +262,9 @@ public final class SteppedNode implements AutoCloseable {
             assertThat(timeouts++).as("election timeouts without a campaign").isLessThan(100);
             advance(Duration.ofSeconds(3));
         } while (status().role() == RaftRole.FOLLOWER); // a leader without replies first steps down
+        if (status().role() == RaftRole.PRE_CANDIDATE) { // after two terms without a leader
+            receive(new PreVoteReply(status().term(), TWO, ONE, status().term(), /* granted= */ true));
+        }
         if (!status().isLeader()) {
             receive(new RequestVoteReply(status().term(), TWO, ONE, true));
         }

@@ -64,6 +64,8 @@ final class SimulatedHost extends SimulatedProcess {
     private ListenerThreads listeners;
     private @Nullable HostRuntime runtime;
     private long backlogUntilNanos;
+    private long slowLogNanos;
+    private long logCycleEndNanos;
     private boolean starting;
     private int crashes;
     private @Nullable String expectedCorruptFile; // a corrupt file because of which a replica may refuse to open
@@ -211,6 +213,11 @@ final class SimulatedHost extends SimulatedProcess {
         backlogUntilNanos = Math.max(backlogUntilNanos, cluster.world.nowNanos() + nanos);
     }
 
+    /** Makes each cycle of the shared log take this long. */
+    void slowLog(long nanos) {
+        slowLogNanos = nanos;
+    }
+
     boolean canBeOverloaded() {
         return replicas.values().stream().filter(SimulatedReplica::isRunning).count() > limits.crowdedThreshold();
     }
@@ -350,6 +357,12 @@ final class SimulatedHost extends SimulatedProcess {
 
     @Override
     public long blockedUntilNanos(Agent agent) {
+        if (slowLogNanos > 0 && agent.name().startsWith("log")) {
+            if (logCycleEndNanos < cluster.world.nowNanos()) {
+                logCycleEndNanos = cluster.world.nowNanos() + slowLogNanos;
+            }
+            return Math.max(pausedUntilNanos(), logCycleEndNanos);
+        }
         return Math.max(pausedUntilNanos(), agent.name().startsWith("consensus") ? backlogUntilNanos : 0);
     }
 

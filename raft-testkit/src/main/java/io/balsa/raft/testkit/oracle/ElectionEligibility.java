@@ -19,13 +19,14 @@ import java.util.Deque;
 final class ElectionEligibility {
 
     /** A Ready whose writes are not durable yet, and the time at which it was produced. */
-    private record PendingWrite(long number, long nanos) {}
+    private record PendingWrite(long number, long nanos, boolean hasHardState) {}
 
     private final ServerView view;
     private final NodeId self;
     private final TimeLimits limits;
     private final Deque<PendingWrite> pendingWrites = new ArrayDeque<>();
     private long nowNanos;
+    private long diskProgressNanos; // when the disk last completed a write, or stopped being idle
     // Bounds on the time of the last contact with a leader. The server's start counts as a contact.
     private long latestContactNanos;
     private long earliestContactNanos;
@@ -61,6 +62,7 @@ final class ElectionEligibility {
         } else if (input instanceof Input.Persisted persisted) {
             while (!pendingWrites.isEmpty() && pendingWrites.peek().number <= persisted.number()) {
                 pendingWrites.remove();
+                diskProgressNanos = nowNanos;
             }
         } else if (input instanceof Input.DiskSpaceChanged disk) {
             isDiskFull = !disk.hasSpace();
@@ -81,12 +83,24 @@ final class ElectionEligibility {
 
     void onReady(Ready ready) {
         if (ready.mustSync()) {
-            pendingWrites.add(new PendingWrite(ready.number(), nowNanos));
+            diskProgressNanos = pendingWrites.isEmpty() ? nowNanos : diskProgressNanos;
+            pendingWrites.add(
+                    new PendingWrite(ready.number(), nowNanos, ready.hardState().isPresent()));
         }
     }
 
+    /** Whether its term or vote has waited for the disk for more than an eighth of an election timeout. */
+    boolean isVotingSlowly() {
+        for (PendingWrite write : pendingWrites) {
+            if (write.hasHardState) {
+                return nowNanos - write.nanos > limits.timeoutNanos() / 8;
+            }
+        }
+        return false;
+    }
+
     boolean hasSlowDisk() {
-        return !pendingWrites.isEmpty() && nowNanos - pendingWrites.peek().nanos >= limits.maxSyncNanos();
+        return !pendingWrites.isEmpty() && nowNanos - diskProgressNanos >= limits.maxSyncNanos();
     }
 
     /** Whether it lost durable entries to corruption and has not been repaired in this incarnation. */
@@ -142,6 +156,7 @@ final class ElectionEligibility {
         return isHealthyVoter(core)
                 && (!isDiskFull || isOnlyVoter(core))
                 && !isRemoved
+                && !isVotingSlowly()
                 && !(view.awaitsBootstrap && core.lastIndex() == 0)
                 && !isBoundSince(latestContactNanos);
     }
@@ -149,7 +164,6 @@ final class ElectionEligibility {
     /** Whether a timer other than the election timer explains a deadline at this time. */
     boolean hasOtherDeadlineAt(long nanos) {
         boolean waitsForSuccessor = hasRequestedTransfer && nowNanos - lastTransferNanos < 4 * limits.timeoutNanos();
-        return waitsForSuccessor
-                || (!pendingWrites.isEmpty() && nanos == pendingWrites.peek().nanos + limits.maxSyncNanos());
+        return waitsForSuccessor || (!pendingWrites.isEmpty() && nanos == diskProgressNanos + limits.maxSyncNanos());
     }
 }

@@ -141,6 +141,7 @@ final class ElectionRules {
             if (isUpToDate(core, preVote.last())
                     && !eligibility.isUnderRepair(core)
                     && !hasLiveLeader(core)
+                    && !eligibility.isVotingSlowly()
                     && !eligibility.isBoundByLease(core)) {
                 grantable.add(new GrantablePreVote(preVote.from(), preVote.term()));
                 if (grantable.size() > MAX_GRANTABLE) {
@@ -279,7 +280,8 @@ final class ElectionRules {
         if (message instanceof PreVoteReply reply
                 && reply.granted()
                 && !grantable.contains(new GrantablePreVote(reply.to(), reply.requestTerm()))) {
-            throw new Violation("L4", reply + ", though it has a leader or a more up-to-date log and must refuse");
+            throw new Violation(
+                    "L4", reply + ", though it has a leader, a slow vote or a more up-to-date log and must refuse");
         }
     }
 }

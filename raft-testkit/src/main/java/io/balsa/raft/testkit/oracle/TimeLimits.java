@@ -8,7 +8,7 @@ import io.balsa.raft.RaftConfig;
  * @param timeoutNanos the minimum election timeout
  * @param checkQuorum whether servers in contact with a leader ignore candidates
  * @param leaseNanos the duration of a lease from the sending of its heartbeat; 0 without leases
- * @param maxSyncNanos how long a write may wait before the disk counts as slow
+ * @param maxSyncNanos how long the disk may complete none of its pending writes before it counts as slow
  */
 record TimeLimits(long timeoutNanos, boolean checkQuorum, long leaseNanos, long maxSyncNanos) {
 

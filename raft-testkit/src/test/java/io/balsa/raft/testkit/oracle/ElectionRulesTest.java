@@ -227,8 +227,10 @@ class ElectionRulesTest {
                     RaftConfig.builder().maxSyncDelay(maxSyncDelay).build();
             RealServer server =
                     new RealServer(oracleConfig, RealServer.options(/* leaseNanos= */ 0, /* maxSyncNanos= */ TIMEOUT));
+            heartbeatFromOther(server);
             server.stallDisk();
-            heartbeatFromOther(server); // in a new term, which must be written
+            EntryRun entry = EntryRun.of(1, 1, EntryKind.COMMAND, List.of(new byte[1]));
+            server.receive(new AppendEntries(1, OTHER, SELF, LogPosition.ZERO, List.of(entry), 0));
             return server;
         }
 
