@@ -40,7 +40,8 @@ public interface TimedStateMachine extends StateMachine {
     /**
      * Whether this command postpones a deadline, as the renewal of a lease does; false by default. On an overloaded leader a renewal
      * overtakes the commands that wait to be appended, so that the wait expires no lease. Renewals should be small and quick to apply.
-     * Once several thousand have overtaken others and are not applied yet, more are refused as overloaded.
+     * Once several thousand have overtaken others and are not applied yet, more are refused as overloaded. A follower completes a
+     * forwarded renewal as soon as the leader has applied it, so a local read may not see the renewal yet.
      *
      * <p>Unlike the other methods, this one is called on any thread, like a {@link CommandValidator}, and must not use the state. An
      * exception counts as false.

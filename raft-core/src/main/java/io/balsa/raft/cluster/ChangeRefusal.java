@@ -33,7 +33,7 @@ public enum ChangeRefusal {
     TOO_MANY_MEMBERS,
     /** The membership would not change. */
     NOTHING_TO_CHANGE,
-    /** The server is too far behind to vote or lead, or is too unhealthy to be promoted. */
+    /** The server is too far behind to vote or lead, or is too unhealthy to be promoted. For a transfer, also: many commands wait. */
     LAGS,
     /** The server to be added did not catch up in time, or a voter that the change needs did not reply. The server has stayed a learner. */
     CATCH_UP_TIMED_OUT,

@@ -280,7 +280,7 @@ public final class NodeRuntime implements RaftNode, Watchable, RemoteIntake, Mea
         if (first == null || node == null || !agent.equals(first.agent) || state == State.ENDED) {
             return;
         }
-        node.replica.agents.awaitStopped(parts.config().closeTimeout().toNanos() / 2);
+        node.agents.awaitStopped(parts.config().closeTimeout().toNanos() / 2);
         terminated.complete(Optional.of(first.cause));
     }
 
@@ -341,7 +341,7 @@ public final class NodeRuntime implements RaftNode, Watchable, RemoteIntake, Mea
         }
         long nanos = parts.config().closeTimeout().toNanos() / 2;
         try {
-            NodeId successor = node.replica.consensus.transfer(Optional.empty()).get(nanos, TimeUnit.NANOSECONDS);
+            NodeId successor = node.replica.consensus.transferBeforeClose().get(nanos, TimeUnit.NANOSECONDS);
             parts.log().info("transferred leadership to {}", successor);
         } catch (ExecutionException | TimeoutException e) {
             parts.log().info("could not transfer leadership: {}", e.toString());

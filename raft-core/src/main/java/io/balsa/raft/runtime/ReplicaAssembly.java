@@ -12,7 +12,7 @@ import io.balsa.raft.core.Bootstrapping;
 import io.balsa.raft.core.Input;
 import io.balsa.raft.core.RaftCore;
 import io.balsa.raft.level.LibraryFeature;
-import io.balsa.raft.runtime.agent.AgentGroup;
+import io.balsa.raft.runtime.agent.AbstractAgent;
 import io.balsa.raft.runtime.agent.Hosting;
 import io.balsa.raft.runtime.agent.NodeParts;
 import io.balsa.raft.runtime.agent.Seams;
@@ -126,7 +126,6 @@ final class ReplicaAssembly {
     final LoadAgent load;
     final SnapshotAgent snapshots;
     final ApplyAgent apply;
-    final AgentGroup agents;
 
     // The state machine and its snapshots.
     final Optional<Database> database;
@@ -163,9 +162,9 @@ final class ReplicaAssembly {
     private final FollowerLoader loader;
     private final Requests requests;
     private final Leadership leadership;
-    private final ProposalQueue unappended;
+
     private final Pacer pacer;
-    private final SlowLeaderMonitor slowLeader;
+
     private final Runnable wakeConsensus = this::requestUpkeep; // shared, because a host has thousands of replicas
 
     // These are set once, during the construction.
@@ -197,8 +196,7 @@ final class ReplicaAssembly {
         budgets = placement.budgets();
         commandCheck = new CommandCheck(parts);
         Bootstrap bootstrap = Bootstrap.of(stored, parts, levels);
-        // The time serves as the first incarnation id, because it differs from the ids of earlier incarnations.
-        quarantine = new Quarantine(seams.clock().nanoTime());
+        quarantine = quarantine();
         replicated = replicatedState(levels);
         BootstrapGuard.Setup setup = bootstrapSetup(bootstrap, levels, lowest);
         groupLog = groupLog(bootstrap.state(), StoreMark.evidence(stored));
@@ -217,8 +215,7 @@ final class ReplicaAssembly {
         readSlots = new ReadSlots(parts.config().maxPendingReads(), apply::onReadCancelled);
         watchSlots = new WatchSlots(readSlots, apply::onWatchCancelled);
         snapshotService = snapshotService();
-        peers = new Peers(
-                parts.self(), parts.transport(), parts.initialMembership(), bootstrap.state(), parts::withOverride);
+        peers = peers(bootstrap.state());
         status = new StatusPublisher(identity, core, peers, apply::appliedIndex);
         members = memberPublisher();
         leaders = new LeaderMonitor(status::read, apply);
@@ -226,33 +223,27 @@ final class ReplicaAssembly {
         leadership = new Leadership(seams.clock(), this::retryRead);
         loader = new FollowerLoader(load, leadership, quarantine, publisher, this::step, seams.hosting());
         requests = new Requests(peers, apply, completer, budgets.pending(), leadership, catchUp);
-        unappended = new ProposalQueue(parts.config(), seams.clock(), requests);
-        pacer = new Pacer(core, parts.config(), apply.pace(), quarantine, requests, unappended, wakeConsensus);
-        lag = new LagMonitor(
-                core, apply, catchUp, members, requests, quarantine, seams.clock(), watchdog.thresholdNanos());
-        slowLeader = new SlowLeaderMonitor(
-                core,
-                parts,
-                apply.pace(),
-                lag,
-                pacer,
-                watchdog.thresholdNanos(),
-                seams.clock().nanoTime());
+        pacer = new Pacer(core, parts.config(), apply.pace(), quarantine, requests, seams.clock(), wakeConsensus);
+        lag = lagMonitor();
         groupState = new GroupStateCoordinator(core, groupLog, history, peers, apply, parts.config(), seams.clock());
         removal = new RemovalMonitor(core, sender, parts.config());
         divergence = divergenceMonitor();
         consensus = consensusAgent();
-        agents = new AgentGroup(seams.clock(), List.of(consensus, log, load, snapshots, apply));
+    }
+
+    /** The agents, in the order in which they stop. */
+    List<AbstractAgent> agents() {
+        return List.of(consensus, log, load, snapshots, apply);
     }
 
     // --- features ---
 
     /** Lists the features in the order in which they are called. {@link MessageGate} explains the order of the message filters. */
-    private Features plugInFeatures(Consumer<Input> stepUnobserved) {
+    private Features plugInFeatures(SlowLeaderMonitor slowLeader, Consumer<Input> stepUnobserved) {
         Features features = new Features();
         features.duties().add(groupState);
         features.messageFilters().addAll(List.of(groupState, history, removal, MessageGate.knownSenders(core)));
-        features.proposalFilters().add(groupState);
+        features.proposalFilters().addAll(List.of(groupState, pacer));
         features.observers().add(history);
         if (replicated.time().isUsed()) {
             plugInTime(features);
@@ -362,7 +353,23 @@ final class ReplicaAssembly {
         return recovered;
     }
 
-    private ReadinessCheck readinessCheck() {
+    private LagMonitor lagMonitor() {
+        return new LagMonitor(
+                core, apply, catchUp, members, requests, quarantine, seams.clock(), watchdog.thresholdNanos());
+    }
+
+    private SlowLeaderMonitor slowLeaderMonitor() {
+        return new SlowLeaderMonitor(
+                core,
+                parts,
+                apply.pace(),
+                lag,
+                pacer,
+                watchdog.thresholdNanos(),
+                seams.clock().nanoTime());
+    }
+
+    private ReadinessCheck readinessCheck(SlowLeaderMonitor slowLeader) {
         return new ReadinessCheck(
                 core,
                 lag,
@@ -432,8 +439,7 @@ final class ReplicaAssembly {
     /** How long the oldest command that is neither appended nor forwarded has waited. Called by any thread. */
     long queueDelayNanos() {
         return Math.max(
-                unappended.delayNanos(),
-                unforwarded.map(ProposalQueue::delayNanos).orElse(0L));
+                pacer.delayNanos(), unforwarded.map(ProposalQueue::delayNanos).orElse(0L));
     }
 
     // --- consensus ---
@@ -454,7 +460,8 @@ final class ReplicaAssembly {
     }
 
     private ConsensusAgent consensusAgent() {
-        history.announce(readinessCheck()::sample, slowLeader::load);
+        SlowLeaderMonitor slowLeader = slowLeaderMonitor();
+        history.announce(readinessCheck(slowLeader)::sample, slowLeader::load);
         ConsensusMonitor monitor = monitor();
         ReadyDispatcher dispatcher = new ReadyDispatcher(
                 core,
@@ -468,7 +475,7 @@ final class ReplicaAssembly {
                 leadership,
                 requests,
                 monitor);
-        Features features = plugInFeatures(dispatcher::step);
+        Features features = plugInFeatures(slowLeader, dispatcher::step);
         MessageGate gate =
                 new MessageGate(core, features.messageFilters(), history::sharesHistory, catchUp, droppedFrames);
         Cycle cycle = new Cycle(core, dispatcher, requests, features.observers());
@@ -485,6 +492,10 @@ final class ReplicaAssembly {
                 pacer);
         seams.hosting().ifPresent(host -> host.whenChanged(agent::requestUpkeep));
         return agent;
+    }
+
+    private Peers peers(StoredState state) {
+        return new Peers(parts.self(), parts.transport(), parts.initialMembership(), state, parts::withOverride);
     }
 
     private MemberPublisher memberPublisher() {
@@ -556,6 +567,11 @@ final class ReplicaAssembly {
     }
 
     // --- state machine ---
+
+    /** The time serves as the first incarnation id, because it differs from the ids of earlier incarnations. */
+    private Quarantine quarantine() {
+        return new Quarantine(seams.clock().nanoTime());
+    }
 
     private ReplicatedState replicatedState(SupportedLevels levels) {
         ReplicatedState state = new ReplicatedState(

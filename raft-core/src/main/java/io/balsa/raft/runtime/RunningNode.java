@@ -21,7 +21,9 @@ import io.balsa.raft.message.MessageCodec;
 import io.balsa.raft.message.ReleasedEncodings;
 import io.balsa.raft.runtime.agent.AbstractAgent;
 import io.balsa.raft.runtime.agent.Agent;
+import io.balsa.raft.runtime.agent.AgentGroup;
 import io.balsa.raft.runtime.agent.AgentScheduler;
+import io.balsa.raft.runtime.agent.Clock;
 import io.balsa.raft.runtime.agent.NodeLog;
 import io.balsa.raft.runtime.agent.NodeParts;
 import io.balsa.raft.runtime.agent.Seams;
@@ -54,6 +56,7 @@ import java.util.function.LongFunction;
 public final class RunningNode implements Transport.Receiver {
 
     final ReplicaAssembly replica;
+    final AgentGroup agents;
 
     private final NodeParts parts;
     private final Placement placement;
@@ -78,7 +81,7 @@ public final class RunningNode implements Transport.Receiver {
                     : parts.storage().open(identity, initial);
             ReplicaAssembly replica = new ReplicaAssembly(parts, seams, placement, stored, levels, lowest, database);
             replica.apply.resume();
-            return new Opened(new RunningNode(parts, placement, replica), stored);
+            return new Opened(new RunningNode(parts, placement, replica, seams.clock()), stored);
         } catch (Throwable e) {
             database.ifPresent(Database::close);
             throw e;
@@ -88,16 +91,17 @@ public final class RunningNode implements Transport.Receiver {
     /** A node that does not run yet, and the state that it starts from. */
     record Opened(RunningNode node, StoredState stored) {}
 
-    private RunningNode(NodeParts parts, Placement placement, ReplicaAssembly replica) {
+    private RunningNode(NodeParts parts, Placement placement, ReplicaAssembly replica, Clock clock) {
         this.parts = parts;
         this.placement = placement;
         this.replica = replica;
+        agents = new AgentGroup(clock, replica.agents());
     }
 
     /** Lets the agents run; the transport must have been started. */
     void run(AgentScheduler scheduler, AgentScheduler.FailureHandler onFailure, Consumer<Agent> onEnd) {
         replica.peers.announce();
-        replica.agents.run(scheduler, onFailure, agent -> {
+        agents.run(scheduler, onFailure, agent -> {
             try {
                 closeDatabaseAfter(agent);
             } finally {
@@ -297,7 +301,7 @@ public final class RunningNode implements Transport.Receiver {
     /** Asks all agents to stop, without waiting. */
     void stop() {
         cancelSnapshots();
-        replica.agents.stop();
+        agents.stop();
     }
 
     /** A snapshot that is being written or restored is not worth waiting for. */
@@ -314,7 +318,7 @@ public final class RunningNode implements Transport.Receiver {
     List<AbstractAgent> stopInOrder() {
         cancelSnapshots();
         Duration timeout = parts.config().closeTimeout();
-        List<AbstractAgent> late = replica.agents.stopInOrder(timeout.toNanos());
+        List<AbstractAgent> late = agents.stopInOrder(timeout.toNanos());
         if (late.contains(replica.consensus)) {
             replica.consensus.abandon();
         }

@@ -118,7 +118,7 @@ class OverloadTest {
     }
 
     @Test
-    void aRenewalPassesAFullQueue() {
+    void aRenewalWaitsNeitherForAFullQueueNorForASlowFollower() {
         UnaryOperator<StateMachine> leases = recorder -> new TimedStateMachine() {
             @Override
             public byte[] apply(Command command) {
@@ -139,7 +139,7 @@ class OverloadTest {
             }
         };
         start(
-                SteppedNode.config().maxCommandBytes(100).maxPendingBytes(64_000),
+                SteppedNode.config().forwardProposals(true).maxCommandBytes(100).maxPendingBytes(64_000),
                 parts -> SteppedNode.replacing(parts, leases.apply(parts.stateMachine()), parts.options()));
         run(2000, 1000);
         propose(leader, 100);
@@ -149,6 +149,15 @@ class OverloadTest {
         run(600, 0);
 
         assertThat(renewal).isCompleted();
+
+        costMillis[follower()] = 60_000;
+        CompletableFuture<Applied> forwarded = cluster.node(follower()).propose(bytes("renew"));
+        run(600, 0);
+        cluster.server(follower()).agents.step("apply");
+
+        assertThat(forwarded).isCompleted();
+        assertThat(cluster.node(follower()).status().appliedIndex())
+                .isLessThan(forwarded.join().index());
     }
 
     @Test
@@ -196,8 +205,32 @@ class OverloadTest {
     }
 
     @Test
-    void aTransferFailsALongQueueAsNotApplied() {
+    void aTransferIsRefusedDuringABulkLoad() {
         start(SteppedNode.config());
+        propose(leader, 500);
+        run(1000, 0);
+
+        CompletableFuture<NodeId> transfer = cluster.node(leader).transferLeadership();
+        run(5000, 0);
+
+        SteppedNode.assertRefused(transfer, ChangeRefusal.LAGS);
+        assertAllSucceededInOrder();
+    }
+
+    @Test
+    void aLeaderWithoutAQuorumIsNotReadyEvenIfItStays() {
+        start(SteppedNode.config().checkQuorum(false));
+        cluster.loses = message -> true;
+
+        run(5500, 0);
+
+        assertThat(cluster.node(leader).status().isLeader()).isTrue();
+        assertThat(cluster.node(leader).health().ready()).isFalse();
+    }
+
+    @Test
+    void withALimitATransferFailsALongQueueAsNotApplied() {
+        start(SteppedNode.config().maxQueueDelay(Duration.ofMinutes(1)));
         run(3000, 1000);
 
         CompletableFuture<NodeId> transfer = cluster.node(leader).transferLeadership();

@@ -362,8 +362,10 @@ public final class ApplyAgent extends AbstractAgent {
         if (!reads.hasReady() || (readSlice.yieldsTo(position.index(), commitIndex) && canApply())) {
             return 0;
         }
-        pace.pauseWork();
-        return reads.serve(position.index(), replicated.group().valueFormat(), readSlice, this::onProgress);
+        pace.beforeQueries();
+        int served = reads.serve(position.index(), replicated.group().valueFormat(), readSlice, this::onProgress);
+        pace.afterQueries(committed.commitIndex());
+        return served;
     }
 
     private void endCycle(long commitIndex) {

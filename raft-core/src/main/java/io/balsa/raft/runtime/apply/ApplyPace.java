@@ -8,13 +8,14 @@ import org.jspecify.annotations.Nullable;
  * thread writes, except for {@link #beforeCommit}; any thread reads.
  *
  * <p>A sample is the time from a commit, or from the end of the previous sample, until the state machine returns. It thus includes
- * whatever delays commands, such as queries, callbacks and the wait for a host's thread.
+ * whatever delays commands, such as callbacks and the wait for a host's thread. It leaves out queries, which take turns with
+ * the commands and would take as long with a smaller window.
  */
 public final class ApplyPace {
     /** The unapplied entries should be worth an election timeout divided by this. */
     private static final int TARGET_DIVISOR = 4;
 
-    /** One command replicates while another is applied. */
+    /** One command replicates while another is applied. On a host, other groups keep the thread busy. */
     private static final int MIN_WINDOW = 2;
 
     // Cheap commands say nothing about a burst of expensive ones, so the window also grows only with use, as in TCP's
@@ -33,6 +34,9 @@ public final class ApplyPace {
     private final long targetNanos;
     private final boolean batches;
     private final boolean sharesThread;
+
+    private long queriesSinceNanos;
+    private long queryNanos; // of the current sample
 
     private volatile Estimate estimate;
     private volatile long appliedIndex;
@@ -80,7 +84,7 @@ public final class ApplyPace {
     /** How many commands are worth the target and this much more time. */
     long affordable(long extraNanos) {
         ApplyCost cost = estimate.cost;
-        return Math.max(MIN_WINDOW, (long)
+        return Math.max(sharesThread ? 1 : MIN_WINDOW, (long)
                 ((targetNanos + extraNanos + CALLS_PER_WINDOW * cost.callNanos()) / cost.commandNanos()));
     }
 
@@ -136,8 +140,17 @@ public final class ApplyPace {
         }
     }
 
-    /** The thread turns to queries or callbacks. */
-    void pauseWork() {
+    void beforeQueries() {
+        pauseWork();
+        queriesSinceNanos = clock.nanoTime();
+    }
+
+    void afterQueries(long commitIndex) {
+        long nowNanos = clock.nanoTime();
+        queryNanos += Math.min(nowNanos - queriesSinceNanos, stalledNanos(commitIndex, nowNanos));
+    }
+
+    private void pauseWork() {
         working = false;
     }
 
@@ -147,7 +160,7 @@ public final class ApplyPace {
         }
     }
 
-    /** Like {@link #pauseWork}, before the current sample has ended. Returns the argument for {@link #resumeWork}. */
+    /** The thread turns to callbacks before the current sample has ended. Returns the argument for {@link #resumeWork}. */
     long interruptWork(long commitIndex) {
         long nowNanos = clock.nanoTime();
         pauseWork();
@@ -168,8 +181,9 @@ public final class ApplyPace {
         pauseWork();
         workedNanos += workNanos;
         if (commands > 0) {
-            sample(commands, nanos, nowNanos);
+            sample(commands, Math.max(0, nanos - queryNanos), nowNanos);
         }
+        queryNanos = 0;
         backlogSinceNanos = nowNanos;
         appliedIndex = index;
         Runnable action = onProgress;

@@ -34,8 +34,9 @@ public sealed interface AdminRequest {
         }
     }
 
-    /** A leadership transfer. */
-    record Transfer(Optional<NodeId> target, CompletableFuture<NodeId> future) implements AdminRequest {
+    /** A leadership transfer. A {@code closing} node would fail its waiting commands anyway. */
+    record Transfer(Optional<NodeId> target, boolean closing, CompletableFuture<NodeId> future)
+            implements AdminRequest {
         @Override
         public Input toInput(long request, Membership inEffect) {
             return new Input.TransferRequested(request, target);

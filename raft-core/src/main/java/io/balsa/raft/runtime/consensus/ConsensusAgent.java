@@ -170,9 +170,17 @@ public final class ConsensusAgent extends AbstractAgent {
 
     /** Transfers the leadership to the target, or to the best follower if the target is empty. */
     public CompletableFuture<NodeId> transfer(Optional<NodeId> target) {
-        CompletableFuture<NodeId> future = new CompletableFuture<>();
-        ask(new AdminRequest.Transfer(target, future));
-        return future;
+        return askForTransfer(new AdminRequest.Transfer(target, false, new CompletableFuture<>()));
+    }
+
+    /** Transfers the leadership to the best follower, even if that fails waiting commands. */
+    public CompletableFuture<NodeId> transferBeforeClose() {
+        return askForTransfer(new AdminRequest.Transfer(Optional.empty(), true, new CompletableFuture<>()));
+    }
+
+    private CompletableFuture<NodeId> askForTransfer(AdminRequest.Transfer request) {
+        ask(request);
+        return request.future();
     }
 
     public void batching(BatchConfig config) {

@@ -6,6 +6,7 @@ import io.balsa.raft.RaftConfig;
 import io.balsa.raft.RaftHealth;
 import io.balsa.raft.cluster.RaftRole;
 import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.runtime.agent.Clock;
 import io.balsa.raft.runtime.apply.ApplyPace;
 import io.balsa.raft.runtime.request.Proposal;
 import io.balsa.raft.runtime.request.Proposal.Queueing;
@@ -17,7 +18,7 @@ import java.util.List;
  * Lets a leader append only as many commands as its state machine can apply soon (ADR 122). The others wait before the log, where they
  * delay no read and can still be refused. The library's own entries do not pass through here. Consensus thread only, unless noted.
  */
-public final class Pacer implements Duty {
+public final class Pacer implements Duty, ProposalFilter {
     /** How many renewals may overtake before the first of them is applied. None may wait, because a time entry would overtake it. */
     private static final int MAX_OVERTAKING = 4096;
 
@@ -45,14 +46,14 @@ public final class Pacer implements Duty {
             ApplyPace pace,
             Quarantine quarantine,
             Requests requests,
-            ProposalQueue queue,
+            Clock clock,
             Runnable wake) {
         this.core = core;
         this.config = config;
         this.pace = pace;
         this.quarantine = quarantine;
         this.requests = requests;
-        this.queue = queue;
+        queue = new ProposalQueue(config, clock, requests);
         this.wake = wake;
     }
 
@@ -149,6 +150,12 @@ public final class Pacer implements Duty {
         flushing = true;
     }
 
+    /** A transfer would fail a bulk load, and appending a long queue first would stop the reads of every node. */
+    @Override
+    public boolean blocksTransfers() {
+        return queue.hasUnrefusable();
+    }
+
     /**
      * Prepares a transfer that no caller has asked for, and returns whether it may begin. Such a transfer must not fail a bulk load,
      * so commands that may not be refused are appended first.
@@ -156,6 +163,11 @@ public final class Pacer implements Duty {
     public boolean drain() {
         draining = queue.hasUnrefusable();
         return !draining;
+    }
+
+    /** How long the oldest command has waited. Called by any thread. */
+    public long delayNanos() {
+        return queue.delayNanos();
     }
 
     /** Does nothing, because every cycle of a leader calls {@link #admit}. */

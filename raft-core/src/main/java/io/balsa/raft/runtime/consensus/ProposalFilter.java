@@ -19,6 +19,11 @@ public interface ProposalFilter {
         return false;
     }
 
+    /** Whether the node must refuse to transfer its leadership for now. */
+    default boolean blocksTransfers() {
+        return false;
+    }
+
     /** Whether the node must refuse to change its membership for now. */
     default boolean blocksMembershipChanges() {
         return false;

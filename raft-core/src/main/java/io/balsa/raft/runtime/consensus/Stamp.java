@@ -24,15 +24,13 @@ import java.util.List;
  * @param levels the levels that the sender knows to be committed
  * @param storeId the sender's store
  * @param enrolledStore the receiver's store according to {@link GroupState#enrolled}; 0 if the receiver is not listed
- * @param readiness whether the sender could lead; left out of the encoding if the sender is ready and no other field
+ * @param readinessCode the sender's {@link #readiness} and {@link #load}; left out of the encoding if it is 0 and no other field
  *     follows
  * @param voterLast with a vote or the confirmation of an empty seat, the end of the sender's log; otherwise zero, and left out
  * @param heardOf the id of a committed history that the sender heard of while it was empty; otherwise 0, and left out.
  *     With the vote request of an operator's bootstrap, this field holds the history that the operator has given up
  * @param initialMembers in an empty member's reply to a survey, the {@linkplain #hashOf hash} of its initial members;
  *     otherwise 0, and left out
- * @param load the share of its time that a ready sender spends applying, from 1 to {@link #FULL_LOAD}; 0 if unknown. It travels as
- *     a code of readiness that earlier releases do not know, and therefore take for ready
  */
 public record Stamp(
         History history,
@@ -41,14 +39,13 @@ public record Stamp(
         SupportedLevels supported,
         long storeId,
         long enrolledStore,
-        Readiness readiness,
+        int readinessCode,
         LogPosition voterLast,
         long heardOf,
-        long initialMembers,
-        int load) {
+        long initialMembers) {
     public static final int FULL_LOAD = 200;
 
-    /** The code of a load is the load plus this, which leaves codes for further kinds of readiness. */
+    /** The code of a load is the load plus this. Earlier releases take an unknown code for ready. */
     private static final int LOAD_OFFSET = 32;
 
     /** The size of the fields from the levels to the enrolled store. */
@@ -77,7 +74,42 @@ public record Stamp(
             long storeId,
             long enrolledStore,
             Readiness readiness) {
-        this(history, established, levels, supported, storeId, enrolledStore, readiness, LogPosition.ZERO, 0, 0, 0);
+        this(
+                history,
+                established,
+                levels,
+                supported,
+                storeId,
+                enrolledStore,
+                READINESS.indexOf(readiness),
+                LogPosition.ZERO,
+                0,
+                0);
+    }
+
+    /** Whether the sender could lead. */
+    public Readiness readiness() {
+        return readinessCode < READINESS.size() ? READINESS.get(readinessCode) : Readiness.READY;
+    }
+
+    /** The share of its time that a ready sender spends applying, from 1 to {@link #FULL_LOAD}; 0 if unknown. */
+    public int load() {
+        return Math.max(0, readinessCode - LOAD_OFFSET);
+    }
+
+    public Stamp withLoad(int load) {
+        int code = load == 0 || readiness() != Readiness.READY ? readinessCode : LOAD_OFFSET + load;
+        return new Stamp(
+                history,
+                established,
+                levels,
+                supported,
+                storeId,
+                enrolledStore,
+                code,
+                voterLast,
+                heardOf,
+                initialMembers);
     }
 
     public Stamp forVote(LogPosition last) {
@@ -94,22 +126,7 @@ public record Stamp(
 
     private Stamp withOptional(LogPosition last, long heard, long members) {
         return new Stamp(
-                history, established, levels, supported, storeId, enrolledStore, readiness, last, heard, members, load);
-    }
-
-    public Stamp withLoad(int measured) {
-        return new Stamp(
-                history,
-                established,
-                levels,
-                supported,
-                storeId,
-                enrolledStore,
-                readiness,
-                voterLast,
-                heardOf,
-                initialMembers,
-                readiness == Readiness.READY ? measured : 0);
+                history, established, levels, supported, storeId, enrolledStore, readinessCode, last, heard, members);
     }
 
     /**
@@ -145,7 +162,7 @@ public record Stamp(
     public ByteBuffer encode() {
         boolean hasHeardOf = initialMembers != 0 || heardOf != 0;
         boolean hasPosition = hasHeardOf || !voterLast.equals(LogPosition.ZERO);
-        boolean hasReadiness = hasPosition || readiness != Readiness.READY || load != 0;
+        boolean hasReadiness = hasPosition || readinessCode != 0;
         int length = history.sizeBytes() + 1 + TAIL_BYTES + (hasReadiness ? 1 : 0) + (hasPosition ? POSITION_BYTES : 0);
         // Only a sender whose history has no forks sets these two fields, so the stamp has space for them.
         length += (hasHeardOf ? Long.BYTES : 0) + (initialMembers == 0 ? 0 : Long.BYTES);
@@ -156,7 +173,7 @@ public record Stamp(
         out.putInt(supported.maxLibrary()).putInt(supported.minApplication()).putInt(supported.maxApplication());
         out.putLong(storeId).putLong(enrolledStore);
         if (hasReadiness) {
-            out.put((byte) (load == 0 ? READINESS.indexOf(readiness) : LOAD_OFFSET + load));
+            out.put((byte) readinessCode);
         }
         if (hasPosition) {
             out.putLong(voterLast.index()).putInt((int) Math.min(voterLast.term(), Integer.MAX_VALUE));
@@ -189,9 +206,10 @@ public record Stamp(
                     new SupportedLevels(in.getInt(), in.getInt(), in.getInt()),
                     in.getLong(),
                     in.getLong(),
-                    readinessOf(nextCode(in)));
-            int load = in.hasRemaining() ? Byte.toUnsignedInt(in.get()) - LOAD_OFFSET : 0;
-            stamp = load > 0 && load <= FULL_LOAD ? stamp.withLoad(load) : stamp;
+                    readReadiness(in),
+                    LogPosition.ZERO,
+                    0,
+                    0);
             if (in.remaining() < POSITION_BYTES) {
                 return stamp;
             }
@@ -221,12 +239,9 @@ public record Stamp(
         return in.remaining() < Long.BYTES ? 0 : in.getLong();
     }
 
-    private static int nextCode(ByteBuffer in) {
-        return in.hasRemaining() ? Byte.toUnsignedInt(in.get(in.position())) : 0;
-    }
-
     /** An unknown code counts as ready: it is ignored, like any field that a later release adds. */
-    private static Readiness readinessOf(int code) {
-        return code < READINESS.size() ? READINESS.get(code) : Readiness.READY;
+    private static int readReadiness(ByteBuffer in) {
+        int code = in.hasRemaining() ? Byte.toUnsignedInt(in.get()) : 0;
+        return code < READINESS.size() || (code > LOAD_OFFSET && code <= LOAD_OFFSET + FULL_LOAD) ? code : 0;
     }
 }

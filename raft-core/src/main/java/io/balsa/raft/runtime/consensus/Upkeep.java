@@ -167,6 +167,10 @@ public final class Upkeep {
             takenAdminRequests = batch.subList(i + 1, batch.size());
             if (batch.get(i) instanceof AdminRequest.Change && blocksMembershipChanges()) {
                 requests.admin().refuse(batch.get(i), ChangeRefusal.CHANGE_IN_PROGRESS);
+            } else if (batch.get(i) instanceof AdminRequest.Transfer transfer
+                    && !transfer.closing()
+                    && Arrays.stream(proposalFilters).anyMatch(ProposalFilter::blocksTransfers)) {
+                requests.admin().refuse(transfer, ChangeRefusal.LAGS);
             } else {
                 cycle.step(requests.admin().ask(batch.get(i), core.membership()));
             }

@@ -6,6 +6,7 @@ import io.balsa.raft.RaftHealth;
 import io.balsa.raft.RaftHealth.Kind;
 import io.balsa.raft.RaftHealth.Problem;
 import io.balsa.raft.RaftStatus;
+import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.metrics.RaftMetrics;
 import io.balsa.raft.runtime.agent.NodeLog;
@@ -14,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** One evaluation of a node's health, from its status, metrics and watchdog. */
 public final class HealthCheck {
@@ -81,7 +83,24 @@ public final class HealthCheck {
                 .anyMatch(divergence ->
                         divergence.server().equals(status.identity().node()));
         boolean ready = isMember && status.leader().isPresent() && current && !diverged && hasItsData();
-        return new RaftHealth(true, ready && watchdog.canServe() && hostStall.isEmpty(), problems);
+        return new RaftHealth(
+                true, ready && hasQuorum(members) && watchdog.canServe() && hostStall.isEmpty(), problems);
+    }
+
+    /** Without {@code checkQuorum}, a leader that hears no quorum stays the leader, but can serve nothing. */
+    private boolean hasQuorum(List<MemberStatus> members) {
+        Membership membership = status.membership();
+        return !status.isLeader()
+                || (hearsMajority(membership.voters(), members)
+                        && (!membership.isJoint() || hearsMajority(membership.outgoingVoters(), members)));
+    }
+
+    private boolean hearsMajority(Set<NodeId> voters, List<MemberStatus> members) {
+        long silent = members.stream()
+                .filter(member -> voters.contains(member.id())
+                        && member.lastContact().orElse(Duration.ZERO).toNanos() >= watchdog.thresholdNanos())
+                .count();
+        return 2 * silent < voters.size();
     }
 
     private String whyNoElection() {

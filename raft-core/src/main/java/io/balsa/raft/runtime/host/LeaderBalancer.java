@@ -180,7 +180,7 @@ final class LeaderBalancer {
 
     private static String explain(ChangeRefusal reason) {
         return switch (reason) {
-            case LAGS -> "its replica is still catching up";
+            case LAGS -> "its replica is still catching up, or many commands wait at the leader";
             case NO_SUCCESSOR -> "it is draining or down, or its replica has a health problem or was recently too slow";
             default -> "its replica did not respond in time";
         };

@@ -85,6 +85,20 @@ class ApplyPaceTest {
         assertThat(pace.workedNanos(index, nowNanos)).isEqualTo(100 * MILLI);
     }
 
+    @Test
+    void slowQueriesDoNotNarrowTheWindow() {
+        for (int i = 0; i < 10; i++) {
+            pace.beforeQueries();
+            nowNanos += 400 * MILLI;
+            pace.afterQueries(index + 100);
+            nowNanos += MILLI;
+            index += 100;
+            pace.onApplied(index, 100);
+        }
+
+        assertThat(window()).isGreaterThan(500);
+    }
+
     private ApplyPace pace(boolean batches) {
         return new ApplyPace(() -> nowNanos, 1000 * MILLI, batches, /* sharesThread= */ false);
     }

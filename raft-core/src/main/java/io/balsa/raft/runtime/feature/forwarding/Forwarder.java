@@ -76,7 +76,8 @@ public final class Forwarder implements Duty, MessageFilter, ProposalFilter {
         this.core = core;
         self = core.self();
         this.incarnation = incarnation;
-        timeoutNanos = 2 * config.electionTimeout().toNanos();
+        timeoutNanos =
+                2 * config.electionTimeout().toNanos() + config.maxQueueDelay().toNanos();
         // Beyond this limit the transport would drop acknowledgements too.
         inFlight = new ByteBudget(config.maxInflightBytes() / 4);
         this.sender = sender;
@@ -183,7 +184,9 @@ public final class Forwarder implements Duty, MessageFilter, ProposalFilter {
                 }
             });
             Runnable release = () -> pendingBytes.release(proposal.sizeBytes());
-            apply.completeAt(new PendingRead<>(index -> applied, here, release, applied.index(), false));
+            // A renewal does not wait for this node, whose lag must not cost its clients their leases.
+            long minIndex = proposal.queueing() == Proposal.Queueing.RENEWAL ? 0 : applied.index();
+            apply.completeAt(new PendingRead<>(index -> applied, here, release, minIndex, false));
         });
     }
 

@@ -257,8 +257,8 @@ final class GroupFormatTest {
     }
 
     private static Stamp voteStamp(History history, LogPosition last) {
-        return new Stamp(
-                history, true, new Levels(2, 3), new SupportedLevels(2, 1, 4), 10, 11, Readiness.READY, last, 0, 0, 0);
+        return new Stamp(history, true, new Levels(2, 3), new SupportedLevels(2, 1, 4), 10, 11, Readiness.READY)
+                .forVote(last);
     }
 
     @Test

@@ -64,7 +64,8 @@ public final class Refusals {
                         + " those back, or remove them";
             case TOO_MANY_MEMBERS -> "there would be too many members";
             case NOTHING_TO_CHANGE -> "the membership would not change";
-            case LAGS -> "the server lags too far behind, is down or is unhealthy; wait until it has caught up";
+            case LAGS ->
+                "the server lags too far behind, is down or is unhealthy, or the leader has a long queue; wait until it has caught up";
             case CATCH_UP_TIMED_OUT ->
                 "the server did not catch up in time, and a new one remains a learner: check that it is running at"
                         + " that address, then repeat the request, or remove it";
