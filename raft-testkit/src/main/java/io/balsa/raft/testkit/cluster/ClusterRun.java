@@ -9,6 +9,7 @@ import io.balsa.raft.testkit.SimulatedDisk;
 import io.balsa.raft.testkit.coverage.Counter;
 import io.balsa.raft.testkit.coverage.Coverage;
 import io.balsa.raft.testkit.coverage.CoverageWatch;
+import io.balsa.raft.testkit.load.Overload;
 import io.balsa.raft.testkit.oracle.SafetyOracle;
 import io.balsa.raft.testkit.oracle.ServerEvents;
 import io.balsa.raft.testkit.oracle.Violation;
@@ -56,6 +57,7 @@ public final class ClusterRun {
     private final Operator operator;
     private final TimerClient timerClient;
     private final TimeRollout rollout;
+    private final Overload overload;
     private final RunObserver observer;
     private final Optional<SelfManagement> selfManagement;
     private int fullCheckEvery = FULL_CHECK_INTERVAL; // in events; most checks run after every event
@@ -112,6 +114,7 @@ public final class ClusterRun {
         }
         timerClient = new TimerClient(this);
         rollout = new TimeRollout(this);
+        overload = new Overload(new LoadedCluster(this), world, plan, coverage);
         nemesis.floodWith(
                 (server, draws) -> clients.get(draws.nextInt(clients.size())).flood(server, draws));
         selfManagement = plan.has(Trait.SELF_MANAGED) ? Optional.of(new SelfManagement(this)) : Optional.empty();
@@ -207,7 +210,11 @@ public final class ClusterRun {
     /** Runs until the end or the first violation. */
     public RunResult run() {
         return run(() -> {
-            runChaosPhase();
+            if (plan.has(Trait.OVERLOAD)) {
+                overload.during(this::runChaosPhase);
+            } else {
+                runChaosPhase();
+            }
             selfManagement.ifPresentOrElse(
                     cluster -> new SettlingPhase(this, cluster).run(), () -> new LivenessPhase(this).run());
             finish();
@@ -236,6 +243,7 @@ public final class ClusterRun {
         } catch (RuntimeException | AssertionError escaped) {
             violation = Optional.of(new Violation("A1", "uncaught exception: " + escaped, escaped));
         }
+        world.end();
         counters.finish();
         selfManagement.ifPresent(cluster -> cluster.end(workload.ledger().outcomes()));
         countOutcomes(workload.ledger().outcomes());
@@ -432,6 +440,10 @@ public final class ClusterRun {
 
     Optional<Watchers> watchers() {
         return watchers;
+    }
+
+    Overload overload() {
+        return overload;
     }
 
     Plan plan() {

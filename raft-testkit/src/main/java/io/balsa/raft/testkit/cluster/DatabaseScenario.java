@@ -182,7 +182,9 @@ final class DatabaseScenario {
     private void start(Replica replica) {
         UnaryOperator<StateMachine> durable = journal -> {
             SimulatedDatabase.Connection connection = replica.database.connect(journal, step -> beforeCommit.run());
-            return new MachineAdapter(journal, () -> {}, Optional.of(connection), Optional.empty(), coverage).batched();
+            return new MachineAdapter(
+                            journal, commands -> {}, () -> {}, Optional.of(connection), Optional.empty(), coverage)
+                    .batched();
         };
         cluster.server(replica.store.id()).wrapMachines(durable);
         cluster.start(replica.store, SupportedLevels.DEFAULT);

@@ -9,6 +9,7 @@ import io.balsa.raft.testkit.coverage.Counter;
 import io.balsa.raft.testkit.oracle.Violation;
 import io.balsa.raft.testkit.plan.ActionKind;
 import io.balsa.raft.testkit.plan.Fault;
+import io.balsa.raft.testkit.plan.Trait;
 import io.balsa.raft.testkit.workload.OutcomeCounts;
 import io.balsa.raft.testkit.world.Cut;
 import io.balsa.raft.testkit.world.SimulatedNetwork;
@@ -82,6 +83,9 @@ final class LivenessPhase {
         run.watchers().ifPresent(watchers -> watchers.finish(membersOf(supervisor.startable()), boundNanos));
         requireAllCompleted();
         run.checkRecovered();
+        if (run.plan().has(Trait.OVERLOAD)) {
+            requireServiceUnderLoad();
+        }
         if (draws.chance(0.2)) {
             requireStableDespiteDisruption();
             run.network().endFaults();
@@ -354,6 +358,19 @@ final class LivenessPhase {
         run.network().cut(cut);
         run.world().log("recovery", () -> disruptor + " no longer receives messages");
         requireStableLeader(leader.get());
+    }
+
+    /** A corrupt database is a fault that has not ended: its rebuild would replay the log at the slow pace. */
+    private void requireServiceUnderLoad() {
+        if (membersOf(supervisor.startable()).stream()
+                .anyMatch(server -> server.database().corruption.isPresent())) {
+            return;
+        }
+        awaitDisks(supervisor.startable());
+        requireConvergence(() -> membersOf(supervisor.startable()), "the cluster");
+        run.clients().forEach(SimulatedClient::stop);
+        new LoadedCluster(run).leader().ifPresent(run.overload()::checkService);
+        requireConvergence(() -> membersOf(supervisor.startable()), "the cluster, after an overload,");
     }
 
     private boolean canProgressWithout(SimulatedServer server) {

@@ -493,6 +493,7 @@ final class SimulatedServer extends SimulatedProcess {
                 : Optional.empty();
         MachineAdapter adapter = new MachineAdapter(
                 newMachine,
+                this::spendTimeOn,
                 () -> setup.observer.onCaptured(this),
                 database.connect(newMachine),
                 checkpoints,

@@ -273,6 +273,18 @@ public enum Counter {
     WATCHES_TIMED_OUT("subscriptions that timed out", 30),
     /** A query blocked the apply thread while other events ran. */
     SLOW_WATCHED_QUERIES("slow queries of watchers", 2_000),
+    /** Commands took time to apply while faults were injected. */
+    LOADS_WITH_FAULTS("overloads with faults", 40),
+    /** Equally slow nodes kept their leader and answered reads during an overload (O3). */
+    EQUAL_LOADS("equal overloads", 20),
+    /** With {@code maxQueueDelay}, an overloaded cluster used its capacity for writes that met their deadline (O4). */
+    LOADS_SHED("overloads with a queue limit", 8),
+    /** Full service returned after the leader had become slow (O2). */
+    SLOW_LEADERS_REPLACED("slow leaders replaced", 20),
+    /** A node that had answered no read for long reported that it was behind (O1). */
+    LAG_REPORTED("polls of nodes too far behind to read", 50),
+    /** A leader that had acknowledged no new write for long reported a problem (O1). */
+    WAITING_WRITES_REPORTED("polls of leaders whose writes waited long", 15),
     /** After the faults had ended, a minority of the voters was stopped and the others served (L8). */
     MINORITIES_STOPPED("minorities stopped after recovery", 500),
     /** A minority of the voters was stopped as soon as all nodes reported clean health, and the others served (L9). */

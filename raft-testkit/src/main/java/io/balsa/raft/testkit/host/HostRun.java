@@ -4,6 +4,7 @@ import io.balsa.raft.testkit.Draws;
 import io.balsa.raft.testkit.coverage.HostCounter;
 import io.balsa.raft.testkit.oracle.Violation;
 import io.balsa.raft.testkit.plan.Plan;
+import io.balsa.raft.testkit.plan.Trait;
 import io.balsa.raft.testkit.world.DiskLosses;
 import io.balsa.raft.testkit.world.FailureCauses;
 import io.balsa.raft.testkit.world.RunResult;
@@ -16,7 +17,7 @@ import java.util.function.Function;
 
 /**
  * One run of multi-group hosts: a random sequence of episodes, each of which begins and must end with all groups
- * quiescent. It takes only the node settings and the clock drift from the seed's {@link Plan}.
+ * quiescent. It takes only the node settings, the clock drift and the overload from the seed's {@link Plan}.
  */
 public final class HostRun {
 
@@ -32,7 +33,7 @@ public final class HostRun {
     }
 
     HostRun(long seed, Optional<Trace> trace, Function<HostCluster, HostClient.Factory> clients) {
-        cluster = new HostCluster(Plan.basic(seed), trace, clients);
+        cluster = new HostCluster(Plan.ofHosts(seed), trace, clients);
     }
 
     /** Runs a seed without a trace. */
@@ -52,6 +53,7 @@ public final class HostRun {
             violation = Optional.of(FailureCauses.asViolation(currentEpisode, e));
         }
         World world = cluster.world;
+        world.end();
         return new RunResult(
                 cluster.plan,
                 world.hash(),
@@ -80,6 +82,9 @@ public final class HostRun {
         if (Draws.stream(cluster.plan.seed(), "watches").chance(0.3)) {
             begin("watches");
             new WatchEpisode(cluster).around(() -> runEpisode(cluster.pick(choices), 0));
+        }
+        if (cluster.plan.has(Trait.OVERLOAD)) {
+            new LoadEpisodes(cluster, cluster.pick(cluster.groups)).all().forEach(episode -> runEpisode(episode, 0.2));
         }
         begin("final restart");
         cluster.hosts.forEach(SimulatedHost::crash);

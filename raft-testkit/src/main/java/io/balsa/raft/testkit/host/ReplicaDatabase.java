@@ -34,7 +34,7 @@ final class ReplicaDatabase implements SimulatedCorruption.Rules {
 
     @Override
     public boolean allowsFaults() {
-        return true;
+        return group.corruptsDatabases;
     }
 
     /**
@@ -68,6 +68,10 @@ final class ReplicaDatabase implements SimulatedCorruption.Rules {
     /** Whether the replica has found corruption since this time. A leader that finds corruption transfers its leadership. */
     boolean wasFoundCorruptSince(long nanos) {
         return detectedNanos >= nanos;
+    }
+
+    boolean isCorrupt() {
+        return corruption.isPresent();
     }
 
     SimulatedDatabase.Connection connect(StateMachine machine) {

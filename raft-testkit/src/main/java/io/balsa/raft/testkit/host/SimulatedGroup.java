@@ -48,6 +48,9 @@ final class SimulatedGroup {
     /** Whether empty replicas wait for an operator. */
     boolean explicitBootstrap;
 
+    /** Whether its databases can become corrupt. A rebuild replays the log, which takes long if commands are expensive. */
+    boolean corruptsDatabases = true;
+
     private final HostCluster cluster;
 
     SimulatedGroup(HostCluster cluster, int id, List<SimulatedHost> hosts) {

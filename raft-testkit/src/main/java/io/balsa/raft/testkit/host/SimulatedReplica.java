@@ -135,8 +135,8 @@ final class SimulatedReplica implements Probe {
     private StateMachine adapt(StateMachine outermost) {
         Optional<SimulatedCheckpoints> checkpoints =
                 group.application.has(Trait.FILE_SNAPSHOTS) ? Optional.of(host.checkpoints(group)) : Optional.empty();
-        MachineAdapter adapter =
-                new MachineAdapter(outermost, () -> oracle.onCaptured(id), database, checkpoints, cluster.coverage);
+        MachineAdapter adapter = new MachineAdapter(
+                outermost, host::spendTimeOn, () -> oracle.onCaptured(id), database, checkpoints, cluster.coverage);
         return group.application.has(Trait.BATCH_APPLY) ? adapter.batched() : adapter.unbatched();
     }
 

@@ -93,6 +93,12 @@ public record Plan(
         return plan.withTraits(traits);
     }
 
+    /** The options of this seed's multi-group hosts. Their groups draw the other traits themselves. */
+    public static Plan ofHosts(long seed) {
+        boolean overloaded = Draws.stream(seed, "overloaded").chance(0.15);
+        return draw(seed, overloaded ? Set.of(Trait.OVERLOAD) : Set.of());
+    }
+
     /**
      * The options of this seed's self-managed cluster: three or five initial members, up to four further servers, and a last server that
      * never starts. The settings, the network and the traits are drawn as for {@link #of}. Faults and admin actions favour the kinds that
@@ -100,7 +106,8 @@ public record Plan(
      */
     public static Plan selfManaged(long seed) {
         Draws draws = Draws.stream(seed, "self-managed");
-        Plan plain = drawOptions(seed, config -> {
+        Set<Trait> traits = traits(seed);
+        Plan plain = drawOptions(seed, traits, config -> {
             config.electionTimeout(Duration.ofMillis(400)).catchUpTimeout(Duration.ofSeconds(4));
             if (draws.nextBoolean()) {
                 config.checkQuorum(true).leaseReads(true).maxClockDrift(relativeDriftBound(MAX_DRIFT_PPM));
@@ -120,7 +127,6 @@ public record Plan(
         Set<ActionKind> actions = subset(plain.operatorProfile.actionKinds(), draws.chance(0.3) ? 0.5 : 0, draws);
         actions.addAll(subset(POLICY_ACTIONS, 0.5, draws));
         actions.addAll(subset(Set.of(ActionKind.TRANSFER), 0.8, draws));
-        Set<Trait> traits = traits(seed);
         traits.addAll(isTimed(seed) ? Set.of(Trait.SELF_MANAGED, Trait.TIMED) : Set.of(Trait.SELF_MANAGED));
         RunTiming timing = new RunTiming(
                 24 * SECOND + PolicyProfile.of(plain).extraListeningNanos(),
@@ -214,7 +220,7 @@ public record Plan(
     }
 
     private static Plan draw(long seed, Set<Trait> traits) {
-        Plan plan = drawOptions(seed, config -> {});
+        Plan plan = drawOptions(seed, traits, config -> {});
         Draws profile = Draws.stream(seed, "profile");
         return profile.chance(0.08)
                 ? plan.withLeaderChurn()
@@ -248,6 +254,9 @@ public record Plan(
             }
         } else if (draws.chance(0.1)) {
             traits.add(Trait.WATCHES);
+        }
+        if (Draws.stream(seed, "overloaded").chance(traits.isEmpty() ? 0.05 : 0.15)) {
+            traits.add(Trait.OVERLOAD);
         }
         return traits;
     }
@@ -331,7 +340,7 @@ public record Plan(
                 Set.of());
     }
 
-    private static Plan drawOptions(long seed, Consumer<RaftConfig.Builder> adjustment) {
+    private static Plan drawOptions(long seed, Set<Trait> traits, Consumer<RaftConfig.Builder> adjustment) {
         Draws options = Draws.stream(seed, "options");
         // A stream's name is only a salt. Renaming it would change every recorded seed.
         Draws maintenance = Draws.stream(seed, "upkeep");
@@ -362,6 +371,12 @@ public record Plan(
         config.forwardProposals(features.chance(0.3))
                 .divergenceInterval(features.chance(0.2) ? 0 : (int) features.logUniform(4, 200));
         adjustment.accept(config);
+        if (traits.contains(Trait.OVERLOAD) && features.nextBoolean()) {
+            config.maxQueueDelay(config.build()
+                    .electionTimeout()
+                    .multipliedBy(features.between(2, 15))
+                    .dividedBy(10));
+        }
         int padding = maintenance.chance(0.3) ? 0 : (int) maintenance.logUniform(1 << 10, 16 << 10);
         return new Plan(
                 seed,
@@ -634,7 +649,7 @@ public record Plan(
 
     private static String describe(RaftConfig config) {
         SnapshotConfig snapshots = config.snapshots();
-        return "snapshots %s, %d entries kept, chunks of %d B%s%s; syncs of %.1f s, %.1f s to catch up; %sresults compared every %d entries"
+        return "snapshots %s, %d entries kept, chunks of %d B%s%s; syncs of %.1f s, %.1f s to catch up; %s%sresults compared every %d entries"
                 .formatted(
                         snapshots.everyEntries() == 0 ? "on demand" : "every " + snapshots.everyEntries() + " entries",
                         snapshots.trailingEntries(),
@@ -644,6 +659,10 @@ public record Plan(
                         config.maxSyncDelay().toNanos() / 1e9,
                         config.catchUpTimeout().toNanos() / 1e9,
                         config.forwardProposals() ? "proposals forwarded, " : "",
+                        config.maxQueueDelay().isZero()
+                                ? ""
+                                : "commands wait up to "
+                                        + config.maxQueueDelay().toMillis() + " ms, ",
                         config.divergenceInterval());
     }
 }

@@ -18,13 +18,15 @@ public enum Trait {
     TIMED,
     /** Clients watch the registers. */
     WATCHES,
+    /** Commands take time to apply, and further clients send them at a fixed rate. */
+    OVERLOAD,
     /** The nodes manage their own membership: see {@link Plan#selfManaged}. */
     SELF_MANAGED,
     /** A scenario starts and stops the servers, and replaces their disks. */
     SCRIPTED;
 
-    /** Whether {@link Plan#of} draws this trait at random. */
+    /** Whether {@link Plan#of} draws this trait together with the others. */
     boolean isDrawn() {
-        return this != TIMED && this != SELF_MANAGED && this != SCRIPTED;
+        return this != TIMED && this != OVERLOAD && this != SELF_MANAGED && this != SCRIPTED;
     }
 }

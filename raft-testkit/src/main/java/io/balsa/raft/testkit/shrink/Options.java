@@ -117,6 +117,7 @@ final class Options {
         values.put("pipelining.maxEntries", Integer.toString(config.pipelining().maxEntries()));
         values.put("maxInflightBytes", Long.toString(config.maxInflightBytes()));
         values.put("maxPendingBytes", Long.toString(config.maxPendingBytes()));
+        values.put("maxQueueDelay", Seconds.text(config.maxQueueDelay().toNanos()));
         values.put("maxPendingReads", Integer.toString(config.maxPendingReads()));
         values.put("maxInboxBytes", Long.toString(config.maxInboxBytes()));
         values.put("logCacheBytes", Long.toString(config.logCacheBytes()));
@@ -236,6 +237,7 @@ final class Options {
                 .pipelining(new PipelineConfig(intValue("pipelining.maxMessages"), intValue("pipelining.maxEntries")))
                 .maxInflightBytes(longValue("maxInflightBytes"))
                 .maxPendingBytes(longValue("maxPendingBytes"))
+                .maxQueueDelay(Duration.ofNanos(nanos("maxQueueDelay")))
                 .maxPendingReads(intValue("maxPendingReads"))
                 .maxInboxBytes(longValue("maxInboxBytes"))
                 .logCacheBytes(longValue("logCacheBytes"))

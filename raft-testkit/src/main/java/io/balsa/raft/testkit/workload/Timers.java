@@ -12,6 +12,7 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
@@ -74,6 +75,12 @@ public final class Timers implements TimedStateMachine, QueryHandler {
         for (int left = Integer.parseInt(fields[2]); left > 0; left--) {
             deadlines.add(command.time() + Long.parseLong(fields[1]));
         }
+    }
+
+    /** Commands that set timers overtake those that wait for a slow state machine. */
+    @Override
+    public boolean isRenewal(ByteBuffer command) {
+        return command.hasRemaining() && command.get(command.limit() - 1) == END;
     }
 
     @Override

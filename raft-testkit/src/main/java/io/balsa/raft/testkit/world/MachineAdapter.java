@@ -19,6 +19,7 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.IntConsumer;
 
 /**
  * Wraps a workload's state machine, and adds the optional interfaces that the run's plan selects. A node detects these
@@ -26,6 +27,7 @@ import java.util.Optional;
  */
 public record MachineAdapter(
         StateMachine machine,
+        IntConsumer spendTime,
         Runnable onCaptured,
         Optional<SimulatedDatabase.Connection> database,
         Optional<SimulatedCheckpoints> checkpoints,
@@ -99,6 +101,7 @@ public record MachineAdapter(
 
         @Override
         default byte[] apply(Command command) {
+            adapter().spendTime.accept(1);
             return adapter().beginWrite().apply(command);
         }
 
@@ -123,9 +126,11 @@ public record MachineAdapter(
         @Override
         default List<byte[]> applyAll(List<Command> commands) {
             adapter().coverage.count(Counter.BATCHES_APPLIED, commands.size() > 1 ? 1 : 0);
-            return adapter().beginWrite() instanceof BatchStateMachine batching
-                    ? batching.applyAll(commands)
-                    : BatchStateMachine.super.applyAll(commands);
+            if (adapter().beginWrite() instanceof BatchStateMachine batching) {
+                adapter().spendTime.accept(commands.size());
+                return batching.applyAll(commands);
+            }
+            return BatchStateMachine.super.applyAll(commands);
         }
     }
 

@@ -53,6 +53,11 @@ public final class SimulatedCorruption {
         return rejections > 0;
     }
 
+    /** Whether the database is corrupt, even if its node does not know that yet. */
+    public boolean isPresent() {
+        return corrupt;
+    }
+
     void onOpen(boolean hasData) {
         injected = corrupt ? 1 : 0;
         writeFailed = false;

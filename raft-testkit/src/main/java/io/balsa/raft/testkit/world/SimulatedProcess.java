@@ -16,6 +16,7 @@ public abstract class SimulatedProcess implements WorldScheduler.Timing {
     private SimulatedDisk disk;
     private @Nullable WorldScheduler agents;
     private long pausedUntilNanos;
+    private long commandNanos;
     private boolean diskFull;
 
     protected SimulatedProcess(World world, ServerClock clock, ServerDisk diskFaults, String diskName) {
@@ -79,6 +80,28 @@ public abstract class SimulatedProcess implements WorldScheduler.Timing {
 
     protected final boolean isDiskFull() {
         return diskFull;
+    }
+
+    /** Sets the time that its state machines need for each command from now on, also after a restart. */
+    public final void commandCost(long nanos) {
+        if (nanos != commandNanos) {
+            world.log(this, () -> "needs " + nanos / 1e6 + " ms per command");
+        }
+        commandNanos = nanos;
+    }
+
+    /** Called by a state machine. Blocks its thread for the time that these commands cost. */
+    public final void spendTimeOn(int commands) {
+        for (int i = 0; i < commands && commandNanos > 0 && agents != null; i++) {
+            agents.sleep(commandNanos);
+        }
+    }
+
+    /** A host also runs an apply cycle on a restore worker, if the cycle begins with a restore. */
+    @Override
+    public final boolean maySleep(Agent agent) {
+        return commandNanos > 0
+                && (agent.name().startsWith("apply") || agent.name().startsWith("restore"));
     }
 
     /** Pauses the process for at least this long, as a garbage collection would. */

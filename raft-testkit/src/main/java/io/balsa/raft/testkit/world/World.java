@@ -2,6 +2,8 @@ package io.balsa.raft.testkit.world;
 
 import io.balsa.raft.message.Message;
 import io.balsa.raft.testkit.Draws;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.function.Supplier;
@@ -59,8 +61,9 @@ public final class World {
     // holds hundreds of timeouts is slower.
     private final PriorityQueue<Event> soon = new PriorityQueue<>();
     private final PriorityQueue<Event> later = new PriorityQueue<>();
+    private final List<Fiber> fibers = new ArrayList<>();
     private final Draws tieBreaks;
-    private final Optional<Trace> trace;
+    private Optional<Trace> trace;
     private long nowNanos;
     private long scheduledCount;
     private long eventCount;
@@ -123,6 +126,22 @@ public final class World {
         addToHash(nowNanos);
         event.action.run();
         return true;
+    }
+
+    Fiber newFiber() {
+        Fiber fiber = new Fiber();
+        fibers.add(fiber);
+        return fiber;
+    }
+
+    /**
+     * Ends the trace and the threads of this run. The agents of a crashed process stay suspended until now, because unwinding them runs
+     * their error handling.
+     */
+    public void end() {
+        trace = Optional.empty();
+        fibers.forEach(Fiber::close);
+        fibers.clear();
     }
 
     /** Mixes a value into the hash of the run. */

@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs the agents of one process in virtual time. The length of a duty cycle is drawn when the agent is woken, and its
  * work takes effect at the end of the cycle. The other agents therefore keep running while the log agent syncs.
+ * An agent can also {@link #sleep} inside a cycle.
  */
 public final class WorldScheduler implements AgentScheduler {
 
@@ -23,6 +24,11 @@ public final class WorldScheduler implements AgentScheduler {
         /** The earliest time at which this agent may run. */
         default long blockedUntilNanos(Agent agent) {
             return 0;
+        }
+
+        /** Whether this agent's next cycle may {@link #sleep}. Such a cycle needs a thread, so it is slower to simulate. */
+        default boolean maySleep(Agent agent) {
+            return false;
         }
 
         /** Converts a delay on the process's clock to virtual time. */
@@ -55,6 +61,21 @@ public final class WorldScheduler implements AgentScheduler {
         agents.forEach(AgentRunner::resume);
     }
 
+    /**
+     * Blocks the calling agent in the middle of its cycle, while time passes and all other agents run. Returns at once if the cycle may not
+     * sleep, or if the agent is being stopped, which takes no virtual time.
+     */
+    void sleep(long nanos) {
+        for (AgentRunner runner : agents) {
+            Fiber fiber = runner.fiber;
+            if (fiber != null && fiber.isCurrentThread() && !runner.stopped) {
+                runner.cycle = world.in(nanos, runner::run);
+                fiber.suspend();
+                return;
+            }
+        }
+    }
+
     @Override
     public Handle start(Agent agent, FailureHandler onFailure) {
         AgentRunner runner = new AgentRunner(agent, onFailure);
@@ -68,6 +89,7 @@ public final class WorldScheduler implements AgentScheduler {
         private final FailureHandler onFailure;
         private World.@Nullable Event cycle; // scheduled when there is work
         private World.@Nullable Event alarm; // scheduled for the agent's deadline, which may since have changed
+        private @Nullable Fiber fiber;
         private boolean waitsForPauseEnd;
         private boolean stopped;
         private boolean inCycle;
@@ -106,7 +128,7 @@ public final class WorldScheduler implements AgentScheduler {
         private void onAlarm() {
             alarm = null;
             if (inCycle) {
-                return; // the agent is blocked on the disk; it sets the alarm again when its cycle ends
+                return; // the agent is blocked; it sets the alarm again when its cycle ends
             }
             if (agent.nanosToDeadline() <= 0) {
                 run();
@@ -152,12 +174,15 @@ public final class WorldScheduler implements AgentScheduler {
             }
             inCycle = true;
             try {
-                checkProgress(agent.doWork());
+                runCycle();
             } catch (RuntimeException | AssertionError e) {
                 fail(e);
                 return;
             } finally {
-                inCycle = false;
+                inCycle = isAsleep();
+            }
+            if (inCycle) {
+                return;
             }
             if (agent.hasWork()) {
                 wake();
@@ -165,6 +190,20 @@ public final class WorldScheduler implements AgentScheduler {
             if (!stopped && !killed) {
                 setAlarm();
             }
+        }
+
+        /** Starts a cycle, or continues the one that sleeps. */
+        private void runCycle() {
+            if (isAsleep() || timing.maySleep(agent)) {
+                fiber = fiber == null ? world.newFiber() : fiber;
+                fiber.run(() -> checkProgress(agent.doWork()));
+            } else {
+                checkProgress(agent.doWork());
+            }
+        }
+
+        private boolean isAsleep() {
+            return fiber != null && fiber.isSuspended();
         }
 
         /** Fails an agent that spins on an expired deadline, because the run would advance by only 1 ns per cycle. */
@@ -192,6 +231,9 @@ public final class WorldScheduler implements AgentScheduler {
             stopped = true;
             cancelPending();
             try {
+                if (isAsleep()) {
+                    runCycle();
+                }
                 agent.doWork();
             } catch (RuntimeException | AssertionError e) {
                 onFailure.onFailure(agent, e);

@@ -1,0 +1,146 @@
+package io.balsa.raft.testkit.load;
+
+import io.balsa.raft.RaftConfig;
+import io.balsa.raft.RaftStatus;
+import io.balsa.raft.testkit.Draws;
+import io.balsa.raft.testkit.coverage.Counter;
+import io.balsa.raft.testkit.coverage.Coverage;
+import io.balsa.raft.testkit.load.Arrivals.Period;
+import io.balsa.raft.testkit.load.LoadedGroup.Replica;
+import io.balsa.raft.testkit.oracle.Violation;
+import io.balsa.raft.testkit.plan.Plan;
+import io.balsa.raft.testkit.world.SimulatedProcess;
+import io.balsa.raft.testkit.world.World;
+
+/**
+ * Gives state machines a time per command, and offers more commands than one or all of them can apply. Commands are expensive, so that a
+ * few hundred of them make an overload. The {@link HealthRules} hold throughout.
+ */
+public final class Overload {
+
+    // In election timeouts.
+    private static final int WARM_UP = 3;
+    private static final int EQUAL_LOAD = 8;
+    private static final int HAND_OVER = 15;
+    private static final int FULL_SERVICE = 3;
+
+    private static final double USEFUL_SHARE = 0.8;
+
+    private final LoadedGroup group;
+    private final World world;
+    private final RaftConfig config;
+    private final Coverage coverage;
+    private final Draws draws;
+    private final long timeoutNanos;
+
+    public Overload(LoadedGroup group, World world, Plan plan, Coverage coverage) {
+        this.group = group;
+        this.world = world;
+        this.coverage = coverage;
+        config = plan.config();
+        draws = Draws.stream(plan.seed(), "overload");
+        timeoutNanos = config.electionTimeout().toNanos();
+    }
+
+    /** Runs these faults under load. Service is not required meanwhile. */
+    public void during(Runnable faults) {
+        coverage.count(Counter.LOADS_WITH_FAULTS);
+        if (draws.nextBoolean()) {
+            slowDownAll(draws.logUniform(timeoutNanos / 50, timeoutNanos / 5));
+        } else {
+            SimulatedProcess any =
+                    group.processes().get(draws.nextInt(group.processes().size()));
+            slowDown(group.leader().map(Replica::process).orElse(any));
+        }
+        Arrivals clients = startClients(draws.logUniform(timeoutNanos / 20, timeoutNanos / 4));
+        faults.run();
+        end(clients);
+    }
+
+    /** Checks the service of a group that has converged under this leader, and has neither faults nor other clients. */
+    public void checkService(Replica leader) {
+        if (draws.nextBoolean() && hasSuccessor(leader)) {
+            checkSlowLeader(leader);
+        } else {
+            checkEqualLoad(leader);
+        }
+    }
+
+    private boolean hasSuccessor(Replica leader) {
+        return group.replicas().stream()
+                .anyMatch(other -> !other.equals(leader)
+                        && leader.node()
+                                .status()
+                                .membership()
+                                .isVoter(other.node().identity().node()));
+    }
+
+    private void checkSlowLeader(Replica leader) {
+        slowDownAll(draws.nextInt(2) * timeoutNanos / 200);
+        Arrivals clients = startClients(slowDown(leader.process()) / draws.between(3, 6));
+        group.advance(HAND_OVER * timeoutNanos);
+        Period period = clients.measure(FULL_SERVICE);
+        group.advance(Arrivals.DEADLINE_TIMEOUTS * timeoutNanos);
+        if (period.writes().inTime < period.writes().sent) {
+            throw new Violation(
+                    "O2",
+                    "only " + period.writes() + " writes meet their deadline, " + HAND_OVER
+                            + " election timeouts after the leader on " + leader.process() + " became slow");
+        }
+        coverage.count(Counter.SLOW_LEADERS_REPLACED);
+        end(clients);
+    }
+
+    private void checkEqualLoad(Replica leader) {
+        long term = leader.node().status().term();
+        long costNanos = draws.logUniform(timeoutNanos / 25, timeoutNanos / 8);
+        slowDownAll(costNanos);
+        Arrivals clients = startClients(costNanos / draws.logUniform(2, 6));
+        group.advance(WARM_UP * timeoutNanos);
+        Period period = clients.measure(EQUAL_LOAD);
+        group.advance(Arrivals.DEADLINE_TIMEOUTS * timeoutNanos);
+        RaftStatus status = leader.node().status();
+        if (!status.isLeader() || status.term() != term) {
+            throw new Violation("O3", "equal load on all nodes deposed the leader on " + leader.process());
+        }
+        if (period.reads().inTime < period.reads().sent) {
+            throw new Violation("O3", "only " + period.reads() + " reads meet their deadline under equal load");
+        }
+        coverage.count(Counter.EQUAL_LOADS);
+        if (!config.maxQueueDelay().isZero()) {
+            requireUsefulWrites(period, EQUAL_LOAD * timeoutNanos / costNanos);
+        }
+        end(clients);
+    }
+
+    private void requireUsefulWrites(Period period, long capacity) {
+        if (period.writes().inTime < USEFUL_SHARE * capacity) {
+            throw new Violation(
+                    "O4", "only " + period.writes() + " writes meet their deadline, but the capacity is " + capacity);
+        }
+        coverage.count(Counter.LOADS_SHED);
+    }
+
+    /** Returns the time per command. */
+    private long slowDown(SimulatedProcess process) {
+        long costNanos = draws.logUniform(timeoutNanos / 5, timeoutNanos / 2);
+        process.commandCost(costNanos);
+        return costNanos;
+    }
+
+    private void slowDownAll(long costNanos) {
+        group.processes().forEach(process -> process.commandCost(costNanos));
+    }
+
+    private Arrivals startClients(long meanGapNanos) {
+        world.log("clients", () -> "write every " + meanGapNanos / 1e6 + " ms");
+        Arrivals clients = new Arrivals(group, world, config, draws, coverage);
+        clients.start(meanGapNanos);
+        return clients;
+    }
+
+    private void end(Arrivals clients) {
+        clients.stop();
+        slowDownAll(0);
+    }
+}
