@@ -72,7 +72,7 @@ public final class HealthCheck {
         for (Divergence divergence : divergences) {
             report(Kind.DIVERGED, "the state machine of " + divergence.server() + " has diverged: " + divergence);
         }
-        boolean current = checkProgress() && !diskStalled;
+        boolean current = checkProgress() && (!diskStalled || watchdog.hasWorkingDisk());
         members.forEach(this::checkPeer);
         watchdog.stalls().forEach(stall -> report(Kind.STALLED, stall));
         AddressReport.problems(parts, status).forEach(problem -> report(Kind.ADDRESS, problem));

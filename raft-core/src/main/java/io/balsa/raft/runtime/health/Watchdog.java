@@ -42,6 +42,7 @@ public final class Watchdog {
     private final BooleanSupplier rebuilding;
     private volatile long cycleDueNanos;
     private volatile boolean restoreIsSlow;
+    private volatile boolean diskWorks = true;
     private boolean wasRestoring;
     private long restoreSeenNanos;
     private long nextTransferNanos;
@@ -91,6 +92,7 @@ public final class Watchdog {
             watched.report(nowNanos);
         }
         sampleRestore(nowNanos);
+        diskWorks = core.hasWorkingDisk();
         if (!isApplyStalled() && !load.stalled && !rebuilding.getAsBoolean()) {
             transferTried = false;
             return Optional.empty();
@@ -151,6 +153,11 @@ public final class Watchdog {
     boolean canServe() {
         long nowNanos = clock.nanoTime();
         return nowNanos - cycleDueNanos < thresholdNanos && !apply.isStalled(nowNanos) && !load.isStalled(nowNanos);
+    }
+
+    /** Whether the disk still completes writes, although each may wait long behind earlier ones. */
+    boolean hasWorkingDisk() {
+        return diskWorks;
     }
 
     /** How long the log agent has spent on its current write. */
