@@ -39,7 +39,8 @@ module io.balsa.raft {
             io.balsa.raft.testkit;
     exports io.balsa.raft.runtime.telemetry to
             io.balsa.raft.coordination,
-            io.balsa.raft.micrometer;
+            io.balsa.raft.micrometer,
+            io.balsa.raft.remote;
     exports io.balsa.raft.level to
             io.balsa.raft.coordination,
             io.balsa.raft.jackson,

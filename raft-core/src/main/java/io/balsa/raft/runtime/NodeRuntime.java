@@ -56,6 +56,7 @@ import io.balsa.raft.runtime.telemetry.EventProbe;
 import io.balsa.raft.runtime.telemetry.FlightRecorderProbe;
 import io.balsa.raft.runtime.telemetry.Measured;
 import io.balsa.raft.runtime.telemetry.Meter;
+import io.balsa.raft.runtime.telemetry.QueueGauges;
 import io.balsa.raft.runtime.telemetry.StateMeter;
 import io.balsa.raft.runtime.telemetry.StoppedView;
 import io.balsa.raft.storage.EntryKind;
@@ -81,7 +82,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Implements {@link RaftNode}: validates requests, passes them to the agents and owns the lifecycle. */
-public final class NodeRuntime implements RaftNode, Watchable, RemoteIntake, Measured {
+public final class NodeRuntime implements RaftNode, Watchable, RemoteIntake, Measured, QueueGauges {
 
     private enum State {
         NEW,
@@ -706,7 +707,8 @@ public final class NodeRuntime implements RaftNode, Watchable, RemoteIntake, Mea
         return meter.read(status(), members(), queues());
     }
 
-    private RaftMetrics.Queues queues() {
+    @Override
+    public RaftMetrics.Queues queues() {
         RunningNode node = running;
         if (node == null) {
             return meter.queues(status(), 0, 0, 0, 0);

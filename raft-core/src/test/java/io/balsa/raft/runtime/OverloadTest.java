@@ -110,10 +110,15 @@ class OverloadTest {
                         .remoteSessions()
                         .propose(new SessionRequest.KeepAlive(1, 0).encode()))
                 .toList();
+        CompletableFuture<byte[]> ofOtherClient = cluster.server(leader)
+                .node
+                .remoteSessions()
+                .propose(new SessionRequest.Command(7, 1, 0, ByteBuffer.allocate(1)).encode());
         run(4000, 0);
 
         assertAllSucceededInOrder();
         assertThat(remote.get(0)).isCompleted();
+        assertThat(ofOtherClient).isCompleted();
         SteppedNode.assertRefused(remote.get(100), Reason.OVERLOADED);
     }
 

@@ -11,6 +11,7 @@ import io.balsa.raft.cluster.RaftRole;
 import io.balsa.raft.metrics.MetricVisitor;
 import io.balsa.raft.metrics.RaftMetrics;
 import io.balsa.raft.runtime.telemetry.Measured;
+import io.balsa.raft.runtime.telemetry.QueueGauges;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -70,7 +71,7 @@ final class Sample implements MetricVisitor {
             try {
                 RaftNode node = host.group(group);
                 visitStateMachine(node, totals);
-                RaftMetrics.Queues queues = node.metrics().queues();
+                RaftMetrics.Queues queues = QueueGauges.of(node);
                 lagNanos = Math.max(lagNanos, queues.applyLag().toNanos());
                 delayNanos = Math.max(delayNanos, queues.queueDelay().toNanos());
             } catch (GroupException | NodeStoppedException e) {

@@ -8,12 +8,17 @@ import io.balsa.raft.runtime.agent.Clock;
 import io.balsa.raft.runtime.apply.ApplyPace;
 import io.balsa.raft.runtime.request.Proposal;
 import io.balsa.raft.runtime.request.Proposal.Queueing;
+import io.balsa.raft.session.SessionRequest;
+import io.balsa.raft.storage.EntryKind;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +40,7 @@ public final class ProposalQueue {
     private @Nullable Deque<Waiting> waiting; // null while empty, which frees what a burst has allocated
     private volatile int size;
     private int refusable;
+    private Map<Long, Integer> refusableBySession = Map.of();
     private long standingSinceNanos;
     private long refusingUntilNanos;
 
@@ -61,11 +67,31 @@ public final class ProposalQueue {
     public synchronized void add(Proposal proposal, long nowNanos) {
         if (waiting == null) {
             waiting = new ArrayDeque<>();
+            refusableBySession = new HashMap<>();
             standingSinceNanos = nowNanos;
         }
         waiting.add(new Waiting(proposal, nowNanos));
         size++;
-        refusable += isRefusable(proposal) ? 1 : 0;
+        count(proposal, 1);
+    }
+
+    private void count(Proposal proposal, int change) {
+        if (isRefusable(proposal)) {
+            refusable += change;
+            long session = sessionOf(proposal);
+            if (refusableBySession.merge(session, change, Integer::sum) == 0) {
+                refusableBySession.remove(session);
+            }
+        }
+    }
+
+    /** All proposals other than session commands count as session 0. */
+    private static long sessionOf(Proposal proposal) {
+        return proposal.kind() == EntryKind.SESSION
+                        && SessionRequest.decode(ByteBuffer.wrap(proposal.command()))
+                                instanceof SessionRequest.Command command
+                ? command.session()
+                : 0;
     }
 
     /** Removes the oldest proposal if it passes the test; otherwise returns null. */
@@ -82,9 +108,10 @@ public final class ProposalQueue {
     }
 
     private synchronized Proposal removed(Waiting entry) {
-        refusable -= isRefusable(entry.proposal) ? 1 : 0;
+        count(entry.proposal, -1);
         if (--size == 0) {
             waiting = null;
+            refusableBySession = Map.of();
         }
         return entry.proposal;
     }
@@ -136,15 +163,20 @@ public final class ProposalQueue {
         }
         List<Proposal> excess = new ArrayList<>();
         for (Iterator<Waiting> newest = waiting.descendingIterator();
-                refusable > 0 && isExcess(refusable, pace, nowNanos); ) {
+                newest.hasNext() && isExcess(refusable, pace, nowNanos); ) {
             Waiting entry = newest.next();
-            if (isRefusable(entry.proposal)) {
+            if (isRefusable(entry.proposal) && usesItsShare(sessionOf(entry.proposal))) {
                 newest.remove();
                 excess.add(removed(entry));
             }
         }
         Collections.reverse(excess);
         return excess;
+    }
+
+    /** A session with fewer waiting commands than the average keeps them, so that the busiest client cannot lock the others out. */
+    private boolean usesItsShare(long session) {
+        return (long) refusableBySession.getOrDefault(session, 0) * refusableBySession.size() >= refusable;
     }
 
     /** Fails proposals that are not in the queue, and lets health report that. */

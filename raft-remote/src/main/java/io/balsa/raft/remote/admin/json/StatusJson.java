@@ -9,6 +9,7 @@ import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.metrics.Latencies;
 import io.balsa.raft.metrics.RaftMetrics;
+import io.balsa.raft.runtime.telemetry.QueueGauges;
 import io.balsa.raft.storage.SnapshotInfo;
 import io.balsa.raft.transport.http.LinkStatus;
 import java.time.Duration;
@@ -60,7 +61,7 @@ public final class StatusJson {
         long lagNanos = 0;
         long delayNanos = 0;
         for (RaftNode node : nodes) {
-            RaftMetrics.Queues queues = node.metrics().queues();
+            RaftMetrics.Queues queues = QueueGauges.of(node);
             lagNanos = Math.max(lagNanos, queues.applyLag().toNanos());
             delayNanos = Math.max(delayNanos, queues.queueDelay().toNanos());
         }

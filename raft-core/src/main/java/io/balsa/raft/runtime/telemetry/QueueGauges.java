@@ -1,0 +1,16 @@
+package io.balsa.raft.runtime.telemetry;
+
+import io.balsa.raft.RaftNode;
+import io.balsa.raft.metrics.RaftMetrics;
+
+/** A node that reports its queues without reading its histograms, for the summaries of a host's thousands of groups. */
+public interface QueueGauges {
+    /** The same as {@code metrics().queues()}. Called by any thread. */
+    RaftMetrics.Queues queues();
+
+    static RaftMetrics.Queues of(RaftNode node) {
+        return node instanceof QueueGauges gauges
+                ? gauges.queues()
+                : node.metrics().queues();
+    }
+}
