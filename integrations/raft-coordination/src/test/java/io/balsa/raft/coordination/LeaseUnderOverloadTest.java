@@ -23,6 +23,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -47,10 +48,11 @@ class LeaseUnderOverloadTest {
 
     private record Client(ServiceChannel channel, Coordinator coordinator, Lease lease) {}
 
-    private record Slow(CoordinationStateMachine machine) implements TimedStateMachine {
+    /** Followers are a little slower than the leader, so they fall behind while it works at its capacity. */
+    private record Slow(CoordinationStateMachine machine, BooleanSupplier leads) implements TimedStateMachine {
         @Override
         public byte[] apply(Command command) {
-            LockSupport.parkNanos(MILLISECONDS.toNanos(10));
+            LockSupport.parkNanos(MILLISECONDS.toNanos(leads.getAsBoolean() ? 10 : 12));
             return machine.apply(command);
         }
 
@@ -87,7 +89,10 @@ class LeaseUnderOverloadTest {
             for (int member = 1; member <= 3; member++) {
                 builder.member(member, transports.get(member - 1).address());
             }
-            nodes.start(builder.stateMachine(new Slow(new CoordinationStateMachine())));
+            int self = id;
+            nodes.start(builder.stateMachine(new Slow(
+                    new CoordinationStateMachine(),
+                    () -> nodes.get(self).status().isLeader())));
         }
         RaftNode leader = nodes.leader();
         RaftNode follower = nodes.get(leader.identity().node().value() % 3 + 1);

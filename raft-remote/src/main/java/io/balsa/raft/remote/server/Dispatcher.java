@@ -26,6 +26,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntUnaryOperator;
 
 /** Submits the items of a batch to their groups, each at most once. Thread-safe, with no threads, clock or I/O. */
 public final class Dispatcher {
@@ -91,7 +92,9 @@ public final class Dispatcher {
 
     private void submitAll(RunningBatch running, Batch batch, Caller caller, Submitter submitter) {
         int count = followUps.attach(this, running, batch.items(), caller);
-        for (int i = 0; i < count; i++) {
+        IntUnaryOperator order = SubmissionOrder.of(batch.items().subList(0, count));
+        for (int turn = 0; turn < count; turn++) {
+            int i = order.applyAsInt(turn);
             try {
                 admit(running, i, batch.items().get(i), caller, submitter);
             } catch (RuntimeException e) {
