@@ -117,7 +117,7 @@ public final class LagMonitor implements Duty {
         long nanos = lagNanos();
         if (nanos >= thresholdNanos || isReplaying()) {
             long entries = apply.committed().commitIndex() - apply.appliedIndex();
-            return Optional.of("this server lags by " + TimeUnit.NANOSECONDS.toMillis(nanos) + " ms: "
+            return Optional.of("this server is about " + TimeUnit.NANOSECONDS.toMillis(nanos) + " ms behind: "
                     + (entries > 0
                             ? entries + " committed entries are not applied yet"
                             : "its log lacks committed entries; check its disk and its link to the leader"));

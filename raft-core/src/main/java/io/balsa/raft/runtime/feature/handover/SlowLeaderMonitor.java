@@ -52,7 +52,7 @@ public final class SlowLeaderMonitor implements Duty, MessageFilter {
     /** What a follower has reported since the leader became slow. */
     private static final class Candidate {
         private boolean replied; // in this period
-        private int load;
+        private int load; // the highest during betterNanos and this period
         private long betterNanos; // how long the follower has been the better choice
     }
 
@@ -111,7 +111,7 @@ public final class SlowLeaderMonitor implements Duty, MessageFilter {
                     && core.membership().voters().contains(message.from())) {
                 Candidate candidate = candidates.computeIfAbsent(message.from(), id -> new Candidate());
                 candidate.replied = true;
-                candidate.load = stamp.load();
+                candidate.load = Math.max(candidate.load, stamp.load());
             } else {
                 candidates.remove(message.from());
             }
@@ -166,19 +166,25 @@ public final class SlowLeaderMonitor implements Duty, MessageFilter {
             if (candidate != null) {
                 boolean keepsUp = candidate.replied && follower.matchIndex() >= periodStartIndex;
                 candidate.replied = false;
-                candidate.betterNanos = keepsUp && isBetter(candidate) ? candidate.betterNanos + timeoutNanos : 0;
-                if (candidate.betterNanos >= patienceNanos) {
+                candidate.betterNanos += timeoutNanos;
+                if (!keepsUp || !(isBetter(candidate) || awaitsThread())) {
+                    known.remove(follower.id());
+                } else if (candidate.betterNanos >= patienceNanos && isBetter(candidate)) {
                     better.add(follower.id());
                 }
             }
         }
         if (!better.isEmpty()) {
-            // The random tie-break of an election is missing here, so the log's length spreads a host's groups over the
-            // voters.
+            // The log's length breaks ties, which spreads a host's groups over the voters.
             Collections.rotate(better, (int) (core.lastIndex() % better.size()));
             choose(Collections.max(better, Comparator.comparingInt(core.membership()::priorityOf)), nowNanos);
             known.clear();
         }
+    }
+
+    /** On a crowded host a group may get no turn in a period, which then shows no load. */
+    private boolean awaitsThread() {
+        return pace.sharesThread() && highestLagNanos >= timeoutNanos;
     }
 
     private boolean isBetter(Candidate candidate) {
