@@ -280,7 +280,7 @@ public final class ApplyAgent extends AbstractAgent {
         if (stopped) {
             return 0; // abandoned: the state machine must not be used
         }
-        pace.continueWork();
+        pace.onCycleStart();
         try {
             return cycle();
         } catch (RuntimeException e) {

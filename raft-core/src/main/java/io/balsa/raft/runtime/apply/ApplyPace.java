@@ -30,11 +30,19 @@ public final class ApplyPace {
     /** A fixed cost up to the target divided by this is no load, because larger batches would absorb it. */
     private static final int CHEAP_CALL_DIVISOR = 10;
 
+    /** On a shared thread, commands worth the target divided by this always fit: fewer would not shorten the wait for the thread. */
+    private static final int SHORT_TURN_DIVISOR = 50;
+
+    /** The mean of the thread's time per command covers about this many commands. */
+    private static final double TURN_MEMORY = 16;
+
     private final Clock clock;
     private final long targetNanos;
     private final boolean batches;
     private final boolean sharesThread;
 
+    private long turnSinceNanos;
+    private int turnCommands;
     private long queriesSinceNanos;
     private long queryNanos; // of the current sample
 
@@ -44,6 +52,7 @@ public final class ApplyPace {
     private volatile long workingSinceNanos;
     private volatile boolean working;
     private volatile long workedNanos;
+    private volatile double turnCommandNanos; // the time that a command holds a shared thread, with its callbacks
     private volatile @Nullable Runnable onProgress;
 
     /** @param recentCommands the commands that were applied shortly before {@code nanos} */
@@ -84,8 +93,12 @@ public final class ApplyPace {
     /** How many commands are worth the target and this much more time. */
     long affordable(long extraNanos) {
         ApplyCost cost = estimate.cost;
-        return Math.max(sharesThread ? 1 : MIN_WINDOW, (long)
+        return Math.max(minWindow(), (long)
                 ((targetNanos + extraNanos + CALLS_PER_WINDOW * cost.callNanos()) / cost.commandNanos()));
+    }
+
+    private long minWindow() {
+        return sharesThread ? Math.max(1, (long) (targetNanos / (SHORT_TURN_DIVISOR * turnCommandNanos))) : MIN_WINDOW;
     }
 
     private double recentCommands(Estimate last, long nowNanos) {
@@ -132,9 +145,20 @@ public final class ApplyPace {
         }
     }
 
+    void onCycleStart() {
+        continueWork();
+        turnSinceNanos = workingSinceNanos;
+        turnCommands = 0;
+    }
+
     void onCycleEnd() {
         if (sharesThread) {
             pauseWork();
+            if (turnCommands > 0) {
+                double memory = turnCommandNanos == 0 ? 0 : TURN_MEMORY;
+                double nanos = memory * turnCommandNanos + (clock.nanoTime() - turnSinceNanos);
+                turnCommandNanos = nanos / (memory + turnCommands);
+            }
         } else {
             continueWork();
         }
@@ -184,6 +208,7 @@ public final class ApplyPace {
             sample(commands, Math.max(0, nanos - queryNanos), nowNanos);
         }
         queryNanos = 0;
+        turnCommands += commands;
         backlogSinceNanos = nowNanos;
         appliedIndex = index;
         Runnable action = onProgress;

@@ -361,7 +361,11 @@ public final class ConsensusAgent extends AbstractAgent {
 
     private int append(List<Proposal> arrived, long nowNanos) {
         batching.onCommitIndex(core.commitIndex(), nowNanos);
+        pacer.onCommitIndex(nowNanos);
         boolean idle = arrived.isEmpty() && batching.isEmpty();
+        if (idle && pacer.isSteady()) {
+            return 0;
+        }
         return appendPaced(idle ? arrived : batching.due(arrived, nowNanos, core.lastIndex()), nowNanos);
     }
 

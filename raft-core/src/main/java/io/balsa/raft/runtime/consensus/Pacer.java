@@ -57,17 +57,20 @@ public final class Pacer implements Duty, ProposalFilter {
         this.wake = wake;
     }
 
+    /** Times commits. Called in every cycle of a leader. */
+    void onCommitIndex(long nanos) {
+        if (timedIndex != 0 && core.commitIndex() >= timedIndex) {
+            commitNanos =
+                    Math.min(nanos - timedSinceNanos, config.electionTimeout().toNanos());
+            timedIndex = 0;
+        }
+    }
+
     /** Adds the arrivals, and returns the proposals that the core should get now. */
     List<Proposal> admit(List<Proposal> arrived, long nanos) {
         nowNanos = nanos;
-        if (timedIndex != 0 && core.commitIndex() >= timedIndex) {
-            commitNanos = Math.min(
-                    nowNanos - timedSinceNanos, config.electionTimeout().toNanos());
-            timedIndex = 0;
-        }
         boolean allFit = queue.isEmpty() && (arrived.isEmpty() || arrived.size() <= space() || failsEverything());
         List<Proposal> admitted = allFit ? arrived : throughQueue(arrived);
-        flushing = false;
         if (timedIndex == 0 && !admitted.isEmpty() && core.hasSpaceForCommands()) {
             timedIndex = core.lastIndex() + 1;
             timedSinceNanos = nowNanos;
@@ -145,7 +148,7 @@ public final class Pacer implements Duty, ProposalFilter {
         return core.role() != RaftRole.LEADER || core.isDiskFull() || quarantine.isImposed();
     }
 
-    /** An admin request may end the leadership, so the next call of {@link #admit} releases the whole queue if it is short. */
+    /** An admin request may end the leadership, so this cycle releases the whole queue if it is short. */
     void beforeAdminRequest() {
         flushing = true;
     }
@@ -170,9 +173,10 @@ public final class Pacer implements Duty, ProposalFilter {
         return queue.delayNanos();
     }
 
-    /** Does nothing, because every cycle of a leader calls {@link #admit}. */
     @Override
-    public void poll(Cycle cycle) {}
+    public void poll(Cycle cycle) {
+        flushing = false;
+    }
 
     @Override
     public boolean isSteady() {

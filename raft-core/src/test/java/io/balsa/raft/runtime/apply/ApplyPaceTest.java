@@ -99,6 +99,22 @@ class ApplyPaceTest {
         assertThat(window()).isGreaterThan(500);
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {1, 50})
+    void aLongWaitForASharedThreadLeavesAShortTurnOfCommands(int perTurn) {
+        pace = new ApplyPace(() -> nowNanos, 1000 * MILLI, /* batches= */ false, /* sharesThread= */ true);
+
+        for (int i = 0; i < 20; i++) {
+            nowNanos += 600 * MILLI;
+            pace.onCycleStart();
+            nowNanos += 5 * MILLI / perTurn;
+            pace.onApplied(++index, 1);
+            pace.onCycleEnd();
+        }
+
+        assertThat(window()).isEqualTo(perTurn);
+    }
+
     private ApplyPace pace(boolean batches) {
         return new ApplyPace(() -> nowNanos, 1000 * MILLI, batches, /* sharesThread= */ false);
     }
