@@ -216,9 +216,13 @@ class OverloadTest {
         run(1000, 0);
 
         CompletableFuture<NodeId> transfer = cluster.node(leader).transferLeadership();
+        CompletableFuture<NodeId> toItself = cluster.node(leader).transferLeadership(leader);
+        CompletableFuture<NodeId> toNonMember = cluster.node(leader).transferLeadership(9);
         run(5000, 0);
 
         SteppedNode.assertRefused(transfer, ChangeRefusal.LAGS);
+        SteppedNode.assertRefused(toItself, ChangeRefusal.ALREADY_LEADS);
+        SteppedNode.assertRefused(toNonMember, ChangeRefusal.NOT_A_MEMBER);
         assertAllSucceededInOrder();
     }
 

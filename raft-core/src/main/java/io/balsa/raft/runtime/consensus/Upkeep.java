@@ -167,15 +167,21 @@ public final class Upkeep {
             takenAdminRequests = batch.subList(i + 1, batch.size());
             if (batch.get(i) instanceof AdminRequest.Change && blocksMembershipChanges()) {
                 requests.admin().refuse(batch.get(i), ChangeRefusal.CHANGE_IN_PROGRESS);
-            } else if (batch.get(i) instanceof AdminRequest.Transfer transfer
-                    && !transfer.closing()
-                    && Arrays.stream(proposalFilters).anyMatch(ProposalFilter::blocksTransfers)) {
+            } else if (batch.get(i) instanceof AdminRequest.Transfer transfer && blocks(transfer)) {
                 requests.admin().refuse(transfer, ChangeRefusal.LAGS);
             } else {
                 cycle.step(requests.admin().ask(batch.get(i), core.membership()));
             }
         }
         return batch.size();
+    }
+
+    /** A transfer to an invalid target goes to the core, whose refusal says that a retry cannot help. */
+    private boolean blocks(AdminRequest.Transfer transfer) {
+        boolean valid = transfer.target()
+                .map(id -> !id.equals(core.self()) && core.membership().voters().contains(id))
+                .orElse(true);
+        return valid && !transfer.closing() && Arrays.stream(proposalFilters).anyMatch(ProposalFilter::blocksTransfers);
     }
 
     private boolean blocksMembershipChanges() {
