@@ -1,5 +1,7 @@
 package io.balsa.raft;
 
+import java.util.Optional;
+
 /**
  * A state machine that keeps its data across restarts, in a transactional database. The node stores its own state (applied
  * position, sessions, result hashes, membership and feature levels) there as opaque records, in the same transaction as the
@@ -64,6 +66,26 @@ public interface DurableStateMachine extends StateMachine, AutoCloseable {
      * @param seed random for each cluster and equal on its nodes; not secret
      */
     default void bootstrapped(long seed) {}
+
+    /**
+     * Returns a trial of {@link #levelChanged} on a copy of the data. The leader runs the trial on a background thread before it
+     * activates an application level, and refuses the activation if the trial throws. No command is applied between this call and the
+     * activation, but queries go on. If the activation is abandoned, the trial may never run, or may run beside any other method
+     * except {@link #close}. A wrapper must forward the call.
+     *
+     * @return empty, the default, if there is nothing to try
+     */
+    default Optional<Runnable> levelTrial(int from, int to) {
+        return Optional.empty();
+    }
+
+    /**
+     * Names the database engine and its version, if different versions may store different data for the same command. Health reports
+     * members whose versions differ. The default is the empty string. Called once, after {@link #open}; a wrapper must forward the call.
+     */
+    default String engineVersion() {
+        return "";
+    }
 
     /**
      * Whether each snapshot copies the whole database; false by default. If so, automatic snapshots also wait for

@@ -4,14 +4,14 @@ package io.balsa.raft;
  * The feature levels of a cluster. They are replicated and only increase; see {@link FeatureAdmin}.
  *
  * @param library the library's level: 1 is the baseline, 2 enforces the history id on every message, 3 binds
- *     sessions to their history, reclaims the results of idle ones, and provides log time, and 4 revises the rules of
- *     the SQLite adapter
+ *     sessions to their history, reclaims the results of idle ones, and provides log time, 4 revises the rules of
+ *     the SQLite adapter, and 5 lets commands fail and results change
  * @param application the application's level, from 1; the application defines what each level means
  */
 public record Levels(int library, int application) {
 
     /** The highest library level that this release supports. */
-    public static final int LATEST_LIBRARY = 4;
+    public static final int LATEST_LIBRARY = 5;
 
     /** The levels of a cluster that has activated nothing. */
     public static final Levels BASELINE = new Levels(1, 1);

@@ -80,7 +80,13 @@ public record RaftHealth(boolean live, boolean ready, List<Problem> problems) {
          * Commands arrive faster than the group can take them, so they wait long or are refused; see {@link RaftConfig#maxQueueDelay}.
          * The node stays ready.
          */
-        OVERLOADED
+        OVERLOADED,
+        /** Replicas have returned different results, and no majority agrees. The nodes stay ready. */
+        REPLICAS_DIFFER,
+        /** Members differ in their {@link DurableStateMachine#engineVersion} or in the declared version of their results. They stay ready. */
+        VERSIONS_DIFFER,
+        /** The node was started with the setting that skips a command. It stays ready. */
+        COMMAND_SKIPPED
     }
 
     /**

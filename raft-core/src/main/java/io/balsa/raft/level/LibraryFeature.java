@@ -30,7 +30,13 @@ public enum LibraryFeature {
     /** The SQLite adapter checks compiled programs instead of SQL text. */
     SQL_PROGRAM_CHECKS(4),
     /** An operator can revoke a lease of the coordination state machine (ADR 118). */
-    LEASE_REVOCATION(4);
+    LEASE_REVOCATION(4),
+    /** A command can fail without stopping the node, and an operator can skip a command (ADR 126). */
+    FAILED_COMMANDS(5),
+    /** The log can restart the result hashes (ADR 128). */
+    HASH_RESTARTS(5),
+    /** The SQLite adapter's guards change no stored row, and tell an application's function from a built-in one of the same name. */
+    SQL_EXACT_GUARDS(5);
 
     private final int level;
 

@@ -1,0 +1,37 @@
+package io.balsa.raft;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Fails one command while the cluster goes on. A state machine throws it from {@link StateMachine#apply} after it has undone the
+ * command's changes, and only for a failure that every replica has. The proposer gets a {@link ProposalRefusedException} with the
+ * reason {@link ProposalRefusedException.Reason#INVALID}, whose cause is this exception on the node that applied the command.
+ *
+ * <p>Only the {@link #code} is compared between replicas and kept for a session's retry. Below library level 5 this exception stops
+ * the node, like any other.
+ */
+public final class CommandFailedException extends IllegalStateException {
+
+    private static final long serialVersionUID = 1L;
+
+    /** The stable code. */
+    private final int code;
+
+    /**
+     * Creates an exception with this code, message and cause.
+     *
+     * @param code from 1 to 65,535, and the same on every replica; the library uses 0 for a command that an operator has skipped
+     */
+    public CommandFailedException(int code, String message, @Nullable Throwable cause) {
+        super(message, cause);
+        if (code < 0 || code > Character.MAX_VALUE) {
+            throw new IllegalArgumentException("a failure code must be from 0 to 65535, but got " + code);
+        }
+        this.code = code;
+    }
+
+    /** The kind of failure, as the state machine defines it; 0 if an operator has skipped the command. */
+    public int code() {
+        return code;
+    }
+}
