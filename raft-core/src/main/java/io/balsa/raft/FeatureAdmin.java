@@ -28,4 +28,15 @@ public interface FeatureAdmin {
      *     {@link OutcomeUnknownException} or a {@link NodeStoppedException}
      */
     CompletableFuture<Levels> activate(Levels levels);
+
+    /**
+     * Accepts the difference that health reports as {@link RaftHealth.Kind#REPLICAS_DIFFER}. The report ends on every node, and results
+     * are compared afresh from here on. This repairs no state and ends no quarantine. Only the leader can accept, from library
+     * level 5. The call changes nothing if no difference is reported, so it is safe to repeat.
+     *
+     * @return completes once this node has applied the acceptance; or fails as {@link #activate} does
+     */
+    default CompletableFuture<Void> acceptDivergence() {
+        return CompletableFuture.failedFuture(new UnsupportedOperationException("this node compares no results"));
+    }
 }

@@ -234,6 +234,16 @@ public final class RaftConfig {
         return set.divergenceInterval;
     }
 
+    /**
+     * The version of the results that this build's state machine returns. Give a build another number than the previous build if it
+     * returns different bytes for any command, including a command that is already in the log. Replicas of different versions are
+     * not compared, so a rolling deployment and its rollback cause no {@link Divergence}. From library level 5, comparison resumes
+     * once the members run the same version. The builds must still make the same changes to the state. Default 0, at least 0.
+     */
+    public int resultsVersion() {
+        return set.resultsVersion;
+    }
+
     /** All settings by their names, in the order of {@link #toString}. */
     public Map<String, String> toMap() {
         return set.toMap();
@@ -406,6 +416,12 @@ public final class RaftConfig {
         /** Sets {@link RaftConfig#divergenceInterval}. */
         public Builder divergenceInterval(int divergenceInterval) {
             set.divergenceInterval = divergenceInterval;
+            return this;
+        }
+
+        /** Sets {@link RaftConfig#resultsVersion}. */
+        public Builder resultsVersion(int resultsVersion) {
+            set.resultsVersion = resultsVersion;
             return this;
         }
 

@@ -56,6 +56,7 @@ final class RaftSettings implements Cloneable {
     boolean transferOnClose;
     boolean forwardProposals;
     int divergenceInterval = 1024;
+    int resultsVersion;
 
     /** Returns an independent copy: every field holds an immutable value. */
     RaftSettings copy() {
@@ -140,6 +141,7 @@ final class RaftSettings implements Cloneable {
         range(problems, "silenceThreshold", silenceThreshold(), leastSilence, MAX_PATIENCE);
         range(problems, "catchUpTimeout", catchUpTimeout, MIN_TIMEOUT, MAX_PATIENCE);
         range(problems, "divergenceInterval", divergenceInterval, 0, 65536);
+        range(problems, "resultsVersion", resultsVersion, 0, Integer.MAX_VALUE);
         Duration leastTimeout = longest(electionTimeout, MIN_TIMEOUT);
         range(problems, "batching.maxDelay", batching.maxDelay(), Duration.ZERO, leastTimeout);
         SettingChecks.refuse("invalid settings", problems);
@@ -186,6 +188,7 @@ final class RaftSettings implements Cloneable {
         values.put("transferOnClose", transferOnClose);
         values.put("forwardProposals", forwardProposals);
         values.put("divergenceInterval", divergenceInterval);
+        values.put("resultsVersion", resultsVersion);
         Map<String, String> texts = new LinkedHashMap<>();
         values.forEach((name, value) -> texts.put(name, value.toString()));
         return Collections.unmodifiableMap(texts);

@@ -36,7 +36,7 @@ class RaftConfigTest {
                                 + " trailingEntries=10000, pieceBytes=1048576, bytesPerSecond=67108864, compress=false, minLogPercent=100],"
                                 + " leaseReads=false, maxClockDrift=0.1, maxSyncDelay=PT5S, silenceThreshold=PT5S,"
                                 + " catchUpTimeout=PT5M, transferOnClose=false, forwardProposals=false,"
-                                + " divergenceInterval=1024]");
+                                + " divergenceInterval=1024, resultsVersion=0]");
     }
 
     private static RaftConfig onALargeHeap() {
@@ -66,6 +66,7 @@ class RaftConfigTest {
                         it -> it.closeTimeout(millis(600_001))),
                 wrong("divergenceInterval is -1 but must be from 0 to 65536", it -> it.divergenceInterval(-1)),
                 wrong("divergenceInterval is 65537 but must be from 0 to 65536", it -> it.divergenceInterval(65537)),
+                wrong("resultsVersion is -1 but must be from 0 to 2147483647", it -> it.resultsVersion(-1)),
                 wrong("maxCommandBytes is 0 but must be from 1 to 4194304", it -> it.maxCommandBytes(0)),
                 wrong(
                         "maxCommandBytes is 4194305 but must be from 1 to 4194304",
@@ -239,6 +240,7 @@ class RaftConfigTest {
                 .transferOnClose(true)
                 .forwardProposals(true)
                 .divergenceInterval(4004)
+                .resultsVersion(4005)
                 .build();
 
         assertThat(config)
@@ -252,7 +254,7 @@ class RaftConfigTest {
                         + " pieceBytes=3004, bytesPerSecond=3005, compress=true, minLogPercent=100], leaseReads=false,"
                         + " maxClockDrift=0.2, maxSyncDelay=PT4.001S, silenceThreshold=PT4.002S,"
                         + " catchUpTimeout=PT4.003S, transferOnClose=true, forwardProposals=true,"
-                        + " divergenceInterval=4004]");
+                        + " divergenceInterval=4004, resultsVersion=4005]");
         assertThat(RaftConfig.builder().leaseReads(true).build().leaseReads()).isTrue();
     }
 

@@ -21,6 +21,8 @@ import java.util.TreeMap;
  * @param messages protocol message counts
  * @param queues current queue depths
  * @param peers per-peer metrics; only a leader knows lag and round-trip time
+ * @param firstDifferingIndex the first index at which replicas may have returned different results with no majority agreeing; 0 if no
+ *     such difference is reported
  */
 public record RaftMetrics(
         Duration uptime,
@@ -31,7 +33,8 @@ public record RaftMetrics(
         Snapshots snapshots,
         Messages messages,
         Queues queues,
-        List<Peer> peers) {
+        List<Peer> peers,
+        long firstDifferingIndex) {
 
     /**
      * Command and entry metrics.
@@ -127,6 +130,20 @@ public record RaftMetrics(
     /** Copies the peer list. */
     public RaftMetrics {
         peers = List.copyOf(peers);
+    }
+
+    /** The metrics of a node that reports no difference between replicas. */
+    public RaftMetrics(
+            Duration uptime,
+            Commands commands,
+            Reads reads,
+            Log log,
+            Elections elections,
+            Snapshots snapshots,
+            Messages messages,
+            Queues queues,
+            List<Peer> peers) {
+        this(uptime, commands, reads, log, elections, snapshots, messages, queues, peers, 0);
     }
 
     /** Passes each metric to the visitor. */

@@ -8,6 +8,17 @@ public interface QueueGauges {
     /** The same as {@code metrics().queues()}. Called by any thread. */
     RaftMetrics.Queues queues();
 
+    /** The same as {@code metrics().firstDifferingIndex()}. Called by any thread. */
+    default long firstDifferingIndex() {
+        return 0;
+    }
+
+    static long firstDifferingIndexOf(RaftNode node) {
+        return node instanceof QueueGauges gauges
+                ? gauges.firstDifferingIndex()
+                : node.metrics().firstDifferingIndex();
+    }
+
     static RaftMetrics.Queues of(RaftNode node) {
         return node instanceof QueueGauges gauges
                 ? gauges.queues()
