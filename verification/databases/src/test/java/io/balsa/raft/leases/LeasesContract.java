@@ -53,7 +53,7 @@ abstract class LeasesContract<S extends TimedStateMachine> {
     /**
      * Creates a node's state machine. A command grants a lease of so many milliseconds and returns its deadline, and
      * each advance ends one lease. The query "live" counts the leases, and "ended" returns the time at which the last
-     * one ended.
+     * one ended. Every command counts as a renewal, so that the leader appends it even while its apply thread is held.
      */
     abstract S stateMachine(long node, Path path);
 

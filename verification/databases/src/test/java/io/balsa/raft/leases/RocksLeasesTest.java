@@ -8,6 +8,7 @@ import io.balsa.raft.rocksdb.RocksStateMachine;
 import io.balsa.raft.rocksdb.RocksView;
 import io.balsa.raft.rocksdb.TimedRocksCommands;
 import io.balsa.raft.typed.Codec;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.rocksdb.RocksDBException;
@@ -56,6 +57,11 @@ final class RocksLeasesTest extends LeasesContract<RocksStateMachine> {
                 return true;
             });
             return live[0];
+        }
+
+        @Override
+        public boolean isRenewal(ByteBuffer command) {
+            return true;
         }
 
         @Override

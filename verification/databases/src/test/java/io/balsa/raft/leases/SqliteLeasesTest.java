@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.raft.sqlite.SqliteService;
 import io.balsa.raft.sqlite.SqliteStateMachine;
 import io.balsa.raft.sqlite.TimedSqliteCommands;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -60,6 +61,11 @@ final class SqliteLeasesTest extends LeasesContract<SqliteStateMachine> {
             return number(
                     db,
                     query.equals("live") ? "SELECT count(*) FROM leases" : "SELECT coalesce(max(at), 0) FROM ended");
+        }
+
+        @Override
+        public boolean isRenewal(ByteBuffer command) {
+            return true;
         }
 
         @Override
