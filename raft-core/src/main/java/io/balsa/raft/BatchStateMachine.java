@@ -19,10 +19,11 @@ public interface BatchStateMachine extends StateMachine {
      *
      * <p>Iterate with {@code commands.forEach}: each command then counts as progress for the health check, and an exception is
      * reported with its command's index. Any other exception is reported with the batch's index range, unless it is an
-     * {@link ApplyFailedException}. Every exception stops the node.
+     * {@link ApplyFailedException}. Every exception stops the node, except for a {@link CommandFailedException} from the action of
+     * {@code forEach}: the iteration then goes on without that command.
      *
      * @param commands unmodifiable and not empty; valid during the call
-     * @return one result per command, in order; none is null
+     * @return one result per command that has not failed, in order; none is null
      */
     default List<byte[]> applyAll(List<Command> commands) {
         List<byte[]> results = new ArrayList<>(commands.size());

@@ -5,7 +5,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Fails one command while the cluster goes on. A state machine throws it from {@link StateMachine#apply} after it has undone the
  * command's changes, and only for a failure that every replica has. The proposer gets a {@link ProposalRefusedException} with the
- * reason {@link ProposalRefusedException.Reason#INVALID}, whose cause is this exception on the node that applied the command.
+ * reason {@link ProposalRefusedException.Reason#INVALID}, and this exception as its cause. A proposer in another
+ * process gets a copy with the code and the message.
  *
  * <p>Only the {@link #code} is compared between replicas and kept for a session's retry. Below library level 5 this exception stops
  * the node, like any other.

@@ -13,6 +13,11 @@ public final class OutcomeUnknownException extends RaftException {
         super(message, null);
     }
 
+    /** Creates an exception with this message and cause. */
+    public OutcomeUnknownException(String message, Throwable cause) {
+        super(message, cause);
+    }
+
     @Override
     public Outcome outcome() {
         return Outcome.UNKNOWN;

@@ -19,7 +19,7 @@ public final class ProposalRefusedException extends RaftException {
         TOO_LARGE,
         /** No leader confirmed the read in time. It can be retried at once. */
         TIMED_OUT,
-        /** A {@link CommandValidator} rejected the command. Do not retry. */
+        /** A {@link CommandValidator} rejected the command, or it {@linkplain CommandFailedException failed}. Do not retry. */
         INVALID,
         /** The term given to {@link RaftNode#proposeInTerm} is not this node's current term. Do not retry. */
         WRONG_TERM;

@@ -1,5 +1,6 @@
 package io.balsa.raft;
 
+import io.balsa.raft.session.FailureMessage;
 import io.balsa.raft.session.SessionAnswer;
 import java.util.Objects;
 import java.util.Optional;
@@ -102,7 +103,10 @@ final class SessionExchange {
         mayBeApplied |= !certain;
         if (failure instanceof ProposalRefusedException refused
                 && refused.reason() == ProposalRefusedException.Reason.INVALID) {
-            asker.onGivenUp(failure, mayBeApplied); // another node's validator may have accepted an earlier attempt
+            // If a validator refused this attempt, another node's may have accepted an earlier one.
+            asker.onGivenUp(
+                    failure,
+                    mayBeApplied && FailureMessage.parse(failure.getMessage()).isEmpty());
             return;
         }
         SessionChannel current = channel();

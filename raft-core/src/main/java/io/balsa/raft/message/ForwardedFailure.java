@@ -8,12 +8,18 @@ import java.util.Optional;
  *
  * @param id the proposal's id
  * @param leader the current leader, if the reason is {@link Reason#NOT_LEADER} and the replying server knows it
+ * @param message what the state machine threw; empty for other failures, and below library level 5
  */
-public record ForwardedFailure(long term, NodeId from, NodeId to, ForwardId id, Reason reason, Optional<NodeId> leader)
+public record ForwardedFailure(
+        long term, NodeId from, NodeId to, ForwardId id, Reason reason, Optional<NodeId> leader, String message)
         implements NodeMessage {
 
+    public ForwardedFailure(long term, NodeId from, NodeId to, ForwardId id, Reason reason, Optional<NodeId> leader) {
+        this(term, from, to, id, reason, leader, "");
+    }
+
     /**
-     * The reason and its wire code. All but {@link #UNKNOWN} mean that the proposal was not and will not be appended.
+     * The reason and its wire code. All but {@link #UNKNOWN} mean that the proposal has no effect.
      */
     public enum Reason {
         /** The proposal may have been appended, and the replying server will not learn its outcome. */
@@ -27,7 +33,9 @@ public record ForwardedFailure(long term, NodeId from, NodeId to, ForwardId id, 
         /** The command is longer than the replying server allows. */
         TOO_LARGE(4),
         /** The replying server's disk is full. */
-        DISK_FULL(5);
+        DISK_FULL(5),
+        /** The state machine has failed the command. Sent only from library level 5. */
+        FAILED(6);
 
         private final int code;
 

@@ -4,6 +4,8 @@ import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.storage.EntryKind;
 import io.balsa.raft.storage.SnapshotInfo;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
@@ -11,7 +13,8 @@ import java.util.Optional;
  * The part of {@link MessageCodec} for {@link NodeMessage}s, whose kinds start at {@value #FIRST_KIND}. The record's
  * components follow the header in order. A proposal id is written as incarnation and number. A position is written as
  * index and term. An entry kind or a reason takes one byte. An optional server is its id or 0. A byte array is preceded
- * by its length (u32). A snapshot is written as in an {@link InstallSnapshot}.
+ * by its length (u32). A snapshot is written as in an {@link InstallSnapshot}. A final text is a byte array in UTF-8,
+ * and is left out if it is empty.
  */
 final class NodeMessageCodec {
 
@@ -39,7 +42,13 @@ final class NodeMessageCodec {
             case FORWARDED_RESULT -> new ForwardedResult(term, from, to, id(in), MessageCodec.position(in), bytes(in));
             case FORWARDED_FAILURE ->
                 new ForwardedFailure(
-                        term, from, to, id(in), ForwardedFailure.Reason.ofCode(in.get()), optionalNodeId(in.getLong()));
+                        term,
+                        from,
+                        to,
+                        id(in),
+                        ForwardedFailure.Reason.ofCode(in.get()),
+                        optionalNodeId(in.getLong()),
+                        in.hasRemaining() ? text(in) : "");
             case HASH_REPORT ->
                 new HashReport(term, from, to, MessageCodec.notNegative(in.getLong()), in.getLong(), in.getLong());
             case HASH_REQUEST -> new HashRequest(term, from, to, MessageCodec.notNegative(in.getLong()));
@@ -79,6 +88,15 @@ final class NodeMessageCodec {
             throw new MalformedMessageException("cannot forward an entry of kind " + kind);
         }
         return kind;
+    }
+
+    private static String text(ByteBuffer in) {
+        byte[] bytes = bytes(in);
+        String text = new String(bytes, StandardCharsets.UTF_8);
+        if (text.isEmpty() || !Arrays.equals(bytes, text.getBytes(StandardCharsets.UTF_8))) {
+            throw new MalformedMessageException("a text is empty, or is not UTF-8");
+        }
+        return text;
     }
 
     /** Checks the length before allocating, so that a corrupt one cannot exhaust memory. */
@@ -129,12 +147,17 @@ final class NodeMessageCodec {
 
         @Override
         public void onForwardedFailure(ForwardedFailure reply) {
-            parts = List.of(MessageCodec.header(FORWARDED_FAILURE, reply, ID_BYTES + 1 + Long.BYTES)
+            byte[] text = reply.message().getBytes(StandardCharsets.UTF_8);
+            ByteBuffer out = MessageCodec.header(
+                            FORWARDED_FAILURE, reply, ID_BYTES + 1 + Long.BYTES + Integer.BYTES + text.length)
                     .putLong(reply.id().incarnation())
                     .putLong(reply.id().number())
                     .put((byte) reply.reason().code())
-                    .putLong(reply.leader().map(NodeId::value).orElse(0L))
-                    .flip());
+                    .putLong(reply.leader().map(NodeId::value).orElse(0L));
+            if (text.length > 0) {
+                out.putInt(text.length).put(text);
+            }
+            parts = List.of(out.flip());
         }
 
         @Override

@@ -49,7 +49,9 @@ import io.balsa.raft.runtime.feature.watch.WatchedQuery;
 import io.balsa.raft.runtime.health.AddressReport;
 import io.balsa.raft.runtime.health.HealthCheck;
 import io.balsa.raft.runtime.health.TransportChecks;
+import io.balsa.raft.runtime.request.ApplyFailure;
 import io.balsa.raft.runtime.request.CommandCheck;
+import io.balsa.raft.runtime.request.Diagnosable;
 import io.balsa.raft.runtime.request.Proposal;
 import io.balsa.raft.runtime.request.RemoteIntake;
 import io.balsa.raft.runtime.telemetry.EventProbe;
@@ -82,7 +84,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Implements {@link RaftNode}: validates requests, passes them to the agents and owns the lifecycle. */
-public final class NodeRuntime implements RaftNode, Watchable, RemoteIntake, Measured, QueueGauges {
+public final class NodeRuntime implements RaftNode, Watchable, RemoteIntake, Diagnosable, Measured, QueueGauges {
 
     private enum State {
         NEW,
@@ -670,6 +672,39 @@ public final class NodeRuntime implements RaftNode, Watchable, RemoteIntake, Mea
         return first == null
                 ? new NodeStoppedException(state == State.NEW ? "the node was not started" : "the node is closed")
                 : new NodeStoppedException("the node has stopped after a failure" + failureLocation(), first.cause);
+    }
+
+    @Override
+    public Optional<ApplyFailure> applyFailure() {
+        return started()
+                .filter(node -> failure.get() != null)
+                .flatMap(node -> node.replica.replicated.failures().fatal());
+    }
+
+    @Override
+    public List<Long> skippedIndexes() {
+        return started()
+                .map(node -> node.replica.replicated.failures().skippedIndexes())
+                .orElse(List.of());
+    }
+
+    @Override
+    public String skipSetting() {
+        return started()
+                .map(node -> node.replica.replicated.failures().skipSetting())
+                .orElse("");
+    }
+
+    @Override
+    public long firstLogIndex() {
+        return started().map(node -> node.replica.firstLogIndex()).orElse(1L);
+    }
+
+    @Override
+    public long replayHorizon() {
+        return started()
+                .map(node -> node.replica.replicated.failures().recoveredIndex())
+                .orElse(Long.MAX_VALUE);
     }
 
     private String failureLocation() {

@@ -58,6 +58,7 @@ import io.balsa.raft.runtime.feature.history.FirstEntries;
 import io.balsa.raft.runtime.feature.history.GroupLog;
 import io.balsa.raft.runtime.feature.history.GroupStateCoordinator;
 import io.balsa.raft.runtime.feature.history.HistoryGate;
+import io.balsa.raft.runtime.feature.history.LevelTrials;
 import io.balsa.raft.runtime.feature.quiescence.HostTurns;
 import io.balsa.raft.runtime.feature.quiescence.Quiescence;
 import io.balsa.raft.runtime.feature.removal.RemovalMonitor;
@@ -225,7 +226,7 @@ final class ReplicaAssembly {
         requests = new Requests(peers, apply, completer, budgets.pending(), leadership, catchUp);
         pacer = new Pacer(core, parts.config(), apply.pace(), quarantine, requests, seams.clock(), wakeConsensus);
         lag = lagMonitor();
-        groupState = new GroupStateCoordinator(core, groupLog, history, peers, apply, parts.config(), seams.clock());
+        groupState = groupStateCoordinator();
         removal = new RemovalMonitor(core, sender, parts.config());
         divergence = divergenceMonitor();
         consensus = consensusAgent();
@@ -264,7 +265,7 @@ final class ReplicaAssembly {
     }
 
     private void plugInTime(Features features) {
-        Timekeeper timekeeper = new Timekeeper(core, groupLog, replicated.time(), seams.clock(), wakeConsensus);
+        Timekeeper timekeeper = new Timekeeper(core, groupLog, replicated.time(), seams.clock(), pacer, wakeConsensus);
         features.duties().add(timekeeper);
         features.proposalFilters().add(timekeeper);
         features.proposalHooks().add(timekeeper);
@@ -351,6 +352,13 @@ final class ReplicaAssembly {
         GroupLog recovered = new GroupLog(parts.storage(), state, database.flatMap(Database::resumable));
         recovered.recallCommitted(evidence);
         return recovered;
+    }
+
+    private GroupStateCoordinator groupStateCoordinator() {
+        Optional<LevelTrials> trials = parts.stateMachine() instanceof DurableStateMachine machine
+                ? Optional.of(new LevelTrials(core, machine, apply, snapshots::runTrial, pacer, wakeConsensus))
+                : Optional.empty();
+        return new GroupStateCoordinator(core, groupLog, history, peers, apply, trials, parts.config(), seams.clock());
     }
 
     private LagMonitor lagMonitor() {
@@ -559,6 +567,11 @@ final class ReplicaAssembly {
 
     private SnapshotService snapshotService() {
         return new SnapshotService(parts.storage(), publisher, quarantine, snapshots, localSnapshots, apply, completer);
+    }
+
+    /** Called by any thread. */
+    long firstLogIndex() {
+        return loader.baseIndex() + 1;
     }
 
     /** Takes a snapshot if there are new entries, and compacts the log without keeping trailing entries. */

@@ -36,6 +36,7 @@ import io.balsa.raft.runtime.health.HealthCheck;
 import io.balsa.raft.runtime.request.PendingRead;
 import io.balsa.raft.runtime.request.Proposal;
 import io.balsa.raft.runtime.request.ReadSlots;
+import io.balsa.raft.runtime.state.PoisonSettings;
 import io.balsa.raft.storage.StoredState;
 import io.balsa.raft.transport.Transport;
 import java.nio.ByteBuffer;
@@ -71,6 +72,7 @@ public final class RunningNode implements Transport.Receiver {
             NodeIdentity identity,
             SupportedLevels levels,
             Levels lowest) {
+        PoisonSettings poison = PoisonSettings.read();
         Optional<Database> database = parts.stateMachine() instanceof DurableStateMachine machine
                 ? Optional.of(new Database(machine, parts, identity))
                 : Optional.empty();
@@ -80,6 +82,7 @@ public final class RunningNode implements Transport.Receiver {
                     ? database.get().open(initial, levels)
                     : parts.storage().open(identity, initial);
             ReplicaAssembly replica = new ReplicaAssembly(parts, seams, placement, stored, levels, lowest, database);
+            replica.replicated.failures().start(poison, stored.last().index());
             replica.apply.resume();
             return new Opened(new RunningNode(parts, placement, replica, seams.clock()), stored);
         } catch (Throwable e) {
@@ -128,8 +131,9 @@ public final class RunningNode implements Transport.Receiver {
      */
     String failureLocation() {
         return replica.replicated
-                .failure()
-                .map(failure -> " (" + failure.getMessage() + ")")
+                .failures()
+                .fatal()
+                .map(failure -> " (" + failure.location() + ")")
                 .orElse("");
     }
 

@@ -10,13 +10,28 @@ import java.util.zip.CRC32C;
  * @param term the term of that entry
  * @param fingerprint distinguishes a retry from another command with the same sequence number
  * @param dropped whether the result was discarded to stay within the limits
- * @param result the state machine's result; empty if dropped
+ * @param result the state machine's result; empty if dropped or failed
+ * @param failureCode the code with which the command failed, or {@link #SUCCEEDED}
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
-record KeptResult(long index, long term, long fingerprint, boolean dropped, byte[] result) {
+record KeptResult(long index, long term, long fingerprint, boolean dropped, byte[] result, int failureCode) {
+
+    static final int SUCCEEDED = -1;
 
     // Given a read-only buffer, CRC32C would allocate such an array for each command.
     private static final ThreadLocal<byte[]> CHUNK = ThreadLocal.withInitial(() -> new byte[4096]);
+
+    KeptResult(long index, long term, long fingerprint, boolean dropped, byte[] result) {
+        this(index, term, fingerprint, dropped, result, SUCCEEDED);
+    }
+
+    static KeptResult failure(long index, long term, long fingerprint, int code) {
+        return new KeptResult(index, term, fingerprint, false, new byte[0], code);
+    }
+
+    boolean hasFailed() {
+        return failureCode != SUCCEEDED;
+    }
 
     /** The command's length and CRC32C. This detects mistakes, not deliberate collisions. */
     static long fingerprintOf(ByteBuffer command) {
@@ -37,6 +52,9 @@ record KeptResult(long index, long term, long fingerprint, boolean dropped, byte
 
     /** The reply to a retry of the command. */
     SessionAnswer answer() {
+        if (hasFailed()) {
+            return new SessionAnswer.Failed(failureCode);
+        }
         return dropped
                 ? new SessionAnswer.ResultDropped(index, term)
                 : new SessionAnswer.Executed(index, term, true, result);

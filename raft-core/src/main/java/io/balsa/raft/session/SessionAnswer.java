@@ -8,12 +8,13 @@ import java.nio.ByteBuffer;
  *
  * <pre>
  *   0  u8   version of this format, {@value #VERSION}
- *   1  u8   kind: 1 opened, 2 kept alive, 3 closed, 4 executed, 5 repeated, 6 result dropped, 7 refused
+ *   1  u8   kind: 1 opened, 2 kept alive, 3 closed, 4 executed, 5 repeated, 6 result dropped, 7 refused, 8 failed
  *
  *  opened:               2  u64  session
  *  executed, repeated:   2  u64  index     10  u64  term     18  …  the result
  *  result dropped:       2  u64  index     10  u64  term
  *  refused:              2  u8   reason ({@link SessionRefusal})
+ *  failed:               2  u16  code
  * </pre>
  */
 public sealed interface SessionAnswer {
@@ -102,6 +103,16 @@ public sealed interface SessionAnswer {
         }
     }
 
+    /** The state machine failed the command, in this entry or an earlier one. The proposer gets a refusal instead. */
+    record Failed(int code) implements SessionAnswer {
+        static final byte KIND = 8;
+
+        @Override
+        public byte[] encode() {
+            return begin(KIND, Character.BYTES).putChar((char) code).array();
+        }
+    }
+
     /** The request was refused. */
     record Refused(SessionRefusal reason) implements SessionAnswer {
 
@@ -134,6 +145,7 @@ public sealed interface SessionAnswer {
             case Opened.KIND -> new Opened(in.getLong());
             case KeptAlive.KIND -> new KeptAlive();
             case Closed.KIND -> new Closed();
+            case Failed.KIND -> new Failed(in.getChar());
             case ResultDropped.KIND -> new ResultDropped(in.getLong(), in.getLong());
             case Refused.KIND -> new Refused(SessionRefusal.ofCode(in.get()));
             default -> {
@@ -152,6 +164,7 @@ public sealed interface SessionAnswer {
             case Opened.KIND -> Long.BYTES;
             case Executed.KIND, Executed.KIND_REPEATED, ResultDropped.KIND -> 2 * Long.BYTES;
             case Refused.KIND -> 1;
+            case Failed.KIND -> Character.BYTES;
             default -> throw new IllegalArgumentException("unknown session reply kind " + kind);
         };
     }

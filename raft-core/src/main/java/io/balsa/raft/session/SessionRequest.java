@@ -217,6 +217,11 @@ public sealed interface SessionRequest {
         return payload.length > 1 && payload[0] == VERSION && payload[1] == Open.KIND;
     }
 
+    /** Whether the payload is a {@link Command} request. */
+    static boolean isCommand(byte[] payload) {
+        return payload.length > 1 && payload[0] == VERSION && payload[1] == Command.KIND;
+    }
+
     private static ByteBuffer begin(byte kind, int bytes) {
         return ByteBuffer.allocate(2 + bytes).put((byte) VERSION).put(kind);
     }

@@ -18,7 +18,7 @@ import java.util.TreeSet;
  *     u64  id     u64  expiryEntries     u64  last used     u64  acknowledged up to
  *     u32  number of results; for each, by ascending number:
  *       u64  number     u64  index     u64  term     u64  fingerprint: length (u32), CRC32C (u32)
- *       u32  length of the result, or ffffffff if it was dropped
+ *       u32  length of the result, or ffffffff if it was dropped; from library level 5, 8000cccc for a failure with code cccc
  *       …    the result
  * </pre>
  *
@@ -31,6 +31,7 @@ public final class SessionSection {
 
     private static final int BOUND_VERSION = 2;
     private static final int DROPPED = -1;
+    private static final int FAILED = 0x8000_0000;
     private static final int HEAD_BYTES = 1 + Integer.BYTES;
     private static final int SESSION_BYTES = 4 * Long.BYTES + Integer.BYTES;
     private static final int RESULT_BYTES = 4 * Long.BYTES + Integer.BYTES;
@@ -79,7 +80,8 @@ public final class SessionSection {
         out.writeLong(kept.index());
         out.writeLong(kept.term());
         out.writeLong(kept.fingerprint());
-        out.writeInt(kept.dropped() ? DROPPED : kept.result().length);
+        int length = kept.dropped() ? DROPPED : kept.result().length;
+        out.writeInt(kept.hasFailed() ? FAILED | kept.failureCode() : length);
         out.write(kept.result());
     }
 
@@ -138,6 +140,9 @@ public final class SessionSection {
         long term = in.readLong();
         long fingerprint = in.readLong();
         int length = in.readInt();
+        if ((length & ~Character.MAX_VALUE) == FAILED) {
+            return KeptResult.failure(index, term, fingerprint, length & Character.MAX_VALUE);
+        }
         boolean dropped = length == DROPPED;
         if (!dropped) {
             check(

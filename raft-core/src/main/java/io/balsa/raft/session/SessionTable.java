@@ -48,6 +48,23 @@ public final class SessionTable {
         byte[] execute(ByteBuffer command);
     }
 
+    /** Thrown by an {@link Execution} whose command has failed and changed nothing. The session keeps the code. */
+    public static final class ExecutionFailed extends RuntimeException {
+
+        private static final long serialVersionUID = 1L;
+
+        private final int code;
+
+        public ExecutionFailed(int code) {
+            super(null, null, false, false);
+            this.code = code;
+        }
+
+        public int code() {
+            return code;
+        }
+    }
+
     /** A scheduled expiry check. It is never later than the session's deadline, but may be much earlier. */
     private record ExpiryCheck(long deadline, long session) implements Comparable<ExpiryCheck> {
         @Override
@@ -113,7 +130,8 @@ public final class SessionTable {
      * @param index greater than that of every entry applied before
      * @param term the entry's term
      * @param payload the entry's payload; not modified
-     * @param execution runs a new command. Its exceptions propagate, and the table must not be used afterwards
+     * @param execution runs a new command. An exception other than {@link ExecutionFailed} propagates, and the
+     *     table must not be used afterwards
      * @return the reply for the entry's proposer
      * @throws IllegalStateException if the payload cannot be decoded: other nodes may understand it, so it must not be
      *     skipped
@@ -202,7 +220,14 @@ public final class SessionTable {
             if (sequence - session.acknowledgedUpTo() > limits.maxUnacknowledged() || !makeSpaceForResult(session)) {
                 return refused(SessionRefusal.TOO_MANY_UNACKNOWLEDGED);
             }
-            byte[] result = execution.execute(request.command());
+            byte[] result;
+            try {
+                result = execution.execute(request.command());
+            } catch (ExecutionFailed e) {
+                session.keep(sequence, KeptResult.failure(index, term, fingerprint, e.code));
+                keptCount++;
+                return new SessionAnswer.Failed(e.code);
+            }
             keep(session, sequence, fingerprint, result);
             return new SessionAnswer.Executed(index, term, false, result);
         }

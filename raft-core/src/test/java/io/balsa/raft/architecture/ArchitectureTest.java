@@ -114,7 +114,7 @@ final class ArchitectureTest {
             Map.entry("health", Set.of("agent")),
             Map.entry("snapshot", Set.of("agent")),
             Map.entry("log", Set.of("agent", "snapshot")),
-            Map.entry("state", Set.of("snapshot")),
+            Map.entry("state", Set.of("request", "snapshot")),
             Map.entry("apply", Set.of("agent", "request", "snapshot", "state")),
             Map.entry(
                     "consensus",

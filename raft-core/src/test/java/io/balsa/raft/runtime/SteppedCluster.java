@@ -59,6 +59,7 @@ final class SteppedCluster implements AutoCloseable {
     final List<Message> sent = new ArrayList<>();
     final List<Frame> lost = new ArrayList<>();
     Predicate<Message> loses = message -> false;
+    SupportedLevels levels = SupportedLevels.DEFAULT; // of the nodes that start from now on
     final Map<Long, CommandValidator> validators = new TreeMap<>();
     private final RaftConfig config;
     private final Membership founding;
@@ -97,7 +98,7 @@ final class SteppedCluster implements AutoCloseable {
             node = new NodeRuntime(
                     customize.apply(parts),
                     new Seams(() -> nowNanos, new SplittableRandom(++lives), agents, Probe.NONE),
-                    SupportedLevels.DEFAULT);
+                    levels);
         }
 
         RunningNode running() {

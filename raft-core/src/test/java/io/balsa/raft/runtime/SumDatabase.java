@@ -3,6 +3,7 @@ package io.balsa.raft.runtime;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.balsa.raft.Command;
+import io.balsa.raft.CommandFailedException;
 import io.balsa.raft.CorruptStateException;
 import io.balsa.raft.DurableStateMachine;
 import io.balsa.raft.QueryHandler;
@@ -34,6 +35,7 @@ final class SumDatabase implements DurableStateMachine, QueryHandler {
     int snapshotsToReject;
     boolean rejectsMalformed;
     int fullSnapshotBytes;
+    Runnable trial;
 
     private void call(String name) {
         calls.add(name);
@@ -61,6 +63,9 @@ final class SumDatabase implements DurableStateMachine, QueryHandler {
     public byte[] apply(Command command) {
         String text = new String(command.data(), UTF_8);
         call("+" + text);
+        if (text.equals("duplicate")) {
+            throw new CommandFailedException(19, "duplicate key in " + this, null);
+        }
         if (rejectsMalformed && !text.matches("\\d+")) {
             return "malformed".getBytes(UTF_8);
         }
@@ -84,6 +89,11 @@ final class SumDatabase implements DurableStateMachine, QueryHandler {
         changes.removals().forEach(records::remove);
         records.putAll(changes.puts());
         transactions.add(new Transaction(sum, records));
+    }
+
+    @Override
+    public Optional<Runnable> levelTrial(int from, int to) {
+        return Optional.ofNullable(trial);
     }
 
     @Override

@@ -73,7 +73,7 @@ class SessionAnswerTest {
     @CsvSource({
         "0202, of an unknown version: 2 bytes that begin with 2",
         "0100, unknown session reply kind 0",
-        "0108, unknown session reply kind 8",
+        "0109, unknown session reply kind 9",
         "010700, unknown refusal code 0",
         "010706, unknown refusal code 6",
         "0107ff, unknown refusal code -1"

@@ -1,18 +1,22 @@
 package io.balsa.raft.runtime.apply;
 
 import io.balsa.raft.Applied;
+import io.balsa.raft.CommandFailedException;
 import io.balsa.raft.Divergence;
 import io.balsa.raft.NodeStoppedException;
 import io.balsa.raft.OutcomeUnknownException;
 import io.balsa.raft.RaftException;
 import io.balsa.raft.StateDivergedException;
+import io.balsa.raft.level.LibraryFeature;
 import io.balsa.raft.runtime.agent.AbstractAgent;
 import io.balsa.raft.runtime.agent.ByteBudget;
 import io.balsa.raft.runtime.agent.Clock;
 import io.balsa.raft.runtime.agent.Inbox;
 import io.balsa.raft.runtime.agent.Probe;
+import io.balsa.raft.runtime.request.ApplyFailure;
 import io.balsa.raft.runtime.request.CallbackRequests;
 import io.balsa.raft.runtime.request.Completer;
+import io.balsa.raft.runtime.request.FailedCommands;
 import io.balsa.raft.runtime.request.Leadership;
 import io.balsa.raft.runtime.request.PendingBatch;
 import io.balsa.raft.runtime.request.PendingRead;
@@ -285,12 +289,26 @@ public final class ApplyAgent extends AbstractAgent {
             return cycle();
         } catch (RuntimeException e) {
             if (stopped || !home.recoversFrom(e, publishedIndex)) {
+                announceFailure();
                 throw e;
             }
             uncommitted.clear(); // their futures complete when the entries are applied again
             return 1;
         } finally {
             pace.onCycleEnd();
+        }
+    }
+
+    /** Peers can get the cause only while the node still sends messages, and can decode it only from library level 5. */
+    private void announceFailure() {
+        if (LibraryFeature.FAILED_COMMANDS.isActiveAt(
+                replicated.group().levels().library())) {
+            replicated
+                    .failures()
+                    .fatal()
+                    .map(fatal -> fatal.explain("the leader stopped"))
+                    .ifPresent(failure -> batches.forEach(
+                            batch -> batch.proposals().forEach(proposal -> proposal.beforeStop(failure))));
         }
     }
 
@@ -301,7 +319,7 @@ public final class ApplyAgent extends AbstractAgent {
         long commitIndex = committed.commitIndex();
         if (steady && !fullCycleRequested) {
             committedBatches.drainTo(batches);
-            int work = applyUpTo(commitIndex);
+            int work = applyUpTo(Math.min(commitIndex, lastBatchedIndex()));
             endCycle(commitIndex);
             return work + watches.serve(replicated.group().valueFormat());
         }
@@ -332,7 +350,7 @@ public final class ApplyAgent extends AbstractAgent {
             snapshots.onRestoreEnded();
             return work + rejectPending(divergence.get());
         }
-        long limit = reads.limit(Math.max(position.index(), publishedIndex));
+        long limit = Math.min(reads.limit(Math.max(position.index(), publishedIndex)), lastBatchedIndex());
         work += applyLoaded(Math.min(commitIndex, limit));
         work += applyUpTo(Math.min(commitIndex, limit));
         if (!isCurrent()) {
@@ -348,6 +366,10 @@ public final class ApplyAgent extends AbstractAgent {
         steady = settled && reads.isEmpty() && !loads.isAwaited();
         endCycle(commitIndex);
         return work;
+    }
+
+    private long lastBatchedIndex() {
+        return replicated.failures().lastBatchedWith(position.index() + 1);
     }
 
     private int runCompletions() {
@@ -469,11 +491,28 @@ public final class ApplyAgent extends AbstractAgent {
         if (uncommitted.isEmpty() || stopped) {
             return 0;
         }
-        home.commit();
+        commit();
         onProgress();
         complete(uncommitted);
         uncommitted.clear();
         return 1;
+    }
+
+    private void commit() {
+        try {
+            home.commit();
+        } catch (Throwable e) {
+            AppliedRun first = uncommitted.get(0);
+            replicated
+                    .failures()
+                    .locate(
+                            e,
+                            first.first,
+                            position.index(),
+                            position.last().term(),
+                            ReplicatedState.isCommand(first.run, first.first));
+            throw e;
+        }
     }
 
     /** Applies one run or batch at a time, so that reads can interleave. */
@@ -506,7 +545,7 @@ public final class ApplyAgent extends AbstractAgent {
             return;
         }
         assert run.contains(slice.first()) : run + " does not follow " + position.last();
-        if (replicated.isBatch(run)) {
+        if (replicated.isBatch(run, slice.first())) {
             applyAll(batchFrom(slice, limit, loaded));
         } else {
             probe.onApplying(run, slice.first(), slice.last());
@@ -600,6 +639,7 @@ public final class ApplyAgent extends AbstractAgent {
                 completeProposals(applied.run, applied.first, applied.results);
             }
         }
+        replicated.failures().clear();
         callbackRequests.end(lastIndex);
     }
 
@@ -625,7 +665,12 @@ public final class ApplyAgent extends AbstractAgent {
                 if (index == position.index()) {
                     callbackRequests.reach(index);
                 }
-                proposal.complete(new Applied(index, run.term(), results.get((int) (index - first))), completer);
+                CommandFailedException failure = replicated.failures().at(index);
+                if (failure == null) {
+                    proposal.complete(new Applied(index, run.term(), results.get((int) (index - first))), completer);
+                } else {
+                    proposal.fail(FailedCommands.refusalOf(failure), completer);
+                }
             }
             batches.remove(); // removed last, so that abandon can still fail the batch
             if (until < batch.lastIndex()) {
@@ -723,8 +768,16 @@ public final class ApplyAgent extends AbstractAgent {
     private void fail(PendingBatch batch, String message) {
         for (Proposal proposal : batch.proposals()) {
             pendingBytes.release(proposal.sizeBytes());
-            proposal.fail(new OutcomeUnknownException(message), completer);
+            proposal.fail(withCause(new OutcomeUnknownException(message)), completer);
         }
+    }
+
+    /** Adds the state machine's exception to an unknown outcome, if that exception has stopped the node. Called by any thread. */
+    public RaftException withCause(RaftException failure) {
+        Optional<ApplyFailure> fatal = replicated.failures().fatal();
+        return fatal.isPresent() && failure instanceof OutcomeUnknownException
+                ? fatal.get().explain(String.valueOf(failure.getMessage()))
+                : failure;
     }
 
     /** Queued completions. Each stays visible until it runs, so another thread can run the rest if a callback hangs. */

@@ -70,7 +70,7 @@ public final class Rebuild {
         if (corrupt.isEmpty() || failedWrites > MAX_ATTEMPTS) {
             return false;
         }
-        state.replicated().forgetFailure();
+        state.replicated().failures().clear();
         report(Stage.BROKEN, corrupt.get());
         return true;
     }

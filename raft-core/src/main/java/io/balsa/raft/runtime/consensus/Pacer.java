@@ -38,6 +38,7 @@ public final class Pacer implements Duty, ProposalFilter {
     private long overtakingIndex;
     private boolean draining;
     private boolean flushing;
+    private volatile boolean paused;
 
     /** @param wake wakes the consensus agent */
     public Pacer(
@@ -66,6 +67,15 @@ public final class Pacer implements Duty, ProposalFilter {
         }
     }
 
+    /** While paused, every proposal waits, so that the state stays as it is. */
+    public void pause(boolean on) {
+        paused = on;
+    }
+
+    public boolean isPaused() {
+        return paused;
+    }
+
     /** Adds the arrivals, and returns the proposals that the core should get now. */
     List<Proposal> admit(List<Proposal> arrived, long nanos) {
         nowNanos = nanos;
@@ -83,7 +93,7 @@ public final class Pacer implements Duty, ProposalFilter {
         List<Proposal> renewals = new ArrayList<>();
         long space = space();
         for (Proposal proposal : arrived) {
-            if (proposal.queueing() != Queueing.RENEWAL) {
+            if (proposal.queueing() != Queueing.RENEWAL || paused) {
                 queue.add(proposal, nowNanos);
             } else if (renewals.size() < space || mayOvertake()) {
                 renewals.add(proposal);
@@ -96,6 +106,7 @@ public final class Pacer implements Duty, ProposalFilter {
         queue.refuseExpired(nowNanos);
         boolean releasesAll = failsEverything()
                 || (flushing
+                        && !paused
                         && pace.nanosFor(queue.size())
                                 <= config.electionTimeout().toNanos());
         List<Proposal> admitted = releasesAll ? queue.takeAll() : takeDue();
@@ -133,14 +144,14 @@ public final class Pacer implements Duty, ProposalFilter {
     }
 
     private long dueCount() {
-        if (!core.hasSpaceForCommands()) {
+        if (paused || !core.hasSpaceForCommands()) {
             return 0;
         }
         return draining ? queue.size() : space();
     }
 
     private long space() {
-        return pace.window(commitNanos, nowNanos) - (core.lastIndex() - pace.appliedIndex());
+        return paused ? 0 : pace.window(commitNanos, nowNanos) - (core.lastIndex() - pace.appliedIndex());
     }
 
     /** Whether every command is going to fail, so that none should wait for that. */
@@ -195,7 +206,10 @@ public final class Pacer implements Duty, ProposalFilter {
 
     @Override
     public List<RaftHealth.Problem> problems() {
-        return queue.problems("commands arrive faster than the leader can commit and apply them");
+        return queue.problems(
+                paused
+                        ? "the leader holds all commands while it tries a migration"
+                        : "commands arrive faster than the leader can commit and apply them");
     }
 
     @Override

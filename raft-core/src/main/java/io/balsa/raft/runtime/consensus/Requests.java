@@ -255,7 +255,7 @@ public final class Requests {
         if (!proposals.isEmpty()) {
             apply.execute(() -> proposals.forEach(proposal -> {
                 pendingBytes.release(proposal.sizeBytes());
-                proposal.fail(failure, completer);
+                proposal.fail(apply.withCause(failure), completer);
             }));
         }
     }

@@ -65,8 +65,10 @@ public final class Watchdog {
         this.apply = new Watched(apply, "the state machine, a query or a callback");
         this.load = new Watched(load, "a read from the storage");
         this.log = new Watched(log, "a write to the storage");
-        reported =
-                List.of(this.apply, this.load, new Watched(snapshots, "a snapshot writer, an export or the storage"));
+        reported = List.of(
+                this.apply,
+                this.load,
+                new Watched(snapshots, "a snapshot writer, the trial of a migration, an export or the storage"));
         thresholdNanos = Math.max(
                 parts.config().silenceThreshold().toNanos(),
                 parts.config().electionTimeout().toNanos());

@@ -88,6 +88,9 @@ public class Proposal {
         completer.complete(future, applied);
     }
 
+    /** The state machine has thrown, and the node is about to stop. {@link #fail} follows. */
+    public void beforeStop(RaftException failure) {}
+
     public void fail(RaftException failure, Completer completer) {
         completer.fail(future, failure);
     }

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes local snapshots, received chunks and exports. They share a thread because the storage allows one open sink. A
@@ -56,6 +57,7 @@ public final class SnapshotAgent extends AbstractAgent {
     private final Inbox<Capture> captures = new Inbox<>();
     private final Inbox<SnapshotExport> newExports = new Inbox<>();
     private Optional<SnapshotExport> export = Optional.empty();
+    private volatile @Nullable Runnable trial;
     private volatile boolean cancelled;
     private volatile boolean stopped;
 
@@ -108,6 +110,18 @@ public final class SnapshotAgent extends AbstractAgent {
         afterRequest();
     }
 
+    /** Queues the trial of a migration, in place of an abandoned one. The database stays open until this agent has ended. */
+    public void runTrial(Runnable next) {
+        var unused = exchangeTrial(next);
+        wake();
+    }
+
+    private synchronized @Nullable Runnable exchangeTrial(@Nullable Runnable next) {
+        Runnable previous = trial;
+        trial = next;
+        return previous;
+    }
+
     private void afterRequest() {
         if (stopped) {
             failQueued();
@@ -124,6 +138,11 @@ public final class SnapshotAgent extends AbstractAgent {
     @Override
     protected int runCycle() {
         int work = receiver.work();
+        Runnable due = exchangeTrial(null);
+        if (due != null) {
+            due.run();
+            work++;
+        }
         for (Capture capture : captures.takeAll()) {
             Result result = writeOrReport(capture);
             capture.whenDone.accept(result);
@@ -237,12 +256,19 @@ public final class SnapshotAgent extends AbstractAgent {
 
     @Override
     public boolean hasWork() {
-        return !captures.isEmpty() || !newExports.isEmpty() || export.isPresent() || receiver.hasWork();
+        return !captures.isEmpty()
+                || !newExports.isEmpty()
+                || export.isPresent()
+                || receiver.hasWork()
+                || trial != null;
     }
 
     /** The previous snapshot is the only estimate of the next one's size. */
     @Override
     public long nextSnapshotBytes() {
+        if (trial != null) {
+            return Long.MAX_VALUE;
+        }
         return captures.isEmpty()
                 ? 0
                 : publisher.newest().map(SnapshotInfo::sizeBytes).orElse(0L);

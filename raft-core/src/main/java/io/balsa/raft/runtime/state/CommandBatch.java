@@ -1,12 +1,16 @@
 package io.balsa.raft.runtime.state;
 
 import io.balsa.raft.Command;
+import io.balsa.raft.CommandFailedException;
 import java.util.AbstractList;
+import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.RandomAccess;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The argument of {@code applyAll}: a list view of consecutive runs of commands. Its {@link #forEach} reports progress, and
@@ -16,9 +20,12 @@ final class CommandBatch extends AbstractList<Command> implements RandomAccess {
     private final List<RunSlice> slices;
     private final long time;
     private final Runnable afterEach;
+    private final Failures failures;
+    private int failedCommands;
     private long currentIndex; // 0 unless an action is running or has thrown
 
-    CommandBatch(List<RunSlice> slices, long time, Runnable afterEach) {
+    CommandBatch(List<RunSlice> slices, long time, Runnable afterEach, Failures failures) {
+        this.failures = failures;
         this.slices = slices;
         this.time = time;
         this.afterEach = afterEach;
@@ -49,14 +56,49 @@ final class CommandBatch extends AbstractList<Command> implements RandomAccess {
         for (RunSlice slice : slices) {
             for (long index = slice.first(); index <= slice.last(); index++) {
                 currentIndex = index;
-                action.accept(new Command(slice.run(), index, time));
+                if (failures.at(index) == null) {
+                    accept(action, new Command(slice.run(), index, time));
+                }
                 afterEach.run();
             }
         }
         currentIndex = 0;
     }
 
-    /** The index at which the latest {@link #forEach} threw, if it did. */
+    private void accept(Consumer<? super Command> action, Command command) {
+        try {
+            action.accept(command);
+        } catch (CommandFailedException e) {
+            if (!failures.failsCommand(command.index(), e)) {
+                throw e;
+            }
+            failedCommands++;
+        }
+    }
+
+    /** Checks what {@code applyAll} returned, and copies it into a list that also has a result for each failed command. */
+    List<byte[]> resultsOf(@Nullable List<byte[]> returned) {
+        int expected = size() - failedCommands;
+        if (returned == null || returned.size() != expected) {
+            throw new IllegalStateException(
+                    "applyAll returned " + (returned == null ? "null" : returned.size() + " results") + " for "
+                            + expected + " commands" + (failedCommands == 0 ? "" : " that did not fail"));
+        }
+        int count = size();
+        List<byte[]> results = new ArrayList<>(count);
+        Iterator<byte[]> next = returned.iterator();
+        for (currentIndex = slices.get(0).first(); results.size() < count; currentIndex++) {
+            CommandFailedException failure = failures.at(currentIndex);
+            results.add(
+                    failure == null
+                            ? ReplicatedState.requireResult(next.next(), currentIndex)
+                            : ReplicatedState.resultOf(failure.code()));
+        }
+        currentIndex = 0;
+        return results;
+    }
+
+    /** The index at which the latest {@link #forEach} threw, or whose result is null. */
     OptionalLong failedIndex() {
         return currentIndex == 0 ? OptionalLong.empty() : OptionalLong.of(currentIndex);
     }

@@ -1,8 +1,8 @@
 package io.balsa.raft.runtime.state;
 
-import io.balsa.raft.ApplyFailedException;
 import io.balsa.raft.BatchStateMachine;
 import io.balsa.raft.Command;
+import io.balsa.raft.CommandFailedException;
 import io.balsa.raft.DurableStateMachine;
 import io.balsa.raft.Levels;
 import io.balsa.raft.RaftHealth;
@@ -12,6 +12,7 @@ import io.balsa.raft.level.LibraryFeature;
 import io.balsa.raft.runtime.snapshot.SnapshotContent;
 import io.balsa.raft.session.SessionAnswer;
 import io.balsa.raft.session.SessionLimits;
+import io.balsa.raft.session.SessionRequest;
 import io.balsa.raft.session.SessionSection;
 import io.balsa.raft.session.SessionTable;
 import io.balsa.raft.storage.EntryKind;
@@ -44,11 +45,11 @@ public final class ReplicatedState {
     private final SupportedLevels supported;
     private final SessionLimits sessionLimits;
     private final LogTime time;
+    private final Failures failures = new Failures();
     private SessionTable sessions;
     private GroupState group = GroupState.BASELINE;
     private long lastTerm;
     private volatile boolean sessionsFull;
-    private volatile Optional<ApplyFailedException> failure = Optional.empty();
 
     /** The library's sections of a snapshot, decoded. */
     public record Sections(SessionTable sessions, Optional<byte[]> hashes, GroupState group, long time) {}
@@ -65,6 +66,12 @@ public final class ReplicatedState {
 
     public static boolean hasResult(EntryKind kind) {
         return kind == EntryKind.COMMAND || kind == EntryKind.SESSION;
+    }
+
+    /** Whether the entry holds an application's command, with or without a session. */
+    public static boolean isCommand(EntryRun run, long index) {
+        return run.kind() == EntryKind.COMMAND
+                || (run.kind() == EntryKind.SESSION && SessionRequest.isCommand(run.copyOfPayload(index)));
     }
 
     /** Applies an entry of any kind and returns its result, which is empty if it has none. */
@@ -100,14 +107,14 @@ public final class ReplicatedState {
             sessions.endAll();
         }
         int from = group.levels().application();
-        group = next;
+        setGroup(next);
         checkSessions();
         if (next.completesBootstrap(index) && stateMachine instanceof DurableStateMachine durable) {
             ApplyScope.enter(next.levels().library());
             try {
                 durable.bootstrapped(next.history().id());
             } catch (Throwable e) {
-                locate(e, index, index);
+                failures.locate(e, index, index, lastTerm, false);
                 throw e;
             } finally {
                 ApplyScope.leave();
@@ -118,12 +125,17 @@ public final class ReplicatedState {
             try {
                 stateMachine.levelChanged(from, next.levels().application());
             } catch (Throwable e) {
-                locate(e, index, index);
+                failures.locate(e, index, index, lastTerm, false);
                 throw e;
             } finally {
                 ApplyScope.leave();
             }
         }
+    }
+
+    private void setGroup(GroupState next) {
+        group = next;
+        failures.onGroup(next);
     }
 
     public static String unsupported(Levels levels, SupportedLevels supported) {
@@ -133,7 +145,11 @@ public final class ReplicatedState {
 
     private byte[] execute(EntryRun run, long index) {
         if (run.kind() == EntryKind.COMMAND) {
-            return apply(new Command(run, index, time.now()));
+            try {
+                return apply(new Command(run, index, time.now()));
+            } catch (SessionTable.ExecutionFailed e) {
+                return resultOf(e.code());
+            }
         }
         if (TimeEntry.isAt(run, index)
                 && LibraryFeature.LOG_TIME.isActiveAt(group.levels().library())) {
@@ -146,7 +162,15 @@ public final class ReplicatedState {
                 run.payload(index),
                 bytes -> apply(new Command(index, run.term(), time.now(), bytes)));
         checkSessions();
+        if (answer instanceof SessionAnswer.Failed failed) {
+            failures.onSessionFailure(index, failed.code());
+        }
         return answer.encode();
+    }
+
+    /** What is hashed for a failed command. */
+    static byte[] resultOf(int failureCode) {
+        return new SessionAnswer.Failed(failureCode).encode();
     }
 
     private byte[] advance(long index, long elapsedMillis) {
@@ -158,7 +182,7 @@ public final class ReplicatedState {
         try {
             return time.advance(index, elapsedMillis);
         } catch (Throwable e) {
-            locate(e, index, index);
+            failures.locate(e, index, index, lastTerm, false);
             throw e;
         } finally {
             ApplyScope.leave();
@@ -181,7 +205,9 @@ public final class ReplicatedState {
 
     /** What an operator must know about this state. Called by any thread. */
     public List<RaftHealth.Problem> problems() {
-        return Stream.concat(sessionProblem().stream(), time.problem().stream()).toList();
+        return Stream.of(sessionProblem(), time.problem(), failures.problem())
+                .flatMap(Optional::stream)
+                .toList();
     }
 
     private Optional<RaftHealth.Problem> sessionProblem() {
@@ -201,18 +227,26 @@ public final class ReplicatedState {
         requireMinimumLevel();
         enterScope();
         try {
+            if (failures.skips(command.index(), command.term())) {
+                throw Failures.skipped();
+            }
             return requireResult(stateMachine.apply(command), command.index());
         } catch (Throwable e) {
-            locate(e, command.index(), command.index());
+            if (e instanceof CommandFailedException failure && failures.failsCommand(command.index(), failure)) {
+                throw new SessionTable.ExecutionFailed(failure.code());
+            }
+            failures.locate(e, command.index(), command.index(), command.term(), true);
             throw e;
         } finally {
             ApplyScope.leave();
         }
     }
 
-    /** Whether this run goes to {@link #applyAll}. */
-    public boolean isBatch(EntryRun run) {
-        return run.kind() == EntryKind.COMMAND && stateMachine instanceof BatchStateMachine;
+    /** Whether the entries from this index on go to {@link #applyAll}. */
+    public boolean isBatch(EntryRun run, long index) {
+        return run.kind() == EntryKind.COMMAND
+                && stateMachine instanceof BatchStateMachine
+                && !failures.skips(index, run.term());
     }
 
     /** Applies consecutive plain commands of one term with one call of the state machine, and returns their results. */
@@ -222,22 +256,18 @@ public final class ReplicatedState {
         long last = slices.get(slices.size() - 1).last();
         requireMinimumLevel();
         time.enter(term);
-        CommandBatch commands = new CommandBatch(slices, time.now(), afterEach);
+        CommandBatch commands = new CommandBatch(slices, time.now(), afterEach, failures);
         List<byte[]> results;
         enterScope();
         try {
-            List<byte[]> returned = ((BatchStateMachine) stateMachine).applyAll(commands);
-            if (returned == null || returned.size() != commands.size()) {
-                throw new IllegalStateException(
-                        "applyAll returned " + (returned == null ? "null" : returned.size() + " results") + " for "
-                                + commands.size() + " commands");
-            }
-            results = new ArrayList<>(returned); // the state machine may reuse its list
+            results = commands.resultsOf(((BatchStateMachine) stateMachine).applyAll(commands));
         } catch (Throwable e) {
-            locate(
+            failures.locate(
                     e,
                     commands.failedIndex().orElse(first),
-                    commands.failedIndex().orElse(last));
+                    commands.failedIndex().orElse(last),
+                    term,
+                    true);
             throw e;
         } finally {
             ApplyScope.leave();
@@ -245,7 +275,7 @@ public final class ReplicatedState {
         lastTerm = term;
         for (RunSlice slice : slices) {
             for (long index = slice.first(); index <= slice.last(); index++) {
-                hashes.add(slice.run(), index, requireResult(results.get((int) (index - first)), index));
+                hashes.add(slice.run(), index, results.get((int) (index - first)));
             }
         }
         return results;
@@ -261,30 +291,15 @@ public final class ReplicatedState {
         }
     }
 
-    private static byte[] requireResult(byte @Nullable [] result, long index) {
+    static byte[] requireResult(byte @Nullable [] result, long index) {
         if (result == null) {
             throw new IllegalStateException("the state machine returned null for the command at index " + index);
         }
         return result;
     }
 
-    /**
-     * Records the indexes at which the state machine threw. The exception is not wrapped, because applications expect
-     * their own exception from {@code terminated()}.
-     */
-    private void locate(Throwable thrown, long first, long last) {
-        if (thrown instanceof ApplyFailedException located) {
-            failure = Optional.of(located);
-        } else {
-            ApplyFailedException location = new ApplyFailedException(first, last);
-            thrown.addSuppressed(location);
-            failure = Optional.of(location);
-        }
-    }
-
-    /** Where the state machine threw, if it did. Called by any thread. */
-    public Optional<ApplyFailedException> failure() {
-        return failure;
+    public Failures failures() {
+        return failures;
     }
 
     public GroupState group() {
@@ -306,7 +321,7 @@ public final class ReplicatedState {
     /** Adopts the state that a durable state machine stored with its data. */
     public void resume(SavedState saved) {
         sessions = saved.sessions();
-        group = saved.replica().group();
+        setGroup(saved.replica().group());
         lastTerm = saved.last().term();
         time.jump(saved.progress().time(), saved.last());
         hashes.resume(
@@ -354,22 +369,17 @@ public final class ReplicatedState {
     public void reset() {
         hashes.reset();
         sessions = new SessionTable(sessionLimits);
-        group = GroupState.BASELINE;
+        setGroup(GroupState.BASELINE);
         lastTerm = 0;
         time.jump(0, LogPosition.ZERO);
         checkSessions();
-    }
-
-    /** The node has recovered from the state machine's exception. */
-    public void forgetFailure() {
-        failure = Optional.empty();
     }
 
     /** Replaces the library's state. */
     public void restore(Sections parsed, LogPosition last) throws IOException {
         hashes.restore(parsed.hashes, last.index());
         sessions = parsed.sessions;
-        group = parsed.group;
+        setGroup(parsed.group);
         lastTerm = last.term();
         time.jump(parsed.time, last);
         onSessionsLoaded();

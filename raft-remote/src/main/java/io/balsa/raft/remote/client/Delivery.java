@@ -11,6 +11,7 @@ import io.balsa.raft.remote.client.Environment.Ending;
 import io.balsa.raft.remote.protocol.Batch;
 import io.balsa.raft.remote.protocol.Item;
 import io.balsa.raft.remote.protocol.Reply;
+import io.balsa.raft.runtime.request.FailedCommands;
 import java.net.URI;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -345,7 +346,11 @@ final class Delivery {
             case DELETED_GROUP -> onRejected(link, operation, Reason.DELETED_GROUP);
             case FORBIDDEN -> fail(operation, new RequestRejectedException(Reason.FORBIDDEN, problem));
             case INVALID ->
-                fail(operation, new ProposalRefusedException(ProposalRefusedException.Reason.INVALID, problem));
+                fail(
+                        operation,
+                        FailedCommands.parse(reply.text())
+                                .orElseGet(() -> new ProposalRefusedException(
+                                        ProposalRefusedException.Reason.INVALID, problem)));
             case QUERY_FAILED -> fail(operation, new RequestRejectedException(Reason.QUERY_FAILED, problem));
             case OTHER_HISTORY -> fail(operation, new RequestRejectedException(Reason.OTHER_HISTORY, problem));
             default -> onUnknown(operation);

@@ -12,6 +12,7 @@ import io.balsa.raft.remote.RequestRejectedException;
 import io.balsa.raft.remote.RequestRejectedException.Reason;
 import io.balsa.raft.remote.protocol.Item;
 import io.balsa.raft.remote.protocol.ResultWithHistory;
+import io.balsa.raft.runtime.request.FailedCommands;
 import io.balsa.raft.session.SessionAnswer;
 import io.balsa.raft.session.SessionRefusal;
 import io.balsa.raft.session.SessionRequest;
@@ -159,6 +160,7 @@ final class GroupSession {
         private final long startNanos;
         private final int round = waiting.round();
         private boolean mayBeApplied; // by an attempt that has ended
+        private String firstUnknown = ""; // the best clue, if the command has stopped its leader
 
         Command(Call<Applied> call, Session owner, long startNanos) {
             this.call = call;
@@ -210,8 +212,11 @@ final class GroupSession {
 
         private void onFailure(RuntimeException failure) {
             if (failure instanceof OutcomeUnknownException) {
+                firstUnknown = mayBeApplied ? firstUnknown : String.valueOf(failure.getMessage());
                 mayBeApplied = true;
                 retry(failure);
+            } else if (FailedCommands.isFailure(failure)) {
+                fail(failure);
             } else if (failure instanceof RequestRejectedException rejected
                     && rejected.reason() == Reason.OTHER_HISTORY) {
                 onRefused(SessionRefusal.SESSION_EXPIRED);
@@ -267,7 +272,8 @@ final class GroupSession {
 
         private void giveUp(RuntimeException cause) {
             String problem = String.valueOf(cause.getMessage()).replace(Operation.TIMED_OUT, "timed out: ");
-            fail(mayBeApplied ? new OutcomeUnknownException(MAY_BE_APPLIED + problem) : cause);
+            String earlier = problem.contains(firstUnknown) ? "" : "; an earlier attempt: " + firstUnknown;
+            fail(mayBeApplied ? new OutcomeUnknownException(MAY_BE_APPLIED + problem + earlier) : cause);
         }
 
         private void fail(RuntimeException failure) {

@@ -2,6 +2,7 @@ package io.balsa.raft.runtime.feature.forwarding;
 
 import io.balsa.raft.Applied;
 import io.balsa.raft.RaftException;
+import io.balsa.raft.message.ForwardedFailure;
 import io.balsa.raft.message.ForwardedProposal;
 import io.balsa.raft.runtime.request.Completer;
 import io.balsa.raft.runtime.request.Proposal;
@@ -26,6 +27,11 @@ final class ForwardedCommand extends Proposal {
     @Override
     public void complete(Applied applied, Completer completer) {
         intake.applied(request, applied);
+    }
+
+    @Override
+    public void beforeStop(RaftException failure) {
+        intake.explain(request, ForwardedFailure.Reason.UNKNOWN, failure);
     }
 
     @Override

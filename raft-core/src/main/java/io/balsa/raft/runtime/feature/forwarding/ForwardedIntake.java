@@ -24,6 +24,7 @@ import io.balsa.raft.runtime.consensus.MessageFilter;
 import io.balsa.raft.runtime.consensus.ProposalFilter;
 import io.balsa.raft.runtime.consensus.Stamp;
 import io.balsa.raft.runtime.request.CommandCheck;
+import io.balsa.raft.runtime.request.FailedCommands;
 import io.balsa.raft.runtime.request.Proposal;
 import io.balsa.raft.runtime.state.Quarantine;
 import io.balsa.raft.storage.LogPosition;
@@ -43,6 +44,8 @@ public final class ForwardedIntake implements Duty, MessageFilter, ProposalFilte
 
     /** An upper bound on a reply's headers. */
     private static final int OVERHEAD_BYTES = 1 << 10;
+
+    private static final int MAX_MESSAGE_LENGTH = 1000;
 
     private final RaftCore core;
     private final NodeId self;
@@ -178,11 +181,26 @@ public final class ForwardedIntake implements Duty, MessageFilter, ProposalFilte
     void failed(ForwardedProposal request, RaftException failure) {
         if (failure instanceof NotLeaderException notLeader) {
             fail(request, Reason.NOT_LEADER, notLeader.leader().map(Member::id));
+        } else if (FailedCommands.isFailure(failure)) {
+            explain(request, Reason.FAILED, failure);
         } else if (failure instanceof ProposalRefusedException refused) {
             fail(request, reasonOf(refused), Optional.empty());
         } else {
             fail(request, Reason.UNKNOWN, Optional.empty());
         }
+    }
+
+    /** Replies with the failure's message, which needs library level 5. Called on the apply agent's thread. */
+    void explain(ForwardedProposal request, Reason reason, RaftException failure) {
+        String message = String.valueOf(failure.getMessage());
+        reply(new ForwardedFailure(
+                term,
+                self,
+                request.from(),
+                request.id(),
+                reason,
+                Optional.empty(),
+                message.substring(0, Math.min(message.length(), MAX_MESSAGE_LENGTH))));
     }
 
     private static Reason reasonOf(ProposalRefusedException refused) {

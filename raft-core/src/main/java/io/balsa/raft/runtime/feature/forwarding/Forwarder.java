@@ -26,6 +26,7 @@ import io.balsa.raft.runtime.consensus.ProposalFilter;
 import io.balsa.raft.runtime.consensus.ProposalQueue;
 import io.balsa.raft.runtime.consensus.Requests;
 import io.balsa.raft.runtime.consensus.Stamp;
+import io.balsa.raft.runtime.request.FailedCommands;
 import io.balsa.raft.runtime.request.PendingRead;
 import io.balsa.raft.runtime.request.Proposal;
 import java.util.List;
@@ -203,7 +204,13 @@ public final class Forwarder implements Duty, MessageFilter, ProposalFilter {
         }
         return switch (reply.reason()) {
             case UNKNOWN ->
-                new OutcomeUnknownException("the leader cannot report the outcome of the forwarded command");
+                new OutcomeUnknownException(
+                        reply.message().isEmpty()
+                                ? "the leader cannot report the outcome of the forwarded command"
+                                : reply.message());
+            case FAILED ->
+                FailedCommands.parse(reply.message())
+                        .orElseGet(() -> refused(ProposalRefusedException.Reason.INVALID, reply.message()));
             case NOT_LEADER -> new NotLeaderException(reply.leader().flatMap(peers::member));
             case OVERLOADED -> refused(ProposalRefusedException.Reason.OVERLOADED, "the leader is overloaded");
             case DISK_FULL -> refused(ProposalRefusedException.Reason.DISK_FULL, "the leader's disk is full");

@@ -74,6 +74,7 @@ public final class GroupStateCoordinator implements Duty, MessageFilter, Proposa
 
     private static final class Activation extends Request<Levels> {
         private Levels levels;
+        private boolean tried;
         private volatile long appendedInTerm; // the term in which the activation was appended; 0 until then
 
         Activation(Levels levels) {
@@ -96,6 +97,7 @@ public final class GroupStateCoordinator implements Duty, MessageFilter, Proposa
     private final HistoryGate gate;
     private final Peers peers;
     private final ApplyAgent apply;
+    private final Optional<LevelTrials> trials; // present if there is a database
     private final long timeoutNanos;
     private final ConcurrentLinkedQueue<Request<?>> requests = new ConcurrentLinkedQueue<>();
     private @Nullable LevelSurvey automatic;
@@ -117,8 +119,10 @@ public final class GroupStateCoordinator implements Duty, MessageFilter, Proposa
             HistoryGate gate,
             Peers peers,
             ApplyAgent apply,
+            Optional<LevelTrials> trials,
             RaftConfig config,
             Clock clock) {
+        this.trials = trials;
         this.core = core;
         this.log = log;
         this.gate = gate;
@@ -238,7 +242,17 @@ public final class GroupStateCoordinator implements Duty, MessageFilter, Proposa
             election = Optional.empty();
             cycle.dispatch();
         }
+        if (trials.isPresent()) {
+            trials.get().closeUnless(this::awaitsAppend);
+        }
         gate.pollBootstrap(cycle);
+    }
+
+    private boolean awaitsAppend(Levels levels) {
+        return requests.stream()
+                .anyMatch(request -> request instanceof Activation activation
+                        && activation.appendedInTerm == 0
+                        && activation.levels.equals(levels));
     }
 
     /** Advances the pending requests. A returned entry must be appended before the core takes any other input. */
@@ -360,8 +374,42 @@ public final class GroupStateCoordinator implements Duty, MessageFilter, Proposa
             refuse(request, ChangeRefusal.LEVEL_NOT_SUPPORTED, String.join("; ", blockers));
             return Optional.empty();
         }
+        if (!passesTrial(request)) {
+            return Optional.empty();
+        }
         request.appendedInTerm = core.currentTerm();
         return Optional.of(new StateEntry(activation(survey, request.levels), request.future));
+    }
+
+    /** Returns false while the database tries the new level, and refuses the request if that fails. */
+    private boolean passesTrial(Activation request) {
+        if (trials.isEmpty()
+                || request.levels.application() == log.committed().levels().application()) {
+            return true;
+        }
+        Optional<LevelTrials.Trial> ended = trials.get().await(log.committed(), request.levels);
+        Optional<Throwable> failure = ended.flatMap(LevelTrials.Trial::failure);
+        if (ended.isEmpty()) {
+            request.tried = false;
+        } else if (failure.isPresent()) {
+            fail(
+                    request,
+                    new ChangeRefusedException(
+                            ChangeRefusal.LEVEL_NOT_SUPPORTED,
+                            new IllegalStateException(
+                                    "the migration to application level " + request.levels.application()
+                                            + " failed on a copy of the data, so nothing was activated: "
+                                            + failure.get(),
+                                    failure.get())));
+        } else if (request.tried) {
+            return true;
+        } else {
+            // A member may have been rolled back during the trial.
+            request.tried = true;
+            request.survey = null;
+            hasWork = true;
+        }
+        return false;
     }
 
     private GroupState activation(LevelSurvey survey, Levels levels) {
@@ -478,6 +526,7 @@ public final class GroupStateCoordinator implements Duty, MessageFilter, Proposa
     @Override
     public void stop() {
         stopped = true;
+        trials.ifPresent(LevelTrials::stop);
         for (Request<?> request : requests) {
             if (request instanceof BootstrapRequest) {
                 fail(request, new OutcomeUnknownException("the node stopped during the bootstrap; repeat it"));

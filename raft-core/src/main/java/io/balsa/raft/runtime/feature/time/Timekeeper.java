@@ -8,6 +8,7 @@ import io.balsa.raft.level.LibraryFeature;
 import io.balsa.raft.runtime.agent.Clock;
 import io.balsa.raft.runtime.consensus.Cycle;
 import io.balsa.raft.runtime.consensus.Duty;
+import io.balsa.raft.runtime.consensus.Pacer;
 import io.balsa.raft.runtime.consensus.ProposalFilter;
 import io.balsa.raft.runtime.consensus.ProposalHook;
 import io.balsa.raft.runtime.feature.history.GroupLog;
@@ -43,6 +44,7 @@ public final class Timekeeper implements Duty, ProposalFilter, ProposalHook {
     private final GroupLog log;
     private final LogTime time;
     private final Clock clock;
+    private final Pacer pacer;
     private volatile long term; // the last term in which this node counted time
     private long countedMillis; // the sum of the time entries of the counted term
     private long countedUntilNanos;
@@ -54,7 +56,8 @@ public final class Timekeeper implements Duty, ProposalFilter, ProposalHook {
     private long dueNanos;
 
     /** @param wake requests a full cycle */
-    public Timekeeper(RaftCore core, GroupLog log, LogTime time, Clock clock, Runnable wake) {
+    public Timekeeper(RaftCore core, GroupLog log, LogTime time, Clock clock, Pacer pacer, Runnable wake) {
+        this.pacer = pacer;
         this.core = core;
         this.log = log;
         this.time = time;
@@ -81,7 +84,8 @@ public final class Timekeeper implements Duty, ProposalFilter, ProposalHook {
 
     /**
      * Whether this node counts time in the current term. Counting starts once the node leads and the level of log time
-     * is committed. The time without a leader is thus not counted, so an outage expires nothing.
+     * is committed. The time without a leader is thus not counted, so an outage expires nothing. Neither is a
+     * pause of all commands.
      */
     private boolean counts() {
         if (core.role() != RaftRole.LEADER) {
@@ -95,6 +99,10 @@ public final class Timekeeper implements Duty, ProposalFilter, ProposalHook {
             awaitedIndex = 0;
             stamped = false;
             term = core.currentTerm();
+        }
+        if (pacer.isPaused()) {
+            countedUntilNanos = clock.nanoTime();
+            return false;
         }
         return term == core.currentTerm();
     }

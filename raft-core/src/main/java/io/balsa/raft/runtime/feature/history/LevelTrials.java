@@ -1,0 +1,149 @@
+package io.balsa.raft.runtime.feature.history;
+
+import io.balsa.raft.DurableStateMachine;
+import io.balsa.raft.Levels;
+import io.balsa.raft.core.RaftCore;
+import io.balsa.raft.runtime.apply.ApplyAgent;
+import io.balsa.raft.runtime.consensus.Pacer;
+import io.balsa.raft.runtime.request.PendingRead;
+import io.balsa.raft.runtime.state.ApplyScope;
+import io.balsa.raft.runtime.state.GroupState;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.FutureTask;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tries a database's change of level before the leader appends the activation (ADR 127). A trial holds for one end of the log, so the
+ * leader appends no command while a trial is open. Runs on the consensus thread, unless noted.
+ */
+public final class LevelTrials {
+
+    private final RaftCore core;
+    private final DurableStateMachine machine;
+    private final ApplyAgent apply;
+    private final Executor background;
+    private final Pacer pacer;
+    private final Runnable wake;
+    private volatile @Nullable Trial open;
+
+    /** @param wake requests a full cycle */
+    public LevelTrials(
+            RaftCore core,
+            DurableStateMachine machine,
+            ApplyAgent apply,
+            Executor background,
+            Pacer pacer,
+            Runnable wake) {
+        this.core = core;
+        this.machine = machine;
+        this.apply = apply;
+        this.background = background;
+        this.pacer = pacer;
+        this.wake = wake;
+    }
+
+    /** Starts or joins the trial of these levels. Returns the trial once it has ended. */
+    Optional<Trial> await(GroupState current, Levels levels) {
+        Trial trial = open;
+        if (trial == null || trial.term != core.currentTerm() || trial.index != core.lastIndex()) {
+            stop();
+            trial = new Trial(current, levels);
+            open = trial;
+            pacer.pause(true);
+            trial.start();
+        }
+        return trial.levels.equals(levels) && trial.outcome.isDone() ? Optional.of(trial) : Optional.empty();
+    }
+
+    /** Abandons the open trial and lets commands through again, unless a request still waits to append its levels. */
+    void closeUnless(Predicate<Levels> awaited) {
+        Trial trial = open;
+        if (trial != null && !awaited.test(trial.levels)) {
+            stop();
+            pacer.pause(false);
+        }
+    }
+
+    /** Abandons the open trial. Called by any thread. */
+    void stop() {
+        Trial trial = open;
+        open = null;
+        if (trial != null) {
+            trial.outcome.cancel(false);
+        }
+    }
+
+    /** One trial, of the state after the log's last entry. */
+    final class Trial {
+
+        private final long term = core.currentTerm();
+        private final long index = core.lastIndex();
+        private final GroupState current;
+        private final Levels levels;
+        private final CompletableFuture<Optional<Throwable>> outcome = new CompletableFuture<>();
+
+        private Trial(GroupState current, Levels levels) {
+            this.current = current;
+            this.levels = levels;
+        }
+
+        /** What the finished trial threw. */
+        Optional<Throwable> failure() {
+            return outcome.exceptionally(Optional::of).join();
+        }
+
+        private void start() {
+            CompletableFuture<Boolean> read = new CompletableFuture<>();
+            var unused = read.whenComplete((started, failure) -> {
+                if (failure != null) {
+                    end(Optional.of(failure));
+                }
+            });
+            apply.readAt(index, new PendingRead<>(applied -> prepare(), read, () -> {}, index, false));
+        }
+
+        /** Runs on the apply thread. */
+        private boolean prepare() {
+            if (outcome.isDone()) {
+                return false;
+            }
+            machine.levelTrial(current.levels().application(), levels.application())
+                    .ifPresentOrElse(
+                            work -> background.execute(() -> runUntilAbandoned(work)), () -> end(Optional.empty()));
+            return true;
+        }
+
+        private void runUntilAbandoned(Runnable work) {
+            FutureTask<Boolean> task = new FutureTask<>(() -> run(work), true);
+            var unused = outcome.whenComplete((ended, abandoned) -> {
+                if (abandoned != null) {
+                    task.cancel(true);
+                }
+            });
+            task.run();
+            if (task.isCancelled()) {
+                Thread.interrupted(); // the thread goes on to other work
+            }
+        }
+
+        private void run(Runnable work) {
+            ApplyScope.enter(levels.library(), current.valueFormat());
+            try {
+                work.run();
+                end(Optional.empty());
+            } catch (Throwable e) {
+                end(Optional.of(e));
+            } finally {
+                ApplyScope.leave();
+            }
+        }
+
+        private void end(Optional<Throwable> failure) {
+            outcome.complete(failure);
+            wake.run();
+        }
+    }
+}

@@ -1,0 +1,141 @@
+package io.balsa.raft.runtime.state;
+
+import io.balsa.raft.ApplyFailedException;
+import io.balsa.raft.CommandFailedException;
+import io.balsa.raft.RaftHealth;
+import io.balsa.raft.level.LibraryFeature;
+import io.balsa.raft.runtime.request.ApplyFailure;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tracks the state machine's exceptions: those that fail one command, and the one that stops the node (ADR 126). Apply thread only,
+ * unless noted.
+ */
+public final class Failures {
+
+    private static final int SKIPPED = 0;
+
+    private PoisonSettings settings = PoisonSettings.NONE;
+    private long recoveredIndex;
+    private @Nullable Map<Long, CommandFailedException> unreported; // by index; at most the commands of one transaction
+    private volatile History history = History.NONE;
+    private volatile Optional<ApplyFailure> fatal = Optional.empty();
+    private boolean allowed;
+
+    /** Called before the first entry is applied, with the last index of the stored log. */
+    public void start(PoisonSettings chosen, long lastIndex) {
+        settings = chosen;
+        recoveredIndex = lastIndex;
+    }
+
+    void onGroup(GroupState group) {
+        history = group.history();
+        allowed = LibraryFeature.FAILED_COMMANDS.isActiveAt(group.levels().library());
+    }
+
+    /** The last index that may share a batch or a transaction with this one. */
+    public long lastBatchedWith(long index) {
+        return settings.lastBatchedWith(index);
+    }
+
+    boolean skips(long index, long term) {
+        return allowed && settings.skips(history, index, term);
+    }
+
+    static CommandFailedException skipped() {
+        return new CommandFailedException(SKIPPED, "an operator has skipped it", null);
+    }
+
+    /** Records the exception and returns true if it fails only its command. */
+    boolean failsCommand(long index, CommandFailedException failure) {
+        if (!allowed) {
+            return false;
+        }
+        if (unreported == null) {
+            unreported = new HashMap<>();
+        }
+        unreported.putIfAbsent(index, failure);
+        return true;
+    }
+
+    /** A session has answered with a failure. For a retry, only the code is known. */
+    void onSessionFailure(long index, int code) {
+        if (at(index) == null) {
+            failsCommand(
+                    index,
+                    code == SKIPPED ? skipped() : new CommandFailedException(code, "an earlier attempt failed", null));
+        }
+    }
+
+    /** Why the command at this index failed; null if it did not, or after {@link #clear}. */
+    public @Nullable CommandFailedException at(long index) {
+        return unreported == null ? null : unreported.get(index);
+    }
+
+    /** The proposers have their outcomes, or the node will apply the entries again. */
+    public void clear() {
+        unreported = null;
+        if (fatal.isPresent()) {
+            fatal = Optional.empty();
+        }
+    }
+
+    /**
+     * Records the indexes at which the state machine threw. The exception is not wrapped, because applications expect
+     * their own exception from {@code terminated()}.
+     *
+     * @param commands whether these entries are commands
+     */
+    public void locate(Throwable thrown, long first, long last, long term, boolean commands) {
+        ApplyFailedException location;
+        if (thrown instanceof ApplyFailedException located) {
+            location = located;
+        } else {
+            location = new ApplyFailedException(first, last);
+            thrown.addSuppressed(location);
+        }
+        boolean skippable = allowed && commands && location.firstIndex() == location.lastIndex();
+        fatal = Optional.of(new ApplyFailure(
+                history.toString(),
+                location.firstIndex(),
+                location.lastIndex(),
+                term,
+                skippable,
+                location.firstIndex() <= recoveredIndex,
+                thrown));
+    }
+
+    /** The failure that has stopped the node. Called by any thread. */
+    public Optional<ApplyFailure> fatal() {
+        return fatal;
+    }
+
+    /** Called by any thread. */
+    public List<Long> skippedIndexes() {
+        return settings.skippedIndexes(history);
+    }
+
+    /** Called by any thread. */
+    public String skipSetting() {
+        return settings.skipSetting();
+    }
+
+    /** The last index of the log when the node started. Called by any thread. */
+    public long recoveredIndex() {
+        return recoveredIndex;
+    }
+
+    /** Called by any thread. */
+    Optional<RaftHealth.Problem> problem() {
+        return Optional.of(skippedIndexes())
+                .filter(indexes -> !indexes.isEmpty())
+                .map(indexes -> new RaftHealth.Problem(
+                        RaftHealth.Kind.COMMAND_SKIPPED,
+                        "this server is set to skip the commands at " + indexes
+                                + "; keep the setting until no member's log holds them"));
+    }
+}

@@ -1,0 +1,313 @@
+package io.balsa.raft.runtime;
+
+import static io.balsa.raft.runtime.SteppedNode.bytes;
+import static io.balsa.raft.runtime.SteppedNode.failureOf;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.balsa.raft.Applied;
+import io.balsa.raft.BatchStateMachine;
+import io.balsa.raft.Command;
+import io.balsa.raft.CommandFailedException;
+import io.balsa.raft.OutcomeUnknownException;
+import io.balsa.raft.ProposalRefusedException;
+import io.balsa.raft.RaftHealth;
+import io.balsa.raft.RaftSession;
+import io.balsa.raft.SessionRetry;
+import io.balsa.raft.StateMachine;
+import io.balsa.raft.SupportedLevels;
+import io.balsa.raft.runtime.request.ApplyFailure;
+import io.balsa.raft.session.SessionAnswer;
+import io.balsa.raft.session.SessionRequest;
+import io.balsa.raft.session.SessionScope;
+import io.balsa.raft.session.SessionTable;
+import java.io.ByteArrayOutputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongFunction;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Commands that fail on every replica, and commands that stop every replica. */
+@Isolated("sets system properties that every starting node reads")
+class FailedCommandsTest {
+
+    private static final List<Long> ALL = List.of(1L, 2L, 3L);
+
+    private final Map<Long, SumDatabase> databases = new TreeMap<>();
+    private LongFunction<StateMachine> machines = id -> databases.computeIfAbsent(id, any -> new SumDatabase());
+    private SteppedCluster cluster;
+    private long leader;
+
+    @AfterEach
+    void close() {
+        System.clearProperty("balsa.skipCommand");
+        System.clearProperty("balsa.applySingly");
+        cluster.close();
+    }
+
+    @Test
+    void aFailedCommandGivesItsProposerTheCauseAndChangesNothing() {
+        start();
+
+        List<CompletableFuture<Applied>> writes = proposeTogether("1", "duplicate", "2");
+        CompletableFuture<Applied> forwarded = cluster.propose(cluster.follower(), "duplicate");
+        cluster.advance(Duration.ofSeconds(3));
+
+        assertThat(codeOf(writes.get(1))).isEqualTo(19);
+        assertThat(writes.get(2).join().result()).asString().isEqualTo("3");
+        assertThat(codeOf(forwarded)).isEqualTo(19);
+        assertThat(failureOf(forwarded)).hasMessageContaining("duplicate key in " + databases.get(leader));
+        ALL.forEach(id -> assertThat(cluster.node(id).health().problems()).isEmpty());
+        cluster.assertNothingWaits();
+    }
+
+    @Test
+    void aBatchGoesOnAfterAFailedCommand() {
+        machines = id -> (BatchStateMachine) new SumDatabase()::apply;
+        start();
+
+        List<CompletableFuture<Applied>> writes = proposeTogether("duplicate", "1", "duplicate", "2");
+
+        assertThat(List.of(codeOf(writes.get(0)), codeOf(writes.get(2)))).containsOnly(19);
+        assertThat(writes.get(1).join().result()).asString().isEqualTo("1");
+        assertThat(writes.get(3).join().result()).asString().isEqualTo("3");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRetryGetsTheSameFailureAfterARestartWithoutRunningTheCommand(boolean fromSnapshot) {
+        start();
+        RaftSession session = openSession();
+        CompletableFuture<Applied> first = session.propose(bytes("duplicate"));
+        cluster.advance(Duration.ofSeconds(1));
+        if (fromSnapshot) {
+            ALL.forEach(id -> {
+                var unused = cluster.node(id).snapshots().trigger();
+            });
+            cluster.settle();
+            databases.clear();
+        }
+        restartAll();
+
+        CompletableFuture<Applied> retry = retry(session, "duplicate");
+
+        assertThat(List.of(codeOf(first), codeOf(retry))).containsOnly(19);
+        assertThat(databases.get(leader).calls).doesNotContain("+duplicate");
+    }
+
+    @Test
+    void aSessionStoresOnlyTheCode() throws IOException {
+        start();
+        SessionTable table = new SessionTable();
+        SessionScope scope = new SessionScope(5, 0);
+        SessionTable.Execution failing = command -> {
+            throw new SessionTable.ExecutionFailed(0x813);
+        };
+        SessionAnswer.Opened opened = (SessionAnswer.Opened)
+                table.apply(scope, 1, 1, ByteBuffer.wrap(new SessionRequest.Open(9).encode()), failing);
+        byte[] command = new SessionRequest.Command(opened.session(), 1, 0, ByteBuffer.allocate(0)).encode();
+
+        SessionAnswer answer = table.apply(scope, 2, 1, ByteBuffer.wrap(command), failing);
+
+        ByteArrayOutputStream stored = new ByteArrayOutputStream();
+        table.capture().writeTo(new DataOutputStream(stored));
+        assertThat(HexFormat.of().formatHex(answer.encode())).isEqualTo("01080813");
+        assertThat(HexFormat.of().formatHex(stored.toByteArray()))
+                .isEqualTo("0200000001"
+                        + "4000000000000001000000000000000900000000000000020000000000000000" + "00000001"
+                        + "0000000000000001000000000000000200000000000000010000000000000000" + "80000813");
+    }
+
+    @Test
+    void belowLevel5AFailedCommandStopsTheNodeAndCannotBeSkipped() {
+        start();
+        ALL.forEach(cluster::stop);
+        ALL.forEach(cluster::wipe);
+        databases.clear();
+        cluster.levels = new SupportedLevels(4, 1, 1);
+        ALL.forEach(cluster::start);
+        awaitLeader();
+
+        assertThat(failureOf(cluster.propose(leader, "duplicate")))
+                .isInstanceOf(OutcomeUnknownException.class)
+                .hasCauseInstanceOf(CommandFailedException.class);
+        ApplyFailure failure = fatal();
+        assertThat(failure.skippable()).isFalse();
+
+        skip(failure, failure.term());
+        restartAll();
+        assertThat(fatal().firstIndex()).isEqualTo(failure.firstIndex());
+    }
+
+    @Test
+    void anOperatorSkipsAPoisonCommandAndItsRetryFails() {
+        start();
+        RaftSession session = openSession();
+        assertThat(cluster.propose(leader, "5")).isCompleted();
+        CompletableFuture<Applied> poison = session.propose(bytes("poison"));
+        cluster.settle();
+        ApplyFailure failure = fatal();
+        assertThat(failureOf(poison)).hasRootCauseInstanceOf(NumberFormatException.class);
+        assertThat(failure.replayed()).isFalse();
+        assertThat(failure.skippable()).isTrue();
+
+        skip(failure, failure.term() + 1);
+        restartAll();
+        assertThat(fatal().replayed()).isTrue();
+
+        skip(failure, failure.term());
+        restartAll();
+        assertThat(codeOf(retry(session, "poison"))).isZero();
+        assertThat(cluster.propose(leader, "2").join().result()).asString().isEqualTo("7");
+        assertThat(cluster.node(leader).health().ready()).isTrue();
+        assertThat(cluster.node(leader).health().problems())
+                .extracting(RaftHealth.Problem::kind)
+                .containsExactly(RaftHealth.Kind.COMMAND_SKIPPED);
+    }
+
+    @Test
+    void theProposerOfAForwardedPoisonCommandLearnsTheCause() {
+        start();
+
+        CompletableFuture<Applied> poison = cluster.propose(cluster.follower(), "poison");
+        cluster.advance(Duration.ofSeconds(10));
+
+        assertThat(failureOf(poison))
+                .isInstanceOf(OutcomeUnknownException.class)
+                .hasMessageContaining("NumberFormatException");
+    }
+
+    @Test
+    void aBatchThatThrowsLeadsToOneIndex() {
+        machines = id -> new BatchStateMachine() {
+            private final SumDatabase sum = new SumDatabase();
+
+            @Override
+            public byte[] apply(Command command) {
+                return sum.apply(command);
+            }
+
+            @Override
+            public List<byte[]> applyAll(List<Command> commands) {
+                return commands.stream().map(this::apply).toList();
+            }
+        };
+        start();
+        var unused = proposeTogether("1", "2", "poison", "4");
+        ApplyFailure batch = fatal();
+        assertThat(batch.lastIndex() - batch.firstIndex()).isEqualTo(3);
+        assertThat(batch.skippable()).isFalse();
+
+        System.setProperty("balsa.applySingly", batch.firstIndex() + ":" + batch.lastIndex());
+        restartAll();
+        ApplyFailure single = fatal();
+        assertThat(List.of(single.firstIndex(), single.lastIndex())).containsOnly(batch.firstIndex() + 2);
+
+        System.clearProperty("balsa.applySingly");
+        skip(single, single.term());
+        restartAll();
+        assertThat(cluster.propose(leader, "8").join().result()).asString().isEqualTo("15");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "12",
+                "abc:1:1",
+                "0123456789abcdef:0:1",
+                "0123456789abcdef:1:1,",
+                "0123456789abcdef:99999999999999999999:1"
+            })
+    void aMalformedSettingPreventsTheStart(String setting) {
+        start();
+        cluster.stop(1);
+        System.setProperty("balsa.skipCommand", setting);
+
+        assertThatThrownBy(() -> cluster.start(1))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContainingAll("BALSA_SKIP_COMMAND", "HISTORY:INDEX:TERM");
+    }
+
+    private void start() {
+        cluster = new SteppedCluster(
+                SteppedNode.voters(1, 2, 3),
+                SteppedNode.config()
+                        .forwardProposals(true)
+                        .divergenceInterval(1)
+                        .build(),
+                parts ->
+                        SteppedNode.replacing(parts, machines.apply(parts.self().value()), parts.options()));
+        awaitLeader();
+    }
+
+    /** The leader is 0 if a poison command has stopped it. */
+    private void awaitLeader() {
+        cluster.advance(Duration.ofSeconds(10));
+        leader = ALL.stream()
+                .filter(id -> cluster.node(id).status().isLeader())
+                .findAny()
+                .orElse(0L);
+    }
+
+    private void restartAll() {
+        ALL.forEach(cluster::stop);
+        ALL.forEach(cluster::start);
+        awaitLeader();
+    }
+
+    private List<CompletableFuture<Applied>> proposeTogether(String... commands) {
+        List<CompletableFuture<Applied>> writes = Arrays.stream(commands)
+                .map(command -> cluster.node(leader).propose(bytes(command)))
+                .toList();
+        cluster.advance(Duration.ofMillis(100));
+        return writes;
+    }
+
+    private RaftSession openSession() {
+        CompletableFuture<RaftSession> session = RaftSession.open(
+                cluster.node(leader).sessions(), 1000, (channel, attempts, failure) -> Optional.empty());
+        cluster.advance(Duration.ofMillis(100));
+        return session.getNow(null);
+    }
+
+    private CompletableFuture<Applied> retry(RaftSession session, String command) {
+        CompletableFuture<Applied> retry = RaftSession.resume(
+                        cluster.node(cluster.follower()).sessions(),
+                        session.id(),
+                        2,
+                        new TreeMap<>(Map.of(1L, bytes(command))),
+                        SessionRetry.backoff())
+                .resolve(1);
+        cluster.advance(Duration.ofMillis(100));
+        return retry;
+    }
+
+    private ApplyFailure fatal() {
+        return ALL.stream()
+                .flatMap(id -> cluster.server(id).node.applyFailure().stream())
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private static void skip(ApplyFailure failure, long term) {
+        System.setProperty("balsa.skipCommand", failure.history() + ":" + failure.firstIndex() + ":" + term);
+    }
+
+    private static int codeOf(CompletableFuture<?> write) {
+        SteppedNode.assertRefused(write, ProposalRefusedException.Reason.INVALID);
+        return ((CommandFailedException) failureOf(write).getCause()).code();
+    }
+}

@@ -1,0 +1,143 @@
+package io.balsa.raft.runtime;
+
+import static io.balsa.raft.runtime.SteppedNode.failureOf;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.raft.Applied;
+import io.balsa.raft.ChangeRefusedException;
+import io.balsa.raft.Levels;
+import io.balsa.raft.NotLeaderException;
+import io.balsa.raft.SupportedLevels;
+import io.balsa.raft.cluster.ChangeRefusal;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** The trial of a migration, which the test ends by letting the leader's snapshot agent run. */
+class LevelTrialTest {
+
+    private static final Levels NEXT = new Levels(Levels.LATEST_LIBRARY, 2);
+
+    private final Map<Long, SumDatabase> databases = new TreeMap<>();
+    private final SteppedCluster cluster = new SteppedCluster(
+            SteppedNode.voters(1, 2, 3),
+            SteppedNode.config().build(),
+            parts -> SteppedNode.replacing(
+                    parts, databases.computeIfAbsent(parts.self().value(), id -> new SumDatabase()), parts.options()));
+    private final List<Long> triedSums = new ArrayList<>();
+    private long leader;
+
+    @BeforeEach
+    void start() {
+        cluster.levels = new SupportedLevels(Levels.LATEST_LIBRARY, 1, 2);
+        List.of(1L, 2L, 3L).forEach(this::restart);
+        leader = cluster.awaitLeader();
+        cluster.advance(Duration.ofSeconds(2));
+        databases.get(leader).trial = () -> triedSums.add(databases.get(leader).sum);
+        cluster.server(leader).agents.block("snapshot");
+    }
+
+    @AfterEach
+    void close() {
+        cluster.close();
+    }
+
+    @Test
+    void noCommandComesBetweenTheTrialAndTheActivation() {
+        cluster.server(leader).agents.block("apply");
+        CompletableFuture<Applied> before = cluster.propose(leader, "5");
+        CompletableFuture<Levels> activation = activate();
+        cluster.server(leader).agents.unblock("apply");
+        CompletableFuture<Applied> during = cluster.propose(leader, "1");
+        CompletableFuture<Long> read = cluster.node(leader).readIndex();
+        cluster.advance(Duration.ofSeconds(20));
+        assertThat(read).isCompleted();
+        assertThat(cluster.node(leader).status().lastIndex())
+                .isEqualTo(before.getNow(null).index());
+
+        endTrial();
+
+        assertThat(triedSums).containsExactly(5L);
+        assertThat(activation).isCompletedWithValue(NEXT);
+        assertThat(during.getNow(null).index()).isGreaterThan(before.join().index() + 1);
+    }
+
+    @Test
+    void aFailedTrialRefusesEveryWaitingActivationAndTheClusterGoesOn() {
+        databases.get(leader).trial = () -> {
+            triedSums.add(0L);
+            throw new IllegalStateException("duplicate mail");
+        };
+        List<CompletableFuture<Levels>> activations = List.of(activate(), activate());
+        CompletableFuture<Applied> during = cluster.propose(leader, "1");
+
+        endTrial();
+
+        assertThat(triedSums).hasSize(1);
+        activations.forEach(activation -> assertThat(failureOf(activation))
+                .isInstanceOf(ChangeRefusedException.class)
+                .hasMessageContaining("duplicate mail"));
+        assertThat(during).isCompleted();
+        assertThat(cluster.node(leader).levels().orElseThrow().application()).isEqualTo(1);
+    }
+
+    @Test
+    void aCancelledActivationLetsCommandsThrough() {
+        CompletableFuture<Levels> activation = activate();
+        CompletableFuture<Applied> during = cluster.propose(leader, "1");
+
+        activation.cancel(false);
+        cluster.advance(Duration.ofSeconds(1));
+
+        assertThat(during).isCompleted();
+        endTrial();
+        assertThat(triedSums).isEmpty();
+    }
+
+    @Test
+    void aMemberThatIsRolledBackDuringTheTrialBlocksTheActivation() {
+        CompletableFuture<Levels> activation = activate();
+        cluster.levels = SupportedLevels.DEFAULT;
+        restart(cluster.follower());
+
+        endTrial();
+
+        SteppedNode.assertRefused(activation, ChangeRefusal.LEVEL_NOT_SUPPORTED);
+        assertThat(cluster.propose(leader, "1")).isCompleted();
+    }
+
+    @Test
+    void aTrialEndsWithTheLeadership() {
+        CompletableFuture<Levels> activation = activate();
+
+        var unused = cluster.node(leader).transferLeadership();
+        cluster.advance(Duration.ofSeconds(2));
+        unused = cluster.node(cluster.awaitLeader()).transferLeadership(leader);
+        endTrial();
+
+        assertThat(failureOf(activation)).isInstanceOf(NotLeaderException.class);
+        assertThat(cluster.propose(leader, "1")).isCompleted();
+    }
+
+    private CompletableFuture<Levels> activate() {
+        CompletableFuture<Levels> activation = cluster.node(leader).features().activate(NEXT);
+        cluster.advance(Duration.ofMillis(200));
+        return activation;
+    }
+
+    private void endTrial() {
+        cluster.server(leader).agents.unblock("snapshot");
+        cluster.advance(Duration.ofSeconds(2));
+    }
+
+    private void restart(long id) {
+        cluster.stop(id);
+        cluster.start(id);
+    }
+}
