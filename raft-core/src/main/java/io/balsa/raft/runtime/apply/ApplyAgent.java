@@ -284,7 +284,7 @@ public final class ApplyAgent extends AbstractAgent {
         if (stopped) {
             return 0; // abandoned: the state machine must not be used
         }
-        pace.onCycleStart();
+        turn.begin(pace.onCycleStart());
         try {
             return cycle();
         } catch (RuntimeException e) {
@@ -313,7 +313,7 @@ public final class ApplyAgent extends AbstractAgent {
     }
 
     private int cycle() {
-        turn.begin();
+
         // Read the commit index first: the futures of all entries up to it are then queued, and so is an installed
         // snapshot.
         long commitIndex = committed.commitIndex();

@@ -1,6 +1,9 @@
 package io.balsa.raft.runtime.apply;
 
+import io.balsa.raft.runtime.agent.AtomicFields;
 import io.balsa.raft.runtime.agent.Clock;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +39,15 @@ public final class ApplyPace {
     /** The mean of the thread's time per command covers about this many commands. */
     private static final double TURN_MEMORY = 16;
 
+    // Release stores spare each cycle several fences.
+    private static final VarHandle SAMPLED = AtomicFields.of(MethodHandles.lookup(), "sampledNanos", long.class);
+    private static final VarHandle BACKLOG_SINCE =
+            AtomicFields.of(MethodHandles.lookup(), "backlogSinceNanos", long.class);
+    private static final VarHandle WORKING_SINCE =
+            AtomicFields.of(MethodHandles.lookup(), "workingSinceNanos", long.class);
+    private static final VarHandle WORKING = AtomicFields.of(MethodHandles.lookup(), "working", boolean.class);
+    private static final VarHandle WORKED = AtomicFields.of(MethodHandles.lookup(), "workedNanos", long.class);
+
     private final Clock clock;
     private final long targetNanos;
     private final boolean batches;
@@ -46,17 +58,20 @@ public final class ApplyPace {
     private long queriesSinceNanos;
     private long queryNanos; // of the current sample
 
-    private volatile Estimate estimate;
+    // Like the cost, these estimates are published by the next write of appliedIndex.
+    private final ApplyCost cost = new ApplyCost();
+    private float recentCommands; // applied shortly before sampledNanos
+    private int idleWindow = FIRST_WINDOW;
+    private float turnCommandNanos; // the time that a command holds a shared thread, with its callbacks
+
+    private volatile long sampledNanos;
     private volatile long appliedIndex;
     private volatile long backlogSinceNanos; // the last commit that found everything applied, or else the last progress
     private volatile long workingSinceNanos;
     private volatile boolean working;
     private volatile long workedNanos;
-    private volatile double turnCommandNanos; // the time that a command holds a shared thread, with its callbacks
-    private volatile @Nullable Runnable onProgress;
 
-    /** @param recentCommands the commands that were applied shortly before {@code nanos} */
-    private record Estimate(ApplyCost cost, double recentCommands, int idleWindow, long nanos) {}
+    private volatile @Nullable Runnable onProgress;
 
     /**
      * @param batches whether the state machine shares work between commands, in {@code applyAll} or in a transaction
@@ -68,7 +83,7 @@ public final class ApplyPace {
         this.sharesThread = sharesThread;
         targetNanos = electionTimeoutNanos / TARGET_DIVISOR;
         long nowNanos = clock.nanoTime();
-        estimate = new Estimate(ApplyCost.UNKNOWN, 0, FIRST_WINDOW, nowNanos);
+        sampledNanos = nowNanos;
         backlogSinceNanos = nowNanos;
         workingSinceNanos = nowNanos;
         working = !sharesThread;
@@ -85,29 +100,30 @@ public final class ApplyPace {
 
     /** How many entries may be appended but not applied, if replicating an entry takes this long. */
     public long window(long commitNanos, long nowNanos) {
-        Estimate now = estimate;
-        return Math.min(
-                affordable(commitNanos), now.idleWindow + (long) (WINDOW_GROWTH * recentCommands(now, nowNanos)));
+
+        return Math.min(affordable(commitNanos), idleWindow + (long) (WINDOW_GROWTH * recentCommands(nowNanos)));
     }
 
     /** How many commands are worth the target and this much more time. */
     long affordable(long extraNanos) {
-        ApplyCost cost = estimate.cost;
+
         return Math.max(minWindow(), (long)
                 ((targetNanos + extraNanos + CALLS_PER_WINDOW * cost.callNanos()) / cost.commandNanos()));
     }
 
     private long minWindow() {
-        return sharesThread ? Math.max(1, (long) (targetNanos / (SHORT_TURN_DIVISOR * turnCommandNanos))) : MIN_WINDOW;
+        return sharesThread
+                ? Math.max(1, (long) (targetNanos / (SHORT_TURN_DIVISOR * (double) turnCommandNanos)))
+                : MIN_WINDOW;
     }
 
-    private double recentCommands(Estimate last, long nowNanos) {
-        return last.recentCommands * targetNanos / (targetNanos + Math.max(0, nowNanos - last.nanos));
+    private double recentCommands(long nowNanos) {
+        return (double) recentCommands * targetNanos / (targetNanos + Math.max(0, nowNanos - sampledNanos));
     }
 
     /** About how long this many commands take; 0 while that is unknown. */
     public long nanosFor(long commands) {
-        return (long) (commands * estimate.cost.marginalNanos());
+        return (long) (commands * cost.marginalNanos());
     }
 
     /** How long committed entries have waited without any of them being applied. */
@@ -124,7 +140,7 @@ public final class ApplyPace {
     }
 
     private long currentWorkNanos(long backlogNanos, long nowNanos) {
-        long absorbedNanos = Math.min(estimate.cost.callNanos(), targetNanos / CHEAP_CALL_DIVISOR);
+        long absorbedNanos = Math.min(cost.callNanos(), targetNanos / CHEAP_CALL_DIVISOR);
         return working ? Math.max(0, Math.min(backlogNanos, nowNanos - workingSinceNanos) - absorbedNanos) : 0;
     }
 
@@ -141,14 +157,18 @@ public final class ApplyPace {
     /** The consensus thread is about to publish a commit index above this one. */
     public void beforeCommit(long commitIndex) {
         if (appliedIndex >= commitIndex) {
-            backlogSinceNanos = clock.nanoTime();
+            BACKLOG_SINCE.setRelease(this, clock.nanoTime());
         }
     }
 
-    void onCycleStart() {
-        continueWork();
-        turnSinceNanos = workingSinceNanos;
+    /** Returns the current time. */
+    long onCycleStart() {
+        turnSinceNanos = clock.nanoTime();
         turnCommands = 0;
+        if (!working) {
+            workSince(turnSinceNanos);
+        }
+        return turnSinceNanos;
     }
 
     void onCycleEnd() {
@@ -157,7 +177,7 @@ public final class ApplyPace {
             if (turnCommands > 0) {
                 double memory = turnCommandNanos == 0 ? 0 : TURN_MEMORY;
                 double nanos = memory * turnCommandNanos + (clock.nanoTime() - turnSinceNanos);
-                turnCommandNanos = nanos / (memory + turnCommands);
+                turnCommandNanos = (float) (nanos / (memory + turnCommands));
             }
         } else {
             continueWork();
@@ -175,7 +195,7 @@ public final class ApplyPace {
     }
 
     private void pauseWork() {
-        working = false;
+        WORKING.setRelease(this, false);
     }
 
     void continueWork() {
@@ -192,24 +212,27 @@ public final class ApplyPace {
     }
 
     void resumeWork(long doneNanos) {
-        workingSinceNanos = clock.nanoTime() - doneNanos;
-        working = true;
+        workSince(clock.nanoTime() - doneNanos);
+    }
+
+    private void workSince(long nanos) {
+        WORKING_SINCE.setRelease(this, nanos);
+        WORKING.setRelease(this, true);
     }
 
     /** The state has reached this index, by applying this many commands. Callbacks follow. */
-    @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
     void onApplied(long index, int commands) {
         long nowNanos = clock.nanoTime();
         long nanos = Math.max(0, nowNanos - backlogSinceNanos);
         long workNanos = currentWorkNanos(nanos, nowNanos);
         pauseWork();
-        workedNanos += workNanos;
+        WORKED.setRelease(this, workedNanos + workNanos);
         if (commands > 0) {
             sample(commands, Math.max(0, nanos - queryNanos), nowNanos);
         }
         queryNanos = 0;
         turnCommands += commands;
-        backlogSinceNanos = nowNanos;
+        BACKLOG_SINCE.setRelease(this, nowNanos);
         appliedIndex = index;
         Runnable action = onProgress;
         if (action != null) {
@@ -218,15 +241,13 @@ public final class ApplyPace {
     }
 
     private void sample(int commands, long nanos, long nowNanos) {
-        Estimate last = estimate;
 
         // Only a tiny batch shows the fixed cost. If that cost rises, the window shrinks until a batch is tiny.
-        long callNanos = !batches ? 0 : commands <= MIN_WINDOW ? nanos : Math.min(last.cost.callNanos(), nanos);
+        long callNanos = !batches ? 0 : commands <= MIN_WINDOW ? nanos : Math.min(cost.callNanos(), nanos);
 
-        estimate = new Estimate(
-                last.cost.after(commands, nanos, callNanos, targetNanos),
-                recentCommands(last, nowNanos) + commands,
-                Math.min(IDLE_WINDOW, last.idleWindow + commands),
-                nowNanos);
+        cost.add(commands, nanos, callNanos, targetNanos);
+        recentCommands = (float) (recentCommands(nowNanos) + commands);
+        idleWindow = Math.min(IDLE_WINDOW, idleWindow + commands);
+        SAMPLED.setRelease(this, nowNanos);
     }
 }

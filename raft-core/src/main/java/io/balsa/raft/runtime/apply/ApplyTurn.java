@@ -2,6 +2,7 @@ package io.balsa.raft.runtime.apply;
 
 import io.balsa.raft.runtime.agent.Clock;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /** Limits how long one cycle applies commands, so that a long run delays neither results nor other groups. Apply thread only. */
 final class ApplyTurn {
@@ -12,22 +13,22 @@ final class ApplyTurn {
     /** After this many commands of a turn, the clock is read only once per that many. */
     private static final int STRIDE = 16;
 
-    private final Clock clock;
+    private final @Nullable Clock clock; // null if the turn never ends
     private long startNanos;
     private int commands;
     private boolean over;
 
-    ApplyTurn(Clock clock) {
+    ApplyTurn(@Nullable Clock clock) {
         this.clock = clock;
     }
 
     /** For a database with its own thread, whose transactions should be large. */
     static ApplyTurn endless() {
-        return new ApplyTurn(() -> 0);
+        return new ApplyTurn(null);
     }
 
-    void begin() {
-        startNanos = clock.nanoTime();
+    void begin(long nowNanos) {
+        startNanos = nowNanos;
         commands = 0;
         over = false;
     }
@@ -39,7 +40,7 @@ final class ApplyTurn {
     }
 
     void checkTime() {
-        over = clock.nanoTime() - startNanos >= TURN_NANOS;
+        over = clock != null && clock.nanoTime() - startNanos >= TURN_NANOS;
     }
 
     /** False until a command has been applied, so every turn makes progress. */
