@@ -512,7 +512,16 @@ final class ReplicaAssembly {
     }
 
     private Watchdog watchdog() {
-        return new Watchdog(parts, seams.clock(), apply, load, snapshots, log, restorer::isPending, this::isRebuilding);
+        return new Watchdog(
+                parts,
+                seams.clock(),
+                apply,
+                load,
+                snapshots,
+                log,
+                restorer::isPending,
+                this::isRebuilding,
+                () -> pacer.drain());
     }
 
     private ConsensusMonitor monitor() {

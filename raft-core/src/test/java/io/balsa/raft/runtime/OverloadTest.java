@@ -80,6 +80,22 @@ class OverloadTest {
     }
 
     @Test
+    void aBulkLoadSurvivesTheTransferAfterOneStalledCommand() {
+        start(SteppedNode.config());
+        propose(leader, 1000);
+        run(1000, 0);
+
+        cluster.server(leader).recorder.before = () -> {
+            cluster.server(leader).recorder.before = this::spendOneCommand;
+            IntStream.range(0, 2000).forEach(i -> tick());
+        };
+        run(35_000, 0);
+
+        assertThat(cluster.node(leader).status().term()).isGreaterThan(term);
+        assertAllSucceededInOrder();
+    }
+
+    @Test
     void withALimitTheCapacityIsServedInTimeAndTheRestIsRefused() {
         start(SteppedNode.config().maxQueueDelay(Duration.ofSeconds(1)));
 

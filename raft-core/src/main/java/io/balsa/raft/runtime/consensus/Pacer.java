@@ -175,7 +175,7 @@ public final class Pacer implements Duty, ProposalFilter {
      * so commands that may not be refused are appended first.
      */
     public boolean drain() {
-        draining = queue.hasUnrefusable();
+        draining = !paused && queue.hasUnrefusable();
         return !draining;
     }
 

@@ -40,6 +40,7 @@ public final class Watchdog {
     private final List<Watched> reported;
     private final BooleanSupplier restoring;
     private final BooleanSupplier rebuilding;
+    private final BooleanSupplier drained;
     private volatile long cycleDueNanos;
     private volatile boolean restoreIsSlow;
     private volatile boolean diskWorks = true;
@@ -49,6 +50,7 @@ public final class Watchdog {
     private boolean transferTried; // during the current stall
     private int transfers;
 
+    /** @param drained appends the commands that a transfer must not fail, and returns whether that is done */
     public Watchdog(
             NodeParts parts,
             Clock clock,
@@ -57,7 +59,9 @@ public final class Watchdog {
             AbstractAgent snapshots,
             AbstractAgent log,
             BooleanSupplier restoring,
-            BooleanSupplier rebuilding) {
+            BooleanSupplier rebuilding,
+            BooleanSupplier drained) {
+        this.drained = drained;
         this.rebuilding = rebuilding;
         this.restoring = restoring;
         this.parts = parts;
@@ -99,7 +103,7 @@ public final class Watchdog {
             transferTried = false;
             return Optional.empty();
         }
-        if (core.role() != RaftRole.LEADER || nowNanos - nextTransferNanos < 0) {
+        if (core.role() != RaftRole.LEADER || nowNanos - nextTransferNanos < 0 || !drained.getAsBoolean()) {
             return Optional.empty();
         }
         nextTransferNanos = nowNanos + thresholdNanos; // one slow command stalls every node in turn
