@@ -55,6 +55,7 @@ nav:
       - Security: repository/SECURITY.md
       - operating/membership.md
       - operating/self-managed.md
+      - operating/application.md
       - operating/upgrades.md
       - Changelog: repository/CHANGELOG.md
       - operating/observability.md

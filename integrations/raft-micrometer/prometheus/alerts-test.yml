@@ -128,6 +128,29 @@ tests:
           - {labels: '{alertname="RaftQueueDelayHigh", instance="d"}', value: 1}
           - {labels: '{alertname="RaftOverloaded", instance="e"}', value: 1}
 
+  - name: differing replicas and an unfinished deployment are reported, but not a deployment or a skipped command
+    interval: 1m
+    input_series:
+      - {series: 'raft_first_differing_index{job="ledger", instance="a"}', values: 0 12345678+0x70}
+      - {series: 'raft_host_first_differing_index{job="shop", instance="b"}', values: 0+0x10 7+0x60}
+      - {series: 'raft_problem{job="ledger", instance="c", kind="versions_differ"}', values: 1+0x70}
+      - {series: 'raft_host_problem{job="shop", instance="d", kind="versions_differ"}', values: 1+0x30 0+0x40}
+      - {series: 'raft_host_problem{job="shop", instance="d", kind="command_skipped"}', values: 1+0x70}
+    alert_rule_test:
+      - alertname: RaftReplicasDiffer
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: {job: ledger, instance: a}
+            exp_annotations:
+              summary: Results differ from index 12345678 on, and no majority agrees; run balsa doctor.
+    promql_expr_test:
+      - expr: group by (alertname, instance) (max_over_time(ALERTS{alertstate="firing"}[2h]))
+        eval_time: 70m
+        exp_samples:
+          - {labels: '{alertname="RaftReplicasDiffer", instance="a"}', value: 1}
+          - {labels: '{alertname="RaftReplicasDiffer", instance="b"}', value: 1}
+          - {labels: '{alertname="RaftVersionsDiffer", instance="c"}', value: 1}
+
   - name: a disk stalls
     interval: 30s
     input_series:

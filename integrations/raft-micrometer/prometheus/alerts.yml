@@ -47,6 +47,16 @@ groups:
         expr: raft_quarantined == 1
         annotations:
           summary: The state machine has diverged from the majority.
+      - alert: RaftReplicasDiffer
+        expr: raft_first_differing_index > 0 or raft_host_first_differing_index > 0
+        annotations:
+          summary: 'Results differ from index {{ $value | printf "%.0f" }} on, and no majority agrees; run balsa doctor.'
+      # Versions differ during a rolling deployment.
+      - alert: RaftVersionsDiffer
+        expr: raft_problem{kind="versions_differ"} == 1 or raft_host_problem{kind="versions_differ"} == 1
+        for: 1h
+        annotations:
+          summary: Members differ in their SQLite or results versions; finish the deployment or roll it back.
       - alert: RaftLeaderChangesOften
         expr: increase(raft_leader_changes_total[15m]) > 5
         annotations:
@@ -92,7 +102,7 @@ groups:
         annotations:
           summary: Prometheus cannot scrape the multi-group host.
       - alert: RaftHostProblem
-        expr: raft_host_problem == 1
+        expr: raft_host_problem{kind!~"replicas_differ|versions_differ|command_skipped"} == 1
         for: 1m
         annotations:
           summary: "A group on the host reports {{ $labels.kind }}; run balsa group list --problems."

@@ -50,6 +50,7 @@ public abstract class MainCommand implements Runnable {
             AdminCommands.Transfer.class,
             AdminCommands.Features.class,
             AdminCommands.Upgrade.class,
+            AdminCommands.AcceptDivergence.class,
             AdminCommands.Snapshot.class,
             AdminCommands.Backup.class,
             RestoreCommand.class,

@@ -67,6 +67,7 @@ final class Sample implements MetricVisitor {
         MetricVisitor totals = new HostTotals();
         long lagNanos = 0;
         long delayNanos = 0;
+        long differingIndex = 0;
         for (int group : host.groups()) {
             try {
                 RaftNode node = host.group(group);
@@ -74,10 +75,15 @@ final class Sample implements MetricVisitor {
                 RaftMetrics.Queues queues = QueueGauges.of(node);
                 lagNanos = Math.max(lagNanos, queues.applyLag().toNanos());
                 delayNanos = Math.max(delayNanos, queues.queueDelay().toNanos());
+                differingIndex = differingIndex > 0 ? differingIndex : QueueGauges.firstDifferingIndexOf(node);
             } catch (GroupException | NodeStoppedException e) {
                 // The group is not open, so it has no state.
             }
         }
+        state(
+                "raft_host_first_differing_index",
+                "Where results first differed in the lowest such group, or 0",
+                differingIndex);
         gauge("raft_host_apply_lag_seconds", "Longest apply lag of any group", Map.of(), lagNanos / 1e9);
         gauge("raft_host_queue_delay_seconds", "Longest queue delay of any group", Map.of(), delayNanos / 1e9);
     }

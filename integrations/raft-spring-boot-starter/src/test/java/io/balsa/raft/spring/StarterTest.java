@@ -125,6 +125,7 @@ class StarterTest {
         node(
                         "balsa.config.electionTimeout=1.5s",
                         "balsa.config.max-queue-delay=750ms",
+                        "balsa.config.results-version=7",
                         "balsa.config.max-command-bytes=64KiB",
                         "balsa.config.lease-reads=on",
                         "balsa.config.idle-strategy=park",
@@ -136,6 +137,7 @@ class StarterTest {
                     RaftConfig config = context.getBean(RaftConfig.class);
                     assertThat(config.electionTimeout()).hasMillis(1500);
                     assertThat(config.maxQueueDelay()).hasMillis(750);
+                    assertThat(config.resultsVersion()).isEqualTo(7);
                     assertThat(config.maxCommandBytes()).isEqualTo(65_536);
                     assertThat(config.leaseReads()).isTrue();
                     assertThat(config.snapshots().everyEntries()).isEqualTo(5000);

@@ -40,11 +40,13 @@ import tools.jackson.databind.node.MissingNode;
 public final class AdminCommands {
 
     private static final Duration TAKES_AT_MOST = Duration.ofMinutes(6);
+    private static final Duration MIGRATION_TAKES_AT_MOST = Duration.ofHours(1);
 
     private AdminCommands() {}
 
     /** The base class of the admin commands. */
-    abstract static sealed class AdminCommand extends Subcommand permits Change, Transfer, LevelCommand, Export {
+    abstract static sealed class AdminCommand extends Subcommand
+            permits Change, Transfer, AcceptDivergence, LevelCommand, Export {
 
         @Mixin
         final ClusterOptions options = new ClusterOptions();
@@ -227,6 +229,20 @@ public final class AdminCommands {
         }
     }
 
+    /** {@code balsa accept-divergence}. */
+    @Command(
+            name = "accept-divergence",
+            description = "Ends the report that the replicas' results have differed without a majority. It repairs"
+                    + " nothing, so compare the replicas first.")
+    public static final class AcceptDivergence extends AdminCommand {
+
+        @Override
+        public Integer call() {
+            print(options.client().acceptDivergence(), "accepted; only new differences will be reported");
+            return ExitCode.OK;
+        }
+    }
+
     /** Base class of the commands that show or raise feature levels. */
     abstract static sealed class LevelCommand extends AdminCommand permits Features, Upgrade {
 
@@ -270,9 +286,24 @@ public final class AdminCommands {
 
         final int activate() throws CommandFailure, InterruptedException {
             if (allGroups.isGiven(options)) {
-                return ofAllGroups().raise(optional(library), optional(application));
+                return ofAllGroups()
+                        .raise(
+                                application == null ? options.client() : migrating(),
+                                optional(library),
+                                optional(application));
             }
-            return show(() -> client().activate(optional(library), optional(application)));
+            return show(() -> {
+                if (application == null) {
+                    return client().activate(optional(library), OptionalInt.empty());
+                }
+                client().features(); // a cluster that is down does not get a migration's time
+                return migrating().activate(optional(library), optional(application));
+            });
+        }
+
+        /** The leader replies after it has tried the migration on a copy, and then run it. */
+        private AdminClient migrating() {
+            return options.client(MIGRATION_TAKES_AT_MOST);
         }
 
         private static OptionalInt optional(@Nullable Integer level) {

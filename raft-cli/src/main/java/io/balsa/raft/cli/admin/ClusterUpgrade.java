@@ -12,8 +12,10 @@ import io.balsa.raft.cli.host.Hosts;
 import io.balsa.raft.cli.host.Replica;
 import io.balsa.raft.cli.scan.Coverage;
 import io.balsa.raft.cli.scan.GroupScan;
+import io.balsa.raft.cluster.ChangeRefusal;
 import io.balsa.raft.remote.admin.AdminClient;
 import io.balsa.raft.remote.admin.HttpAnswer;
+import io.balsa.raft.remote.admin.HttpCallException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -50,10 +52,12 @@ final class ClusterUpgrade {
     /**
      * Raises all groups, but only if all can be raised. Returns the exit code.
      *
+     * @param activating the client for the activations, which may run migrations
      * @param library empty for the highest level that any member supports
      * @param application empty to keep each group's level
      */
-    int raise(OptionalInt library, OptionalInt application) throws CommandFailure, InterruptedException {
+    int raise(AdminClient activating, OptionalInt library, OptionalInt application)
+            throws CommandFailure, InterruptedException {
         if (library.orElse(1) < 1 || application.orElse(1) < 1) {
             throw new CommandFailure(ExitCode.USAGE, "feature levels start at 1");
         }
@@ -64,7 +68,8 @@ final class ClusterUpgrade {
         }
         int level = library.orElseGet(census::highestLibrary);
         census.requireSupportOf(level);
-        Coverage coverage = scan.untilComplete(new Activation(level, application), output.progress("upgrading"));
+        Coverage coverage =
+                scan.untilComplete(new Activation(activating, level, application), output.progress("upgrading"));
         return report(
                 coverage,
                 coverage.isComplete()
@@ -137,10 +142,12 @@ final class ClusterUpgrade {
     /** Raises the groups that are below the levels. Each pass counts the groups anew. */
     private final class Activation implements GroupScan.Visitor {
 
+        private final AdminClient activating;
         private final int library;
         private final OptionalInt application;
 
-        Activation(int library, OptionalInt application) {
+        Activation(AdminClient activating, int library, OptionalInt application) {
+            this.activating = activating;
             this.library = library;
             this.application = application;
         }
@@ -151,22 +158,39 @@ final class ClusterUpgrade {
         }
 
         @Override
-        public boolean visit(Hosts hosts, GroupView group) throws GroupFailure {
+        public boolean visit(Hosts hosts, GroupView group) throws GroupFailure, CommandFailure {
             Optional<Levels> listed = group.current().levels();
             Levels active = listed.isPresent()
                     ? listed.get()
                     : LevelText.read(features(hosts, group).path("active"));
             boolean below = !active.isAtLeast(wanted(active, library, application));
             if (below) {
-                Replica source = group.followingLeader(hosts).get(0);
-                admin.http().beginWith(hosts.address(source.host()));
-                active = LevelText.read(admin.group(group.group())
-                        .activate(OptionalInt.of(library), application)
-                        .path("active"));
+                active = activate(hosts, group);
                 raised++;
             }
             census.addGroup(group.group(), active);
             return below;
+        }
+
+        /** A refused migration ends the run: each trial holds up commands, and each raised group makes the migration harder to change. */
+        private Levels activate(Hosts hosts, GroupView group) throws GroupFailure, CommandFailure {
+            Replica source = group.followingLeader(hosts).get(0);
+            activating.http().beginWith(hosts.address(source.host()));
+            try {
+                return LevelText.read(activating
+                        .group(group.group())
+                        .activate(OptionalInt.of(library), application)
+                        .path("active"));
+            } catch (HttpCallException e) {
+                // A silent member causes the same refusal, and is worth another pass.
+                if (application.isPresent()
+                        && e.refusal().equals(Optional.of(ChangeRefusal.LEVEL_NOT_SUPPORTED))
+                        && features(hosts, group).path("silent").isEmpty()) {
+                    throw new CommandFailure("group " + group.group() + ": " + e.getMessage()
+                            + "; stopped after raising " + Output.groups(raised));
+                }
+                throw e;
+            }
         }
     }
 }

@@ -36,7 +36,8 @@ public final class ClusterOptions {
     @Option(
             names = "--timeout",
             paramLabel = "DURATION",
-            description = "How long to try (default: 10s; 6m for membership changes and backups; 1h for verify).")
+            description = "How long to try (default: 10s; 6m for membership changes and backups; 1h for verify"
+                    + " and application levels).")
     private @Nullable Duration timeout;
 
     @Option(

@@ -59,7 +59,15 @@ public final class Doctor {
         /** Empty servers wait for an explicit bootstrap, and none knows of any data. */
         AWAITS_BOOTSTRAP(29),
         /** Every server works, but commands wait long or are refused. */
-        OVERLOADED(30);
+        OVERLOADED(30),
+        /** Servers are down because their state machines threw. */
+        APPLY_FAILED(19),
+        /** Every server works, but their results have differed, and no majority agrees. */
+        REPLICAS_DIFFER(31),
+        /** Every server works, but they differ in their database engines or in the declared versions of their results. */
+        VERSIONS_DIFFER(32),
+        /** Every server works, and some run with the setting that skips a command. */
+        COMMAND_SKIPPED(33);
 
         private final int exitCode;
 
@@ -87,6 +95,7 @@ public final class Doctor {
     private final Set<Long> voters;
     private final Set<Long> answering;
     private final GroupFindings groups;
+    private final ApplyFindings apply;
     private final Optional<PolicyFindings> policy;
     private final BootstrapFindings bootstrap;
 
@@ -103,10 +112,16 @@ public final class Doctor {
                 : census.voters();
         this.answering = reports.stream().map(ServerReport::id).collect(Collectors.toCollection(TreeSet::new));
         this.groups = new GroupFindings(census, answering, !hosts.isEmpty());
+        this.apply = new ApplyFindings(census, !hosts.isEmpty());
         this.bootstrap = new BootstrapFindings(groups, silent, policy.isPresent());
     }
 
     Diagnosis diagnose() {
+        return diagnose(Set.of());
+    }
+
+    /** Takes the operator's word that no earlier process has applied these entries. */
+    Diagnosis diagnose(Set<String> neverApplied) {
         if (reports.isEmpty()) {
             return new Diagnosis(Finding.NOBODY_ANSWERS, "no server answers: start them, or check the addresses");
         }
@@ -117,6 +132,7 @@ public final class Doctor {
                         "if the refused process is the real member, stop the other one and restart the refused one"))
                 .or(groups::split)
                 .or(() -> ownProblem("FOREIGN_HISTORY", Finding.FOREIGN_HISTORY, "the foreign data is untouched"))
+                .or(() -> apply.failure(stopped(), neverApplied))
                 .or(() -> ownProblem("STOPPED", Finding.SERVER_DOWN, restartAdvice()))
                 .or(bootstrap::lostVoters)
                 .or(() -> policy.flatMap(PolicyFindings::lostQuorum))
@@ -127,7 +143,7 @@ public final class Doctor {
                         ownProblem("DISK_FULL", Finding.DISK_FULL, "free disk space; the server resumes automatically"))
                 .or(() -> ownProblem(
                         "DISK_STALLED", Finding.DISK_STALLED, "check the disk; another server leads meanwhile"))
-                .or(() -> ownProblem("DIVERGED", Finding.DIVERGED, "see the log of that server"))
+                .or(this::quarantine)
                 .or(groups::missingReplica)
                 .or(this::wrongAddress)
                 .or(this::brokenLinks)
@@ -148,8 +164,19 @@ public final class Doctor {
                 .or(this::anyProblem)
                 .or(() -> policy.flatMap(PolicyFindings::belowTarget))
                 .or(this::unaskedVoters)
-                .or(this::overload)
+                .or(this::whileServing)
                 .orElseGet(() -> new Diagnosis(Finding.HEALTHY, healthy()));
+    }
+
+    List<String> notes() {
+        return apply.notes();
+    }
+
+    private Set<Long> stopped() {
+        return reports.stream()
+                .filter(report -> report.problem("STOPPED").isPresent())
+                .map(ServerReport::id)
+                .collect(Collectors.toSet());
     }
 
     private String healthy() {
@@ -175,9 +202,8 @@ public final class Doctor {
         return lines;
     }
 
-    /** Overload is diagnosed last, because {@code --wait} accepts it. */
     private Optional<Diagnosis> anyProblem() {
-        return problems(kind -> !kind.equals(ServerReport.OVERLOADED)).stream()
+        return problems(kind -> !ServerReport.WHILE_SERVING.contains(kind)).stream()
                 .findFirst()
                 .map(line -> new Diagnosis(Finding.UNHEALTHY, line));
     }
@@ -313,9 +339,35 @@ public final class Doctor {
                 "wait for it, and do not stop another server; if its lag does not shrink, check its state machine and disk");
     }
 
+    private Optional<Diagnosis> quarantine() {
+        return ownProblem(
+                "DIVERGED",
+                Finding.DIVERGED,
+                "if a deployment changed the results of commands, return that server to the previous build, with"
+                        + " rebuildState if it has a database, then deploy with a new resultsVersion; otherwise see the"
+                        + " log of that server");
+    }
+
+    /** These can last through a rolling restart, so they come last and hide no other finding. */
+    private Optional<Diagnosis> whileServing() {
+        return ownProblem(
+                        "REPLICAS_DIFFER",
+                        Finding.REPLICAS_DIFFER,
+                        "look for a nondeterministic command or an undeclared change of results, compare the replicas with"
+                                + " 'verify', replace those that differ, then run 'accept-divergence'"
+                                + (hosts.isEmpty() ? "" : " with --group"))
+                .or(this::overload)
+                .or(() -> ownProblem(
+                        "VERSIONS_DIFFER",
+                        Finding.VERSIONS_DIFFER,
+                        "finish the deployment or roll it back, then run 'verify'"))
+                .or(() ->
+                        ownProblem("COMMAND_SKIPPED", Finding.COMMAND_SKIPPED, "a note says when the setting can go"));
+    }
+
     private Optional<Diagnosis> overload() {
         return ownProblem(
-                ServerReport.OVERLOADED,
+                "OVERLOADED",
                 Finding.OVERLOADED,
                 "send fewer commands or make the state machine faster; a restart does not help");
     }

@@ -47,7 +47,7 @@ import tools.jackson.databind.JsonNode;
             "16:a disk is stalled",
             "17:a state machine has diverged",
             "18:a server has not caught up",
-            "19:the cluster works, but a server is down",
+            "19:a server is down, or its state machine threw",
             "20:no leader is elected",
             "21:not every voter was asked",
             "22:a server reports another problem",
@@ -58,13 +58,20 @@ import tools.jackson.databind.JsonNode;
             "27:a self-managed cluster has fewer voters than its policy wants",
             "28:two processes use one node id",
             "29:empty servers wait for an explicit bootstrap",
-            "30:every server works, but commands wait long or are refused; 0 with --wait"
+            "30:every server works, but commands wait long or are refused; 0 with --wait",
+            "31:the replicas' results have differed, and no majority agrees",
+            "32:the servers differ in their SQLite or results versions; 0 with --wait",
+            "33:servers run with the setting that skips a command; 0 with --wait"
         })
 public final class DoctorCommand extends Subcommand {
 
     /** With these findings, the reports say nothing reliable about any quorum. */
     private static final Set<Doctor.Finding> BLIND =
             Set.of(Doctor.Finding.NOBODY_ANSWERS, Doctor.Finding.WRONG_CLUSTER, Doctor.Finding.FOREIGN_HISTORY);
+
+    /** These must not hold up a rolling restart, which may be their remedy. */
+    private static final Set<Doctor.Finding> NOT_AWAITED =
+            Set.of(Doctor.Finding.OVERLOADED, Doctor.Finding.VERSIONS_DIFFER, Doctor.Finding.COMMAND_SKIPPED);
 
     private static final long FIRST_PAUSE_MILLIS = 100;
     private static final long LONGEST_PAUSE_MILLIS = 1000;
@@ -86,6 +93,14 @@ public final class DoctorCommand extends Subcommand {
     @Option(names = "--wait", paramLabel = "DURATION", description = "Repeat the check until it passes, for this long.")
     private Duration wait = Duration.ZERO;
 
+    @Option(
+            names = "--never-applied",
+            paramLabel = "HISTORY:INDEX",
+            description =
+                    "Confirm, from the servers' logs, that no earlier process applied the command at which they stop."
+                            + " Takes a list.")
+    private @Nullable String neverApplied;
+
     private record Examination(
             Doctor.Diagnosis diagnosis, List<String> problems, List<String> notes, Map<String, Object> answers) {}
 
@@ -102,9 +117,8 @@ public final class DoctorCommand extends Subcommand {
         }
         for (long pause = FIRST_PAUSE_MILLIS; ; pause = Math.min(2 * pause, LONGEST_PAUSE_MILLIS)) {
             Examination result = examine(stopping);
-            // Load must not hold up a rolling restart, whose new release may be the remedy.
-            boolean onlyBusy = result.diagnosis.finding() == Doctor.Finding.OVERLOADED && !wait.isZero();
-            int exitCode = onlyBusy ? 0 : result.diagnosis.finding().exitCode();
+            boolean passes = NOT_AWAITED.contains(result.diagnosis.finding()) && !wait.isZero();
+            int exitCode = passes ? 0 : result.diagnosis.finding().exitCode();
             if (exitCode == 0
                     || Duration.ofNanos(System.nanoTime() - beganNanos).compareTo(wait) >= 0) {
                 print(result.diagnosis, result.problems, result.notes, result.answers);
@@ -139,7 +153,9 @@ public final class DoctorCommand extends Subcommand {
         policy.map(PolicyFindings::notes).ifPresent(notes::addAll);
         survey.reports().forEach(report -> ServerReport.delaysIn(report).ifPresent(notes::add));
         Doctor doctor = new Doctor(reports.values(), failures.size(), census, policy);
-        Doctor.Diagnosis diagnosis = doctor.diagnose();
+        Doctor.Diagnosis diagnosis =
+                doctor.diagnose(neverApplied == null ? Set.of() : Set.copyOf(Lists.parse(neverApplied)));
+        notes.addAll(doctor.notes());
         if (!stopping.isEmpty() && !BLIND.contains(diagnosis.finding())) {
             diagnosis = new StopCheck(stopping, reports.values(), census).diagnose();
             policy.flatMap(PolicyFindings::stopAdvice).ifPresent(notes::add);

@@ -32,7 +32,9 @@ record ServerReport(
         Map<Long, Long> lags,
         Optional<Host> host) {
 
-    static final String OVERLOADED = "OVERLOADED";
+    /** The problems that do not explain why a server is not ready, and that the doctor diagnoses last. */
+    static final Set<String> WHILE_SERVING =
+            Set.of("REPLICAS_DIFFER", "OVERLOADED", "VERSIONS_DIFFER", "COMMAND_SKIPPED");
 
     private static final double NOTABLE_SECONDS = 0.1;
 
@@ -109,8 +111,7 @@ record ServerReport(
                         problem.path("kind").asString(), sentenceOf(problem), (first, next) -> first + "; " + next);
             }
         }
-        if (Set.of(OVERLOADED).containsAll(problems.keySet())
-                && !json.path("ready").asBoolean(false)) {
+        if (WHILE_SERVING.containsAll(problems.keySet()) && !json.path("ready").asBoolean(false)) {
             problems.put("NOT_READY", "it is not ready to serve");
         }
         return problems;

@@ -115,6 +115,11 @@ public record Replica(JsonNode json) {
         return json.path("lastIndex").asLong(-1);
     }
 
+    /** The commands of this group that the server's skip setting names. */
+    public List<Long> skippedIndexes() {
+        return json.path("skippedIndexes").valueStream().map(JsonNode::asLong).toList();
+    }
+
     /** Older releases do not report it. */
     public long membershipIndex() {
         return json.path("membershipIndex").asLong(-1);
@@ -168,7 +173,7 @@ public record Replica(JsonNode json) {
     }
 
     /** Whether the replica has failed or could not be opened, so that its indexes prove nothing. */
-    boolean isStopped() {
+    public boolean isStopped() {
         return lastIndex() < 0 || json.path("state").asString("").equals("stopped");
     }
 

@@ -70,7 +70,7 @@ public final class AdminApi implements Route.Handler {
         }
     }
 
-    /** Checks the caller's rights and runs the request. Waits up to six minutes for each step on the node. */
+    /** Checks the caller's rights and runs the request. Waits up to six minutes for each step, and an hour for an activation. */
     @Override
     public Response handle(Request request) throws IOException {
         return handle(request, request.path());

@@ -44,6 +44,7 @@ import org.jspecify.annotations.Nullable;
 record AdminCall(RaftNode node, AddressBook addresses, Downloads downloads, Digests digests, Request request) {
 
     private static final Duration READ_INDEX_TIMEOUT = Duration.ofSeconds(20);
+    private static final Duration ACTIVATION_TIMEOUT = Duration.ofHours(1); // for a migration and its trial
     private static final int ALTER_ATTEMPTS = 3;
     private static final long NO_INDEX = -1; // where no membership stands, so a change on that condition is refused
 
@@ -59,6 +60,7 @@ record AdminCall(RaftNode node, AddressBook addresses, Downloads downloads, Dige
                     reads ? Reply.json(200, AdminJson.members(node, addresses::clientAddress)) : add(ifIndex);
                 case SNAPSHOT -> reads ? latestSnapshot() : takeSnapshot();
                 case FEATURES -> reads ? features() : activate();
+                case ACCEPT -> acceptDivergence();
                 case EXPORT -> export();
                 case DIGEST -> digests.serve(node, request);
                 case PAUSE, RESUME -> pauseOrResume(route.kind());
@@ -212,7 +214,16 @@ record AdminCall(RaftNode node, AddressBook addresses, Downloads downloads, Dige
                         .activate(new Levels(
                                 wanted.library(),
                                 wanted.application().orElse(status.active().application()))));
-        return await(future, active -> Reply.json(200, Map.of("active", AdminJson.levels(active))));
+        return Outcomes.await(
+                future,
+                ACTIVATION_TIMEOUT,
+                active -> Reply.json(200, Map.of("active", AdminJson.levels(active))),
+                this::failed);
+    }
+
+    private Response acceptDivergence() throws IOException {
+        AdminJson.readNothing(request.body());
+        return await(node.features().acceptDivergence(), done -> Reply.json(200, Map.of("accepted", true)));
     }
 
     private Response latestSnapshot() {

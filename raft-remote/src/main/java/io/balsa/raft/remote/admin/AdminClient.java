@@ -201,6 +201,14 @@ public final class AdminClient {
         return askLeader("POST", FEATURES, levels);
     }
 
+    /**
+     * Ends the report of a difference without a majority; see {@link io.balsa.raft.FeatureAdmin#acceptDivergence}. It can be
+     * repeated. Fails with status 409 below library level 5, and with 404 on an earlier release.
+     */
+    public JsonNode acceptDivergence() {
+        return askLeader("POST", "/admin/divergence/accept", Map.of());
+    }
+
     /** Takes a snapshot on this server. */
     public JsonNode snapshot(URI server) {
         return ask(server, "POST", SNAPSHOT);

@@ -30,6 +30,7 @@ record AdminRoute(Kind kind, long id) {
         RESUME("policy/resume", "POST"),
         TRANSFER("transfer", "POST"),
         FEATURES("features", "GET, POST"),
+        ACCEPT("divergence/accept", "POST"),
         SNAPSHOT("snapshot", "GET, POST"),
         EXPORT("snapshot/export", "GET"),
         DIGEST("digest", "POST, DELETE");
@@ -58,7 +59,7 @@ record AdminRoute(Kind kind, long id) {
                 case MEMBER, PROMOTE, DEMOTE, ADDRESS, PRIORITY -> List.of(IF_INDEX);
                 case EXPORT -> List.of(CONSISTENCY);
                 case DIGEST -> List.of(JOB);
-                case PAUSE, RESUME, TRANSFER, FEATURES, SNAPSHOT -> List.of();
+                case PAUSE, RESUME, TRANSFER, FEATURES, ACCEPT, SNAPSHOT -> List.of();
             };
         }
     }
@@ -74,8 +75,8 @@ record AdminRoute(Kind kind, long id) {
         throw new HttpProblem(
                 404,
                 "unknown route; /admin/ has members, members/{id}, members/{id}/promote, demote, address"
-                        + " and priority, bootstrap, policy/pause and resume, transfer, features, digest, snapshot and"
-                        + " snapshot/export");
+                        + " and priority, bootstrap, policy/pause and resume, transfer, features, divergence/accept,"
+                        + " digest, snapshot and snapshot/export");
     }
 
     private static long parseId(String text) {

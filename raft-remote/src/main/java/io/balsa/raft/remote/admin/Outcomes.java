@@ -30,8 +30,17 @@ final class Outcomes {
     static <T> Response await(
             CompletableFuture<T> future, Success<T> success, Function<@Nullable Throwable, Response> failure)
             throws IOException {
+        return await(future, LONGEST, success, failure);
+    }
+
+    static <T> Response await(
+            CompletableFuture<T> future,
+            Duration limit,
+            Success<T> success,
+            Function<@Nullable Throwable, Response> failure)
+            throws IOException {
         try {
-            return success.respond(future.get(LONGEST.toMillis(), TimeUnit.MILLISECONDS));
+            return success.respond(future.get(limit.toMillis(), TimeUnit.MILLISECONDS));
         } catch (ExecutionException e) {
             return failure.apply(e.getCause());
         } catch (TimeoutException e) {

@@ -226,6 +226,7 @@ public final class HostReports {
         json.put("appliedIndex", status.appliedIndex());
         json.put("lastIndex", status.lastIndex());
         json.putAll(StatusJson.delays(List.of(node)));
+        json.putAll(StatusJson.applyFacts(node));
         json.put("historyId", node.historyId().orElse(null));
         json.put("membershipIndex", status.membershipIndex());
         json.put("changing", membership.isJoint() || status.membershipIndex() > status.commitIndex());

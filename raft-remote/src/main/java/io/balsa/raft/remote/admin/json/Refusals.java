@@ -77,7 +77,7 @@ public final class Refusals {
             case NO_SNAPSHOTS -> "this server does not support snapshots";
             case NOTHING_TO_SNAPSHOT -> "there is nothing to take a snapshot of, or no snapshot to export yet";
             case SNAPSHOT_FAILED -> "the snapshot could not be read or written";
-            case LEVEL_NOT_SUPPORTED -> "a member does not support these feature levels";
+            case LEVEL_NOT_SUPPORTED -> "the cluster is not ready for the feature levels that this needs";
             case LEVEL_BELOW_ACTIVE -> "feature levels cannot be lowered";
             case MEMBER_SILENT -> "an initial member did not reply; start all of them, then repeat the request";
             case HISTORY_EXISTS -> "the cluster exists already; start the servers that have its data";

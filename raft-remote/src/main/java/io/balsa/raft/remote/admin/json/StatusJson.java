@@ -9,6 +9,8 @@ import io.balsa.raft.cluster.Membership;
 import io.balsa.raft.cluster.NodeId;
 import io.balsa.raft.metrics.Latencies;
 import io.balsa.raft.metrics.RaftMetrics;
+import io.balsa.raft.runtime.request.ApplyFailure;
+import io.balsa.raft.runtime.request.Diagnosable;
 import io.balsa.raft.runtime.telemetry.QueueGauges;
 import io.balsa.raft.storage.SnapshotInfo;
 import io.balsa.raft.transport.http.LinkStatus;
@@ -84,6 +86,34 @@ public final class StatusJson {
                         .filter(problem -> problem.kind() == RaftHealth.Kind.POLICY_PENDING)
                         .map(RaftHealth.Problem::sentence)
                         .toList());
+        return json;
+    }
+
+    /** The fields from which {@code balsa doctor} decides whether a command may be skipped, and for how long it must be. */
+    public static Map<String, Object> applyFacts(RaftNode node) {
+        Map<String, Object> json = new LinkedHashMap<>();
+        if (node instanceof Diagnosable facts) {
+            json.put("firstLogIndex", facts.firstLogIndex());
+            json.put("replayHorizon", facts.replayHorizon());
+            facts.applyFailure().ifPresent(failure -> json.put("applyFailure", applyFailure(failure)));
+            // A host's setting covers all its groups, so only the affected ones repeat it.
+            if (json.containsKey("applyFailure") || !facts.skippedIndexes().isEmpty()) {
+                json.put("skipSetting", facts.skipSetting());
+                json.put("skippedIndexes", facts.skippedIndexes());
+            }
+        }
+        return json;
+    }
+
+    private static Map<String, Object> applyFailure(ApplyFailure failure) {
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("history", failure.history());
+        json.put("firstIndex", failure.firstIndex());
+        json.put("lastIndex", failure.lastIndex());
+        json.put("term", failure.term());
+        json.put("skippable", failure.skippable());
+        json.put("replayed", failure.replayed());
+        json.put("cause", failure.cause().toString());
         return json;
     }
 

@@ -1,0 +1,97 @@
+package io.balsa.raft.cli.doctor;
+
+import io.balsa.raft.cli.doctor.Doctor.Diagnosis;
+import io.balsa.raft.cli.doctor.Doctor.Finding;
+import io.balsa.raft.cli.host.GroupView;
+import io.balsa.raft.cli.host.Replica;
+import io.balsa.raft.text.Lists;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/** The findings about state machines that threw, and about the setting that skips a command. */
+record ApplyFindings(Census census, boolean hosted) {
+
+    private static final int MAX_NOTES = 10;
+
+    /**
+     * One setting covers every group that may skip its command, so that hosts restart once. The parameters are those of
+     * {@link FailedEntry#otherRemedy}.
+     */
+    Optional<Diagnosis> failure(Set<Long> stoppedBefore, Set<String> neverApplied) {
+        List<FailedEntry> failures = census.groups().stream()
+                .flatMap(group -> FailedEntry.in(group).stream())
+                .toList();
+        if (failures.isEmpty()) {
+            return Optional.empty();
+        }
+        List<FailedEntry> skippable = failures.stream()
+                .filter(entry -> entry.otherRemedy(stoppedBefore, neverApplied).isEmpty())
+                .toList();
+        FailedEntry shown = (skippable.isEmpty() ? failures : skippable).get(0);
+        return Optional.of(new Diagnosis(
+                Finding.APPLY_FAILED,
+                prefix(shown.group()) + shown.describe() + ". "
+                        + shown.otherRemedy(stoppedBefore, neverApplied)
+                                .map(remedy -> remedy + (hosted ? " ('group restart' starts one replica)" : ""))
+                                .orElseGet(() -> skipAdvice(skippable))
+                        + (failures.size() > 1 ? " (" + failures.size() + " groups are affected)" : "")));
+    }
+
+    private String skipAdvice(List<FailedEntry> failures) {
+        Stream<String> present = census.groups().stream()
+                .flatMap(group -> group.replicas().values().stream())
+                .map(replica -> replica.json().path("skipSetting").asString(""))
+                .distinct()
+                .filter(setting -> !setting.isBlank())
+                .flatMap(setting -> Lists.parse(setting).stream());
+        Map<String, String> byIndex = new LinkedHashMap<>(); // a new entry replaces one with a mistyped term
+        Stream.concat(present, failures.stream().flatMap(failure -> failure.setting().stream()))
+                .forEach(entry -> byIndex.put(entry.substring(0, entry.lastIndexOf(':') + 1), entry));
+        Set<Long> survivors = new TreeSet<>();
+        failures.forEach(failure -> survivors.addAll(failure.survivors()));
+        return "No member has applied the command. Unless the cause is a fault of the machines, skip it: start every"
+                + " member" + (survivors.isEmpty() ? "" : ", beginning with " + survivors + ",")
+                + " with BALSA_SKIP_COMMAND=" + String.join(",", byIndex.values())
+                + " and keep that until doctor says that it can go";
+    }
+
+    /** Says of each skipped command whether it still needs the setting. */
+    List<String> notes() {
+        return census.groups().stream()
+                .flatMap(group -> group.replicas().values().stream()
+                        .flatMap(replica -> replica.skippedIndexes().stream())
+                        .distinct()
+                        .map(index ->
+                                prefix(group) + "the skip setting's entry for index " + index + need(group, index)))
+                .limit(MAX_NOTES)
+                .toList();
+    }
+
+    /** A new member could receive the entry from any log that holds it. */
+    private static String need(GroupView group, long index) {
+        List<Long> holders = group.current().memberIds().stream()
+                .filter(id -> group.on(id)
+                        .filter(replica -> replica.json().path("firstLogIndex").asLong(0) > index)
+                        .isEmpty())
+                .toList();
+        if (holders.isEmpty()) {
+            return " can go: no member's log holds that index any more";
+        }
+        List<Long> lacking = group.replicas().values().stream()
+                .filter(replica ->
+                        !group.isOutsider(replica) && !replica.skippedIndexes().contains(index))
+                .map(Replica::host)
+                .toList();
+        return " must stay until servers " + holders + " have compacted their logs past it"
+                + (lacking.isEmpty() ? "" : "; servers " + lacking + " run without it");
+    }
+
+    private String prefix(GroupView group) {
+        return hosted ? "group " + group.group() + ": " : "";
+    }
+}

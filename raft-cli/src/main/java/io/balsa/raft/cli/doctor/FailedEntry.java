@@ -1,0 +1,186 @@
+package io.balsa.raft.cli.doctor;
+
+import io.balsa.raft.cli.host.GroupView;
+import io.balsa.raft.cli.host.Replica;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import tools.jackson.databind.JsonNode;
+
+/**
+ * The earliest entry, or range of entries, at which a group's state machines threw, and what an operator can do about it.
+ *
+ * <p>A member that applied the command may have acknowledged it, and skipping it would then lose a write. So every member, learners
+ * included, must show that it has not applied the command, in this process or an earlier one, and that it is not about to.
+ *
+ * @param witness the replica that reports this failure
+ */
+record FailedEntry(GroupView group, Replica witness) {
+
+    static Optional<FailedEntry> in(GroupView group) {
+        return group.replicas().values().stream()
+                .filter(replica ->
+                        !group.isOutsider(replica) && failureOf(replica).isObject())
+                .map(replica -> new FailedEntry(group, replica))
+                .min(Comparator.comparingLong(FailedEntry::last).thenComparingLong(FailedEntry::first));
+    }
+
+    String describe() {
+        return "the state machine threw at "
+                + (first() == last() ? "index " + last() : "an index from " + first() + " to " + last())
+                + " on servers " + ids(this::stoppedHere) + ": "
+                + failureOf(witness).path("cause").asString("");
+    }
+
+    /**
+     * What to do instead of skipping the command; empty if it may be skipped.
+     *
+     * @param stoppedBefore the servers that reported a stop before any replica's indexes were read
+     * @param neverApplied the entries, as {@code HISTORY:INDEX}, that the operator knows no earlier process to have applied
+     */
+    Optional<String> otherRemedy(Set<Long> stoppedBefore, Set<String> neverApplied) {
+        List<Long> applied = ids(replica -> hasPassed(replica) && !skips(replica));
+        if (!applied.isEmpty()) {
+            return Optional.of("Servers " + applied + " have applied it, so do not skip it: deploy the build of server "
+                    + applied.get(0)
+                    + " on the stopped servers. If they run that build, remove the local cause, such as"
+                    + " a disk fault or a skip setting that was dropped too early, and start them again");
+        }
+        return unseenMembers()
+                .or(() -> ids(this::hasPassed).isEmpty()
+                        ? inProgress(stoppedBefore)
+                                .or(this::range)
+                                .or(this::unskippable)
+                                .or(() -> earlierProcesses(neverApplied))
+                        : Optional.empty()); // the group has skipped it, and the rest must follow
+    }
+
+    /** The skip setting's entry. A range has none, but then the members that have skipped the command supply it. */
+    Optional<String> setting() {
+        return first() == last()
+                ? Optional.of(name() + ":" + failureOf(witness).path("term").asLong())
+                : Optional.empty();
+    }
+
+    /** The members that would try the command as soon as a leader is elected. */
+    List<Long> survivors() {
+        return ids(replica -> !group.isOutsider(replica) && !replica.isStopped() && !skips(replica));
+    }
+
+    private Optional<String> unseenMembers() {
+        List<Long> unseen = group.current().memberIds().stream()
+                .filter(id ->
+                        group.on(id).filter(replica -> replica.lastIndex() >= 0).isEmpty())
+                .toList();
+        return unseen.isEmpty()
+                ? Optional.empty()
+                : Optional.of("Members " + unseen + " do not report, and may have applied it: start them, name them in"
+                        + " --cluster, and run doctor again");
+    }
+
+    private Optional<String> inProgress(Set<Long> stoppedBefore) {
+        List<Long> voters = group.current().voters();
+        List<Long> electors =
+                ids(replica -> voters.contains(replica.host()) && !replica.isStopped() && !replica.cannotVote());
+        boolean moves = 2 * electors.size() > voters.size()
+                || !ids(this::approaches).isEmpty()
+                || !stoppedBefore.containsAll(ids(this::stoppedHere));
+        return moves
+                ? Optional.of("Other members may still apply it: run doctor again in a few seconds")
+                : Optional.empty();
+    }
+
+    private boolean approaches(Replica replica) {
+        return !replica.isStopped()
+                && !replica.hasProblem("DIVERGED")
+                && (replica.leaderId().isPresent() || replica.commitIndex() >= first());
+    }
+
+    private Optional<String> range() {
+        List<FailedEntry> failures = group.replicas().values().stream()
+                .filter(this::stoppedHere)
+                .map(replica -> new FailedEntry(group, replica))
+                .toList();
+        long from = failures.stream().mapToLong(FailedEntry::first).min().orElseThrow();
+        long to = failures.stream().mapToLong(FailedEntry::last).max().orElseThrow();
+        return from == to
+                ? Optional.empty()
+                : Optional.of("To find the command, start the stopped servers with BALSA_APPLY_SINGLY=" + from + ":"
+                        + to + " and run doctor again");
+    }
+
+    private Optional<String> unskippable() {
+        return failureOf(witness).path("skippable").asBoolean(false)
+                ? Optional.empty()
+                : Optional.of("Only a command at library level 5 or above can be skipped: remove the cause, or deploy a"
+                        + " build that applies this entry, such as the previous one");
+    }
+
+    private Optional<String> earlierProcesses(Set<String> neverApplied) {
+        List<Long> unsure = ids(replica -> !group.isOutsider(replica) && !skips(replica) && mayHaveForgotten(replica));
+        if (neverApplied.contains(name())
+                || (unsure.isEmpty() && group.current().membershipIndex() < first())) {
+            return Optional.empty();
+        }
+        return Optional.of((unsure.isEmpty() ? "A former member" : "An earlier process of servers " + unsure)
+                + " may have applied and acknowledged it. If the build has changed since the command was proposed,"
+                + " deploy the previous build. If the servers' logs show that every attempt to apply it has failed, run"
+                + " doctor again with --never-applied " + name());
+    }
+
+    private boolean mayHaveForgotten(Replica replica) {
+        return stoppedHere(replica)
+                ? failureOf(replica).path("replayed").asBoolean(true)
+                : replica.isStopped()
+                        || replica.cannotVote()
+                        || replica.lastIndex() == 0
+                        || replica.json().path("replayHorizon").asLong(Long.MAX_VALUE) >= first();
+    }
+
+    /** A replica that stopped at a later entry may not have published its applied index. */
+    private boolean hasPassed(Replica replica) {
+        return failureOf(replica).isObject() ? !stoppedHere(replica) : replica.appliedIndex() >= last();
+    }
+
+    private boolean stoppedHere(Replica replica) {
+        return failureOf(replica).path("firstIndex").asLong(Long.MAX_VALUE) <= last();
+    }
+
+    /** A setting that the witness shares does not explain a failure in a range. */
+    private boolean skips(Replica replica) {
+        return !stoppedHere(replica)
+                && replica.skippedIndexes().stream()
+                        .filter(index -> first() <= index && index <= last())
+                        .anyMatch(index ->
+                                first() == last() || !witness.skippedIndexes().contains(index));
+    }
+
+    private List<Long> ids(Predicate<Replica> wanted) {
+        return group.replicas().values().stream()
+                .filter(replica -> !replica.hasOtherHistoryThan(witness) && wanted.test(replica))
+                .map(Replica::host)
+                .toList();
+    }
+
+    private String name() {
+        return history() + ":" + last();
+    }
+
+    private String history() {
+        return failureOf(witness).path("history").asString("");
+    }
+
+    private long first() {
+        return failureOf(witness).path("firstIndex").asLong();
+    }
+
+    private long last() {
+        return failureOf(witness).path("lastIndex").asLong();
+    }
+
+    private static JsonNode failureOf(Replica replica) {
+        return replica.json().path("applyFailure");
+    }
+}
