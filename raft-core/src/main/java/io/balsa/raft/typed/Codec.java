@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Function;
 
 /**
@@ -28,6 +29,16 @@ public interface Codec<T> {
      */
     default T validate(byte[] bytes) {
         return decode(bytes);
+    }
+
+    /**
+     * The bytes by which {@code balsa verify} compares a {@link TypedStateMachine}'s state. Equal values must give equal bytes on every
+     * node, however their sets and maps were filled. They are never decoded.
+     *
+     * @return empty, the default, if this codec has no such form for the value
+     */
+    default Optional<byte[]> canonicalForm(T value) {
+        return Optional.empty();
     }
 
     /** A codec made of two functions. */

@@ -4,6 +4,7 @@ import io.balsa.raft.Command;
 import io.balsa.raft.CommandValidator;
 import io.balsa.raft.QueryHandler;
 import io.balsa.raft.SnapshotWriter;
+import io.balsa.raft.StateContents;
 import io.balsa.raft.StateMachine;
 import java.io.IOException;
 import java.io.InputStream;
@@ -97,6 +98,12 @@ public abstract class TypedStateMachine<C, R, Q, A> implements StateMachine, Com
         return state == null ? Optional.empty() : Optional.of(state.capture());
     }
 
+    /** The {@linkplain Codec#canonicalForm canonical form} of the declared state, as the part {@code state}. Commands wait for it. */
+    @Override
+    public Optional<StateContents> captureContents() throws IOException {
+        return state == null ? Optional.empty() : state.contents();
+    }
+
     @Override
     public void restore(InputStream in) throws IOException {
         if (state == null) {
@@ -135,6 +142,11 @@ public abstract class TypedStateMachine<C, R, Q, A> implements StateMachine, Com
         private SnapshotWriter capture() {
             byte[] bytes = codec.encode(value);
             return out -> out.write(bytes);
+        }
+
+        private Optional<StateContents> contents() {
+            return codec.canonicalForm(value)
+                    .map(bytes -> parts -> parts.apply("state").write(bytes));
         }
 
         private void restore(byte[] bytes) throws IOException {

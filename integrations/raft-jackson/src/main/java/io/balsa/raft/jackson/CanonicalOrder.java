@@ -14,6 +14,7 @@ import tools.jackson.databind.JavaType;
 import tools.jackson.databind.SerializationConfig;
 import tools.jackson.databind.SerializationContext;
 import tools.jackson.databind.ValueSerializer;
+import tools.jackson.databind.jsontype.TypeSerializer;
 import tools.jackson.databind.ser.ValueSerializerModifier;
 import tools.jackson.databind.ser.jdk.EnumSetSerializer;
 import tools.jackson.databind.type.CollectionType;
@@ -74,10 +75,22 @@ final class CanonicalOrder extends ValueSerializerModifier {
         public void serialize(Object container, JsonGenerator out, SerializationContext context) {
             boolean hasSeveral = (container instanceof Map<?, ?> map && map.size() > 1)
                     || (container instanceof Set<?> set && set.size() > 1);
-            if (hasSeveral && !isDeclaredLinked(container, context)) {
-                StableOrder.writeSortedAsText(standard, container, out, context);
-            } else {
+            if (!hasSeveral || isDeclaredLinked(container, context)) {
                 standard.serialize(container, out, context);
+            } else if (context.getAttribute(ComparedForm.class) instanceof ComparedForm form) {
+                form.writeSorted(standard, container, out, context);
+            } else {
+                StableOrder.writeSortedAsText(standard, container, out, context);
+            }
+        }
+
+        @Override
+        public void serializeWithType(
+                Object container, JsonGenerator out, SerializationContext context, TypeSerializer types) {
+            if (context.getAttribute(ComparedForm.class) == null) {
+                super.serializeWithType(container, out, context, types);
+            } else {
+                serialize(container, out, context);
             }
         }
 

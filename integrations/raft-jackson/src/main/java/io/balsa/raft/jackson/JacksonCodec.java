@@ -218,6 +218,18 @@ public final class JacksonCodec<T> implements Codec<T> {
         return bytes;
     }
 
+    @Override
+    public Optional<byte[]> canonicalForm(T value) {
+        JavaType type = requestReader.getValueType();
+        ComparedForm form = new ComparedForm();
+        ObjectWriter sorting = Mappers.comparing(mapper)
+                .writerFor(type)
+                .withAttribute(CanonicalOrder.ROOT_TYPE, type)
+                .withAttribute(ComparedForm.class, form);
+        byte[] bytes = write(sorting, value);
+        return form.isCanonical() ? Optional.of(bytes) : Optional.empty();
+    }
+
     private boolean isForValues() {
         return use == Use.VALUE || use == Use.CANONICAL;
     }

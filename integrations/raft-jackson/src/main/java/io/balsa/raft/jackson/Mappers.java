@@ -118,6 +118,11 @@ record Mappers(ObjectMapper original, ObjectMapper current, ObjectMapper snapsho
         return new Mappers(sorted, unsorted, sorted, sorted);
     }
 
+    /** A new mapper that writes the {@link ComparedForm}. */
+    static ObjectMapper comparing(ObjectMapper base) {
+        return withIntrospector(canonical(base).stored, new ComparedForm.NumberedIds());
+    }
+
     /** Whether the context belongs to a mapper of {@link #canonical}. */
     static boolean isCanonical(DatabindContext context) {
         return context.getAttribute(Style.CANONICAL) != null;

@@ -172,8 +172,12 @@ final class StableOrder extends ValueSerializerModifier {
         }
     }
 
-    /** Writes the container once. Writing each element to find its rank would double the work at every level of nesting. */
-    static void writeSortedAsText(
+    /**
+     * Writes the container once. Writing each element to find its rank would double the work at every level of nesting.
+     *
+     * @return false if it holds object ids, and so has kept its order
+     */
+    static boolean writeSortedAsText(
             ValueSerializer<Object> standard, Object container, JsonGenerator out, SerializationContext context) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         NotingIds nested = new NotingIds(context.createGenerator(bytes));
@@ -185,13 +189,14 @@ final class StableOrder extends ValueSerializerModifier {
         }
         String json = bytes.toString(UTF_8);
         out.writeRawValue(nested.hasObjectIds ? json : withSortedMembers(json));
+        return !nested.hasObjectIds;
     }
 
     private static Collection<?> keysOf(Object container) {
         return container instanceof Map<?, ?> map ? map.keySet() : (Collection<?>) container;
     }
 
-    private static boolean haveNaturalOrder(Collection<?> keys) {
+    static boolean haveNaturalOrder(Collection<?> keys) {
         Class<?> common = null;
         for (Object key : keys) {
             if (key == null) {

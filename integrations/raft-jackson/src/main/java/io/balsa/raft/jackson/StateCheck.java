@@ -39,21 +39,28 @@ final class StateCheck {
      * @param decoder throws {@link JacksonException}
      */
     Optional<String> difference(Object value, byte[] bytes, Function<byte[], ?> decoder) {
-        Sample sample = bytes.length <= MAX_WHOLE_BYTES
-                ? Sample.WHOLE
-                : RoundTrip.withContext(mappers.current(), context -> Sample.of(value, context, bytes.length));
-        try {
-            Optional<byte[]> written =
-                    bytes.length <= MAX_WHOLE_BYTES ? Optional.of(bytes) : write(value, sample, bytes.length);
-            return written.flatMap(json -> new RoundTrip.Comparison(mappers.current(), Likeness.STATE, sample, warnings)
-                    .difference(value, decoder.apply(json)));
-        } catch (JacksonException e) {
-            boolean needsAllElements = e instanceof ValueInstantiationException refusal
-                    && sample.hasPartial(refusal.getType().getRawClass());
-            return needsAllElements
-                    ? Optional.empty()
-                    : Optional.of("it could not be decoded again: " + e.getOriginalMessage());
+        if (bytes.length > MAX_WHOLE_BYTES) {
+            Sample sample =
+                    RoundTrip.withContext(mappers.current(), context -> Sample.of(value, context, bytes.length));
+            try {
+                return write(value, sample, bytes.length).flatMap(json -> compare(value, decoder.apply(json), sample));
+            } catch (RuntimeException e) {
+                if (e instanceof ValueInstantiationException refusal
+                        && sample.hasPartial(refusal.getType().getRawClass())) {
+                    return Optional.empty(); // the constructor needs all elements
+                }
+                // The sample may lack a part that another refers to, so the whole value decides.
+            }
         }
+        try {
+            return compare(value, decoder.apply(bytes), Sample.WHOLE);
+        } catch (JacksonException e) {
+            return Optional.of("it could not be decoded again: " + e.getOriginalMessage());
+        }
+    }
+
+    private Optional<String> compare(Object value, @Nullable Object copy, Sample sample) {
+        return new RoundTrip.Comparison(mappers.current(), Likeness.STATE, sample, warnings).difference(value, copy);
     }
 
     /** Empty if the sample is large too, as that of one long string is. */

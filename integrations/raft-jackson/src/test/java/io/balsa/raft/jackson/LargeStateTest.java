@@ -4,8 +4,11 @@ import static io.balsa.raft.jackson.Scopes.snapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import com.fasterxml.jackson.annotation.JsonIdentityInfo;
+import com.fasterxml.jackson.annotation.JsonIdentityReference;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.annotation.ObjectIdGenerators;
 import io.balsa.raft.jackson.LossyValuesTest.Case;
 import io.balsa.raft.jackson.UserTypes.Sample;
 import io.balsa.raft.runtime.state.ApplyScope;
@@ -78,6 +81,19 @@ final class LargeStateTest {
     record Zoo(
             @JsonTypeInfo(use = JsonTypeInfo.Id.NAME) @JsonSubTypes(@JsonSubTypes.Type(Cat.class))
             List<Animal> animals) {}
+
+    @JsonIdentityInfo(generator = ObjectIdGenerators.PropertyGenerator.class, property = "id")
+    static final class Customer {
+        int id;
+        Customer referrer;
+    }
+
+    static final class Shop {
+        List<Customer> customers = many(i -> new Customer());
+
+        @JsonIdentityReference(alwaysAsId = true)
+        List<Customer> orders = many(i -> customers.get(i * 7 / 11));
+    }
 
     record Link(Optional<Link> next) {}
 
@@ -176,6 +192,17 @@ final class LargeStateTest {
     void aConstructorMayDependOnAllElements() {
         assertRestored(Totalled.class, new Totalled(many(i -> 1_000_000L * i), 0, Map.of()));
         assertRestored(Fixed.class, new Fixed(many(i -> "the slot number " + i)));
+    }
+
+    @Test
+    void partsMayReferToEachOther() {
+        Shop shop = new Shop();
+        for (int i = 1; i < SIZE; i++) {
+            shop.customers.get(i).id = i;
+            shop.customers.get(i).referrer = shop.customers.get(i / 3);
+        }
+
+        assertThat(snapshot(JacksonCodec.of(Shop.class), shop)).hasSizeGreaterThan(StateCheck.MAX_WHOLE_BYTES);
     }
 
     @Test
